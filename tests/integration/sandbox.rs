@@ -17,12 +17,12 @@ use tempfile::TempDir;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 
-use crate::api::tokens::with_token;
 use crate::eventually;
 use crate::support::calls::flag;
 use crate::support::hostile::reason;
 use crate::support::node::program;
 use crate::support::process::{Process, reserve_address};
+use crate::support::tokens::with_token;
 
 /// A sandbox that runs.
 struct Sandbox {

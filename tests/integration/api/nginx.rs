@@ -8,12 +8,12 @@ mod ci {
     use interlock_wire::v1::platform_client::PlatformClient;
     use interlock_wire::v1::{self, Severity};
 
-    use crate::api::json::JSON;
-    use crate::api::tokens::{create, guarded, with_token};
     use crate::soon;
     use crate::support::calls::{flag, tag};
+    use crate::support::curl::JSON;
     use crate::support::node::{Node, program};
     use crate::support::process::{Process, reserve_address};
+    use crate::support::tokens::{create, guarded, with_token};
 
     /// Starts nginx as a single process that writes only to the node's directory.
     async fn nginx(node: &Node, servers: &str, address: &str) -> Process {

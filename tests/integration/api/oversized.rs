@@ -12,9 +12,9 @@ use interlock_test_support::wait::{MAX_POLL, retry};
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
 use crate::DEADLINE;
-use crate::api::json::{JSON, at_socket};
 use crate::released::releases::NEWEST_RELEASE;
 use crate::support::consortium::{Consortium, POLICY, found_nodes};
+use crate::support::curl::{JSON, at_socket};
 use crate::support::node::{Node, PROGRAM, program, program_at};
 
 const REPORT_LOANS: &str = "/interlock.v1.Loans/ReportLoans";

@@ -7,14 +7,14 @@ use interlock_client::{Client, Error};
 use interlock_wire::v1::{self, Measure, Severity};
 use tonic::Code;
 
-use crate::api::tokens::create;
-use crate::decisions::approvals::owner;
 use crate::eventually;
 use crate::released::releases::RELEASE_2D1D4D7F;
-use crate::replication::flooding::{http, metric};
+use crate::support::approvals::owner;
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
+use crate::support::metrics::{http, metric};
 use crate::support::process::reserve_address;
+use crate::support::tokens::create;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_interlock");
 

@@ -7,11 +7,11 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Streaming};
 
-use crate::api::tokens::{create, guarded, with_token};
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
+use crate::support::tokens::{create, guarded, with_token};
 use crate::{eventually, soon};
 
 /// So many subjects are not looked up at once: the disk may have to be read for them.

@@ -9,11 +9,11 @@ use interlock_wire::v1::platform_client::PlatformClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use crate::api::tokens::{create, with_token};
-use crate::replication::flooding::metric;
 use crate::support::consortium::Consortium;
+use crate::support::metrics::metric;
 use crate::support::node::{Node, program};
 use crate::support::process::reserve_address;
+use crate::support::tokens::{create, with_token};
 
 /// An authority, whose certificate is in a file.
 pub(crate) struct Authority(Issuer<'static, KeyPair>);

@@ -10,11 +10,11 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 
 use crate::support::calls::{flag, raising, tag};
-use crate::support::consortium::{Consortium, run};
+use crate::support::consortium::run;
 use crate::support::governed::said;
 use crate::support::hostile::reason;
-use crate::support::node::{Node, program};
-use crate::support::process::reserve_address;
+use crate::support::node::program;
+use crate::support::tokens::{create, guarded, with_token};
 
 /// What the holder of each role may call.
 const MAY: [(&str, &[&str]); 9] = [
@@ -165,33 +165,6 @@ const OWN: [&str; 4] = [
     "Access/ListTokens",
     "Access/RevokeToken",
 ];
-
-/// A node whose API needs tokens, and where it listens.
-pub(crate) async fn guarded() -> (Consortium, String) {
-    let mut consortium = Consortium::found(&["acme"]);
-    let listen = reserve_address();
-    let acme = &mut consortium.nodes[0];
-    let api = format!("listen = \"{listen}\"\ntokens = \"tokens.toml\"\nsocket =");
-    acme.edit("node.toml", "socket =", &api);
-    acme.forced = true;
-    acme.start();
-    acme.answers().await;
-    (consortium, format!("http://{listen}"))
-}
-
-pub(crate) fn create(node: &Node, name: &str, more: &[&str]) -> String {
-    let node = node.api();
-    let words = ["token", "create", "--name", name, "--node", &node];
-    let made = said(&[&words[..], more].concat());
-    made["text"].as_str().expect("a token").to_owned()
-}
-
-pub(crate) fn with_token<T>(message: T, token: &str) -> Request<T> {
-    let mut request = Request::new(message);
-    let header = format!("Bearer {token}").parse().expect("plain text");
-    request.metadata_mut().insert("authorization", header);
-    request
-}
 
 /// Calls a method with an empty request, and says how it refuses; `Ok`: it does not, or for another reason.
 async fn call(channel: &Channel, method: &str, token: Option<&str>) -> Result<(), Status> {

@@ -5,12 +5,12 @@ use std::path::PathBuf;
 use serde_json::json;
 
 use super::{CUSTOMER, FLAG, ID, OTHER_ID, PHONE, cli, found, lock, policy, register};
-use crate::api::tokens::create;
-use crate::decisions::approvals::owner;
 use crate::eventually;
 use crate::importing::person;
+use crate::support::approvals::owner;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::word;
+use crate::support::tokens::create;
 
 const OTHER_CUSTOMER: &str = "C-2,,932682198501010017,";
 

@@ -4,9 +4,9 @@ use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
 use super::{FLAG, assert_applies, attempt, cli, lock, policy, register};
-use crate::operations::doctor::doctor_output;
-use crate::storage::backups::{back_up, restored};
+use crate::support::backups::{back_up, restored};
 use crate::support::consortium::Consortium;
+use crate::support::doctor::doctor_output;
 use crate::support::node::{Node, program};
 
 fn set_country(node: &Node, code: &str) {

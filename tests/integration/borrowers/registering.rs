@@ -5,10 +5,10 @@ use interlock_wire::v1::{self, Measure};
 use super::{
     ID, OTHER_ID, assert_applies, attempt, cli, lift, lock, policy, set_override, streams, watch,
 };
-use crate::operations::stepped_clock::step;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{CommandOutput, word};
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const C1: &str = "--customer C-1";
 const OLD: &str = "--passport USA910239248";
@@ -211,7 +211,7 @@ async fn an_added_document_loses_its_lock_only_with_a_warning_and_never_under_fo
     {
         let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
         if four_eyes {
-            crate::decisions::approvals::require_two(&consortium.nodes[0]);
+            crate::support::approvals::require_two(&consortium.nodes[0]);
         }
         let consortium = consortium.run(2).await;
         let acme = &consortium.nodes[0];
@@ -352,7 +352,7 @@ async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
 #[tokio::test]
 async fn under_four_eyes_a_swap_warns_until_each_override_is_set_again() {
     let consortium = Consortium::found_with(&["acme"], &policy());
-    crate::decisions::approvals::require_two(&consortium.nodes[0]);
+    crate::support::approvals::require_two(&consortium.nodes[0]);
     let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
     let overrides = [(C1, "LOCK"), ("--customer C-2", "FREEZE")];

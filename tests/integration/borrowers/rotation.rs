@@ -8,8 +8,8 @@ use super::{
     CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
     lift, lock, policy, register, set_override, watch,
 };
-use crate::api::json::{JSON, at_socket};
 use crate::governance::peppers::rotate;
+use crate::support::curl::{JSON, at_socket};
 use crate::support::governed::word;
 use crate::support::node::{Node, program};
 

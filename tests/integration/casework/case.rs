@@ -6,9 +6,9 @@ use interlock_wire::v1::{self, IdType, Measure};
 use tonic::Code;
 
 use super::Lender;
-use crate::api::tokens::{create, with_token};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
+use crate::support::tokens::{create, with_token};
 
 const ANN: &str = "--id-number 11010519491231002X";
 const BOB: &str = "--id-number 999999199001010016";

@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 use super::{Lender, SAMPLE};
 use crate::eventually;
-use crate::privacy::audit_log::{cli, json};
-use crate::replication::flooding::metric;
+use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 

@@ -6,11 +6,11 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, Measure, Outcome};
 
 use super::Lender;
-use crate::api::tokens::{create, with_token};
-use crate::privacy::audit_log::cli;
 use crate::support::calls::{flag, raising, tag};
+use crate::support::commands::cli;
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
+use crate::support::tokens::{create, with_token};
 
 const LOG: &str = "[lookups]\nlog = \"lookups\"";
 const CUSTOMERS: &str = "reference,device\nC-1,device-1\nC-2,device-2\nC-3,device-3\n";

@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 use tonic::Code;
 
 use super::Lender;
-use crate::privacy::audit_log::cli;
 use crate::support::calls::{flag, tag};
+use crate::support::commands::cli;
 use crate::support::consortium::Consortium;
 
 fn column(list: &Value, name: &str) -> Value {

@@ -11,10 +11,10 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::Value;
 use tonic::transport::Channel;
 
-use crate::operations::stepped_clock::step;
-use crate::privacy::audit_log::{cli, json};
+use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const SAMPLE: &str = include_str!("../../../node-config/policy.toml");
 

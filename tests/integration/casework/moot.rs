@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::Lender;
 use super::copies::{DATES, WHO, overview, report, text};
-use crate::replication::flooding::metric;
+use crate::support::metrics::metric;
 use crate::support::process::reserve_address;
 
 #[tokio::test]

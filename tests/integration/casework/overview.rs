@@ -4,10 +4,10 @@ use interlock_wire::v1::EndedBecause::{Mistake, Upheld};
 use interlock_wire::v1::{self, EndedBecause, Measure};
 
 use super::Lender;
-use crate::api::tokens::{create, with_token};
-use crate::privacy::audit_log::audit_log;
 use crate::support::calls::instant;
+use crate::support::commands::audit_log;
 use crate::support::hostile::reason;
+use crate::support::tokens::{create, with_token};
 
 impl Lender {
     async fn overview(&self) -> v1::GetOverviewResponse {

@@ -9,9 +9,9 @@ use interlock_wire::v1::cluster_client::ClusterClient;
 use tempfile::TempDir;
 use toml_edit::DocumentMut;
 
-use crate::api::json::at_socket;
 use crate::eventually;
 use crate::support::consortium::Consortium;
+use crate::support::curl::at_socket;
 use crate::support::governed::{CommandOutput, say, word};
 use crate::support::node::Node;
 use crate::support::process::{Process, reserve_address};
@@ -298,7 +298,7 @@ impl Cluster {
             std::fs::remove_dir_all(node.path("data")).expect("the store exists");
         }
         let node = &mut self.nodes[first];
-        crate::storage::backups::restored(backup, node, &[]);
+        crate::support::backups::restored(backup, node, &[]);
         assert!(node.refused().await.stderr.contains("--replace"));
         node.offline(&["cluster", "init", "--replace"]).success();
         node.start();

@@ -9,8 +9,8 @@ use super::{
     Backing, POLICY, Rig, about, application, borrower, check, document, found, identifier, report,
     stores, try_check,
 };
-use crate::decisions::approvals::owner;
 use crate::eventually;
+use crate::support::approvals::owner;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::word;
 use crate::support::node::Node;

@@ -3,7 +3,7 @@
 use interlock_wire::v1::{self, IdType};
 
 use super::{Backing, Rig, check, found, identifier, report};
-use crate::decisions::approvals::owner;
+use crate::support::approvals::owner;
 use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]

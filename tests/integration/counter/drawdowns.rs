@@ -19,10 +19,10 @@ use super::{
     Backing, Rig, about, all_sent, application, borrower, check, counts, found, identifier,
     on_both_stores, report,
 };
-use crate::decisions::approvals::owner;
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::program::terminal::{terminal, typing};
+use crate::support::approvals::owner;
 use crate::support::consortium::run;
 use crate::support::hostile::reason;
 use crate::support::node::Node;

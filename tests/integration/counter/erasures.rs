@@ -13,7 +13,7 @@ use super::{Backing, Rig, about, all_sent, check, counts, document, found, repor
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::released::releases::RELEASE_0AC3781C;
-use crate::storage::backups::{back_up, restored};
+use crate::support::backups::{back_up, restored};
 use crate::support::node::Node;
 
 async fn preview(node: &Node, request: v1::PreviewActivityRequest) -> v1::ActivityPreview {

@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, Measure};
 use super::{
     Backing, Rig, all_sent, application, counts, document, found, refusal, report, try_check,
 };
-use crate::decisions::approvals::owner;
+use crate::support::approvals::owner;
 
 async fn outage(backing: Backing) {
     let mut rig = Rig::new(found(2), backing).run().await;

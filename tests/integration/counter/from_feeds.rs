@@ -12,8 +12,8 @@ use super::{
     report, resolve, try_check,
 };
 use crate::importing::{day, person};
-use crate::operations::doctor::doctor_output;
 use crate::support::consortium::run;
+use crate::support::doctor::doctor_output;
 use crate::support::governed::word;
 use crate::support::node::Node;
 

@@ -10,8 +10,8 @@ use super::naming::counts_partial;
 use super::{Backing, Rig, all_sent, check, counts, found};
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::operations::doctor::doctor_output;
-use crate::storage::backups::{back_up, restored, start_from_backup};
+use crate::support::backups::{back_up, restored, start_from_backup};
+use crate::support::doctor::doctor_output;
 use crate::support::governed::word;
 use crate::support::node::Node;
 

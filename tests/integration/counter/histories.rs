@@ -12,9 +12,9 @@ use super::{
     Backing, POLICY, Rig, about, application, borrower, check, counts, document, found,
     on_both_stores, open_disputes, report, resolve, stores, try_check,
 };
-use crate::decisions::approvals::owner;
 use crate::governance::peppers;
 use crate::importing::{day, person};
+use crate::support::approvals::owner;
 use crate::support::consortium::Consortium;
 use crate::support::governed::word;
 use crate::support::node::Node;

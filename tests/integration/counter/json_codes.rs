@@ -4,8 +4,8 @@ use interlock_node::system::clock::now;
 use serde_json::json;
 
 use super::{Backing, Rig, about, found};
-use crate::api::json::{JSON, at_socket};
 use crate::importing::person;
+use crate::support::curl::{JSON, at_socket};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_newer_code_is_unspecified_in_json_and_keeps_its_text() {

@@ -9,7 +9,7 @@ use interlock_record::{Time, hex};
 use super::{Backing, Rig, about, application, check, found, stores, try_check};
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::storage::backups::{back_up, restored};
+use crate::support::backups::{back_up, restored};
 use crate::support::governed::word;
 use crate::support::node::Node;
 

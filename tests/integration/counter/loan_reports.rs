@@ -4,8 +4,8 @@ use interlock_node::system::clock::now;
 use interlock_wire::v1::{self, DiagnosticCode, Outcome};
 
 use super::{Backing, Rig, about, all_sent, check, found, open_disputes, report, resolve};
-use crate::decisions::approvals::owner;
 use crate::importing::{day, person};
+use crate::support::approvals::owner;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_first_report_of_an_unshared_running_loan_warns() {

@@ -11,8 +11,8 @@ use super::{
     Backing, Rig, about, all_sent, check, counts, document, found, open_disputes, report, resolve,
 };
 use crate::eventually;
-use crate::operations::doctor::doctor_output;
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
+use crate::support::doctor::doctor_output;
 use crate::support::node::Node;
 
 pub(super) fn database(rig: &Rig) -> Memory {

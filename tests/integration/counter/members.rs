@@ -28,8 +28,8 @@ use super::{
     open_disputes, refusal, report, write_secret,
 };
 use crate::eventually;
-use crate::operations::doctor::doctor_output;
 use crate::released::releases::RELEASE_2D1D4D7F;
+use crate::support::doctor::doctor_output;
 use crate::support::governed::{SEEN_SOON, all_at};
 
 on_both_stores! {

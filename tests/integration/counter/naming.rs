@@ -14,8 +14,8 @@ use super::{
     Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
 };
 use crate::eventually;
-use crate::operations::doctor::{self, doctor, doctor_output};
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
+use crate::support::doctor::{self, doctor, doctor_output};
 use crate::support::governed::{CommandOutput, alike, all_at, said, say, word};
 use crate::support::node::Node;
 
@@ -214,7 +214,7 @@ async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
     let mut rig = prepared().await;
     name_counter(&rig, "+1d").await;
     assert_eq!(
-        doctoring::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"],
+        doctor::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"],
         "WARNING"
     );
     let fetched = fetch(rig.node(1));

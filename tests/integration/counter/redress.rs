@@ -8,9 +8,9 @@ use super::{
     Backing, Rig, about, application, borrower, check, counts, document, found, on_both_stores,
     open_disputes, report, resolve, try_check,
 };
-use crate::api::tokens::create;
-use crate::decisions::approvals::{owner, pending};
+use crate::support::approvals::{owner, pending};
 use crate::support::node::Node;
+use crate::support::tokens::create;
 
 on_both_stores! {
     ci:

@@ -11,7 +11,7 @@ use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, borrower, counts, document, found, open_disputes};
 use crate::governance::peppers;
-use crate::storage::backups::back_up;
+use crate::support::backups::back_up;
 use crate::support::node::Node;
 
 const ERASED: &str = "erased at the counter";

@@ -9,7 +9,7 @@ use super::losses::{database, erase, has_copied};
 use super::{Backing, Rig, about, all_sent, counts, document, found, open_disputes, report};
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
 use crate::support::governed::word;
 use crate::support::node::Node;
 

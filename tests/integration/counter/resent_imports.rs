@@ -11,7 +11,7 @@ use super::{
 };
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
 use crate::support::governed::word;
 use crate::support::node::Node;
 

@@ -11,9 +11,9 @@ use super::{
     Backing, KEY, Rig, about, all_sent, application, borrower, check, counts, document, found,
     identifier, on_both_stores, open_disputes, refusal, report, resolve, try_check,
 };
-use crate::decisions::approvals::owner;
 use crate::governance::peppers;
 use crate::importing::day;
+use crate::support::approvals::owner;
 use crate::support::node::Node;
 
 on_both_stores! {

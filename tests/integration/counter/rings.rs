@@ -10,8 +10,8 @@ use super::{
     Backing, Rig, about, application, borrower, check, document, found, identifier, on_both_stores,
     open_disputes, report, resolve, try_check,
 };
-use crate::decisions::approvals::owner;
 use crate::eventually;
+use crate::support::approvals::owner;
 use crate::support::node::Node;
 
 on_both_stores! {

@@ -18,11 +18,11 @@ use tempfile::TempDir;
 
 use super::{POLICY, Site, ask, assert_fails, stdout};
 use crate::eventually;
-use crate::operations::doctor::{doctor, found};
 use crate::operations::service_manager::ServiceManager;
-use crate::replication::flooding::{http, metric};
 use crate::support::consortium::Consortium;
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{outcome, say};
+use crate::support::metrics::{http, metric};
 use crate::support::process::Process;
 
 pub(super) const REFERENCE: &str = include_str!("../../../docs/reference/counter.md");

@@ -8,10 +8,10 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::operations::doctor::{doctor, found};
-use crate::replication::flooding::metric;
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{outcome, said, say, word};
+use crate::support::metrics::metric;
 use crate::support::needles::{contains, forms};
 use crate::support::node::{Node, program};
 use crate::support::process::reserve_address;

@@ -1,6 +1,6 @@
 //! How flags become decisions, and what staff do about them.
 
-pub(crate) mod approvals;
+mod approvals;
 mod breaker;
 mod customers;
 pub(crate) mod disputes;

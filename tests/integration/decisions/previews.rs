@@ -5,10 +5,8 @@ use interlock_client::{Client, Error};
 use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity};
 
-use crate::decisions::approvals::{
-    approval, overriding, owner, pending, reason, require_two, staff,
-};
 use crate::decisions::reviews::REVIEWED;
+use crate::support::approvals::{approval, overriding, owner, pending, reason, require_two, staff};
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;

@@ -7,12 +7,12 @@ use serde_json::Value;
 
 use super::SIGNERS;
 use crate::eventually;
-use crate::governance::succession::decides;
-use crate::operations::custody::{hand_over, signer};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::{CommandOutput, said, say, word};
 use crate::support::node::Node;
+use crate::support::signer::{hand_over, signer};
 
 fn rotate(node: &Node, options: &[&str]) -> CommandOutput {
     say(&[

@@ -5,11 +5,11 @@ use serde_json::json;
 
 use super::{MEMBERS, SIGNERS};
 use crate::eventually;
-use crate::governance::succession::decides;
 use crate::released::releases::RELEASE_C1959F6;
-use crate::storage::backups::reports_admit_loss;
+use crate::support::backups::reports_admit_loss;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::{all_at, said, word};
 use crate::support::hostile::reason;
 use crate::support::node::program;

@@ -7,9 +7,9 @@ use interlock_wire::peer::{FetchChartersResponse, OfferChartersRequest};
 use interlock_wire::v1::{DecisionChange, Measure, Severity};
 
 use crate::eventually;
-use crate::governance::succession::all_decide;
 use crate::support::calls::{flag, instant, tag};
 use crate::support::consortium::{Consortium, POLICY, run};
+use crate::support::decisions::all_decide;
 use crate::support::governed::{alike, all_at, apply_signed, said, say, word};
 use crate::support::hostile::reason;
 use crate::support::node::Node;
@@ -66,7 +66,7 @@ async fn a_policy_that_a_quorum_signed_is_in_force_everywhere_at_one_instant() {
         shown["versions"][1]["signed"],
         serde_json::json!(["acme", "bolt", "dune"])
     );
-    let text = crate::privacy::audit_log::cli(acme, "", "charter show").expect("it has one");
+    let text = crate::support::commands::cli(acme, "", "charter show").expect("it has one");
     assert!(!text.contains("the consortium's id"), "{text}");
 }
 

@@ -9,7 +9,7 @@ use interlock_store::Store;
 use interlock_trials::consortium::{self as generated, governance_key};
 
 use crate::importing::person;
-use crate::storage::backups::restored;
+use crate::support::backups::restored;
 use crate::support::consortium::{Consortium, POLICY};
 use crate::support::governed::{say, word};
 use crate::support::node::Node;

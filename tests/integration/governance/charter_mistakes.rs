@@ -1,8 +1,8 @@
 //! Mistakes in changing the charter: a wrong policy that is still pending, and a late replacement.
 
-use crate::replication::flooding::metric;
 use crate::support::consortium::{Consortium, POLICY, run};
 use crate::support::governed::{said, say, word};
+use crate::support::metrics::metric;
 use crate::support::process::reserve_address;
 
 #[tokio::test]

@@ -10,14 +10,14 @@ use interlock_node::transport::Dial as _;
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::{peer, v1};
 
-use crate::decisions::approvals::{owner, reason, staff};
 use crate::eventually;
-use crate::replication::flooding::metric;
 use crate::replication::undialable::hide;
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::approvals::{owner, reason, staff};
+use crate::support::backups::{back_up, start_from_backup};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::all_at;
 use crate::support::hostile;
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 

@@ -10,6 +10,6 @@ mod new_members;
 mod newer_rules;
 pub(crate) mod peppers;
 pub(crate) mod protection;
-pub(crate) mod succession;
+mod succession;
 mod suspension;
 mod trustee;

@@ -9,11 +9,11 @@ use interlock_wire::v1::{ApplyCharterRequest, Measure, Severity};
 use serde_json::Value;
 
 use crate::eventually;
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{said, say, word};
 use crate::support::hostile::reason;
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 

@@ -5,8 +5,8 @@ use std::fs;
 use serde_json::Value;
 
 use crate::eventually;
-use crate::operations::doctor::doctor_output;
 use crate::support::consortium::Consortium;
+use crate::support::doctor::doctor_output;
 use crate::support::governed::{CommandOutput, outcome, said, say, word};
 use crate::support::node::{Node, program};
 

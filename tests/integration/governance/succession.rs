@@ -6,31 +6,10 @@ use interlock_wire::v1::{Measure, Severity};
 use crate::eventually;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::{SEEN_SOON, alike, all_at, reach, said};
 use crate::support::hostile::{feed, harm, record, records};
 use crate::support::node::Node;
-
-/// Waits until a node's decision on a subject is this measure.
-pub(crate) async fn decides(node: &Node, number: u8, measure: Measure) {
-    eventually(&format!("{} comes to {measure:?}", node.name), async || {
-        let announced = node.decision(tag(number)).await.announced();
-        (announced == measure)
-            .then_some(())
-            .ok_or_else(|| format!("{announced:?}"))
-    })
-    .await;
-}
-
-/// As [`decides`], for each of these nodes.
-pub(crate) async fn all_decide(
-    nodes: impl IntoIterator<Item = &Node>,
-    number: u8,
-    measure: Measure,
-) {
-    for node in nodes {
-        decides(node, number, measure).await;
-    }
-}
 
 /// Waits until nothing goes either way between a node and a member.
 pub(crate) async fn parted(node: &Node, member: &str) {

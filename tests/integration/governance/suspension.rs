@@ -5,9 +5,10 @@ use interlock_record::SealContext;
 use interlock_wire::v1::{self, Measure, Severity};
 
 use crate::eventually;
-use crate::governance::succession::{decides, head_of, parted};
+use crate::governance::succession::{head_of, parted};
 use crate::support::calls::{flag, raising, subject, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::{SEEN_SOON, alike, all_at, said};
 use crate::support::hostile::{feed, harm, reason, record, records};
 use crate::support::node::Node;

@@ -5,17 +5,17 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::{Value, json};
 
-use crate::api::tokens::create;
-use crate::decisions::approvals::{by, owner};
 use crate::eventually;
-use crate::governance::succession::{all_decide, decides};
 use crate::importing::{day, person};
+use crate::support::approvals::{by, owner};
 use crate::support::calls::{flag, raising, tag};
 use crate::support::console_session::ConsoleSession;
 use crate::support::consortium::{Consortium, run};
+use crate::support::decisions::{all_decide, decides};
 use crate::support::governed::{SEEN_SOON, alike, all_at, word};
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
+use crate::support::tokens::create;
 
 const POLICY: &str = include_str!("../../../clients/test-policy.toml");
 const OVERDUE: &str = "OVERDUE --days-overdue 65 --applied-measure LOCK";

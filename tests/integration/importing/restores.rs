@@ -3,7 +3,7 @@
 use interlock_node::system::clock::now;
 
 use super::{LIST, POLICY, counts, import, person};
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
 use crate::support::consortium::Consortium;
 
 const HEADER: &str = "loan,id_number,status,days_overdue";

@@ -190,7 +190,7 @@ impl<'a> Cluster<'a> {
         self.clerks.insert(lender, BTreeMap::new());
         self.restart(&[lender], 1).await;
         let create = |name| {
-            crate::api::tokens::create(
+            crate::support::tokens::create(
                 &self.nodes[lender as usize],
                 name,
                 &["--role", "review,lookup"],
@@ -218,7 +218,7 @@ impl<'a> Cluster<'a> {
         self.restart(&[lender], 1).await;
         let roles = "--role=lookup,watch,flag,apply,dispute,review,govern";
         let create = |name| {
-            let token = crate::api::tokens::create(
+            let token = crate::support::tokens::create(
                 &self.nodes[lender as usize],
                 name,
                 &[roles, "--backend"],

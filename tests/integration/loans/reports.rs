@@ -4,11 +4,11 @@ use interlock_engine::ledger::loan_key;
 use serde_json::{Value, json};
 
 use crate::eventually;
-use crate::operations::stepped_clock::step;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, said, say, word};
 use crate::support::needles::{contains, files};
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 pub(crate) const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ID: &str = "--id-number 11010519491231002X";

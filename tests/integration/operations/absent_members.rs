@@ -3,10 +3,10 @@
 use interlock_wire::v1::{Absence, Severity};
 
 use crate::eventually;
-use crate::operations::doctor::{doctor, found};
 use crate::program::terminal::{terminal, typing};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{SEEN_SOON, all_at, said, word};
 
 #[tokio::test]

@@ -7,9 +7,9 @@ use interlock_wire::v1::{DecisionChange::Applied, Measure, Severity};
 use crate::decisions::disputes::dispute;
 use crate::decisions::reviews::REVIEWED;
 use crate::eventually;
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::metrics::metric;
 use crate::support::process::reserve_address;
 
 fn seconds(at: Time) -> i64 {

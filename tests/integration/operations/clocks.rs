@@ -9,10 +9,10 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
 use crate::eventually;
-use crate::operations::stepped_clock::step;
 use crate::support::calls::{flag, instant, raising, subject, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 /// In µs.
 const HOUR: i64 = 3_600_000_000;

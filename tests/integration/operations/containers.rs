@@ -2,12 +2,12 @@
 
 use std::process::Command;
 
-use crate::api::tokens::create;
-use crate::operations::doctor::NOBODY;
-use crate::privacy::audit_log::cli;
+use crate::support::commands::cli;
 use crate::support::consortium::Consortium;
+use crate::support::doctor::NOBODY;
 use crate::support::node::{Node, program, unprivileged_program};
 use crate::support::process::Process;
+use crate::support::tokens::create;
 
 const VARIABLES: [(&str, &str); 7] = [
     ("INTERLOCK__ALLOW_GROUP_SECRETS", "true"),

@@ -4,7 +4,7 @@
 use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Command;
 
 use interlock_wire::v1::ClockState;
 use serde_json::Value;
@@ -12,68 +12,16 @@ use serde_json::Value;
 use crate::eventually;
 use crate::operations::clocks::{clock_is, set_clock};
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{NOBODY, all_findings, check, config, doctor, found, text};
 use crate::support::node::{Node, program, unprivileged_program};
 
-/// A user that owns nothing here.
-pub(crate) const NOBODY: u32 = 65_534;
 const CONTACT: &str = "borrower_contact = \"help@acme.example\"\n";
-
-fn text(bytes: &[u8]) -> String {
-    String::from_utf8(bytes.to_vec()).expect("text")
-}
-
-fn config(node: &Node) -> String {
-    node.path("node.toml").display().to_string()
-}
-
-/// What the doctor says is wrong or worth a look, and its exit code.
-pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
-    let (code, mut findings) = all_findings(node);
-    // The tests' nodes have no look-up log.
-    findings.retain(|finding| finding["check"] != "LOOKUP_LOG");
-    (code, findings)
-}
-
-/// The exit code and the JSON lines of `doctor`, including its notes.
-pub(crate) fn doctor_output(node: &Node) -> (Option<i32>, String) {
-    let output = program()
-        .args(["doctor", "--config", &config(node), "-o", "json"])
-        .output();
-    let output = output.expect("the program starts");
-    (output.status.code(), text(&output.stdout))
-}
-
-fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
-    let (code, lines) = doctor_output(node);
-    let findings = lines
-        .lines()
-        .map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-    // Disks and limits are those of the machine that runs the tests.
-    let of_the_node = |finding: &Value| {
-        let check = finding["check"].as_str().unwrap_or_default();
-        let is_bad = ["WRONG", "WARNING"].contains(&finding["state"].as_str().unwrap_or_default());
-        // Most tests have a few lone nodes without a counter. `protection.rs` tests those warnings.
-        let is_expected = ["STACKING", "LONE_NODE", "ACTIVITY"].contains(&check);
-        is_bad && !is_expected && !check.starts_with("DISK") && check != "OPEN_FILES"
-    };
-    (code, findings.filter(of_the_node).collect())
-}
 
 fn checks(findings: &[Value]) -> Vec<&str> {
     findings
         .iter()
         .map(|finding| finding["check"].as_str().expect("text"))
         .collect()
-}
-
-/// The finding of this name, which is there once.
-pub(crate) fn found<'a>(findings: &'a [Value], check: &str) -> &'a Value {
-    let all: Vec<_> = findings
-        .iter()
-        .filter(|finding| finding["check"] == check)
-        .collect();
-    assert_eq!(all.len(), 1, "{check}: {findings:?}");
-    all[0]
 }
 
 /// Pastes what a finding says into a shell.
@@ -96,13 +44,6 @@ fn paste(finding: &Value) -> String {
 
 fn is_root(directory: &Path) -> bool {
     std::fs::metadata(directory).expect("it is there").uid() == 0
-}
-
-fn check(node: &Node) -> Output {
-    let command = program()
-        .args(["node", "run", "--check", "--config", &config(node)])
-        .output();
-    command.expect("the program starts")
 }
 
 #[tokio::test]
@@ -366,7 +307,7 @@ const MISTAKES: &[Mistake] = &[
         "a signer's socket that is a file",
         "signer.socket: expected a socket",
         |_, node| {
-            crate::operations::custody::hand_over(node, "socket = \"held.key\"");
+            crate::support::signer::hand_over(node, "socket = \"held.key\"");
         },
     ),
     (
@@ -414,7 +355,7 @@ async fn the_check_finds_what_a_start_would() {
 #[tokio::test]
 async fn the_directory_of_what_was_signed_last_is_made_with_its_mode() {
     let mut consortium = Consortium::found(&["acme"]);
-    let signer = crate::operations::custody::signer(&consortium, &consortium.nodes[0]);
+    let signer = crate::support::signer::signer(&consortium, &consortium.nodes[0]);
     let acme = &consortium.nodes[0];
     std::fs::rename(acme.path("feed.key"), acme.path("held.key")).expect("it is ours");
     let program = program().get_program().to_string_lossy().into_owned();

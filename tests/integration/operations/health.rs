@@ -11,17 +11,17 @@ use rcgen::{
 use serde_json::Value;
 
 use crate::api::tls::{Authority, install};
-use crate::api::tokens::create;
 use crate::eventually;
-use crate::operations::custody::{encrypt, hand_over, start_signer};
-use crate::operations::doctor::{doctor_output, found};
-use crate::replication::flooding::metric;
 use crate::sso::issuer::Issuer;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
+use crate::support::doctor::{doctor_output, found};
 use crate::support::governed::word;
+use crate::support::metrics::metric;
 use crate::support::node::{Node, program};
 use crate::support::process::reserve_address;
+use crate::support::signer::{encrypt, hand_over, start_signer};
+use crate::support::tokens::create;
 
 const SOCKET: &str = "socket = \"signer.sock\"";
 

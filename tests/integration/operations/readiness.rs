@@ -4,12 +4,12 @@ use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use rustix::process::Signal;
 use serde_json::json;
 
-use crate::api::json::at_socket;
 use crate::eventually;
-use crate::governance::succession::decides;
 use crate::operations::clocks::serves;
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
+use crate::support::curl::at_socket;
+use crate::support::decisions::decides;
 use crate::support::governed::{said, say};
 use crate::support::node::Node;
 

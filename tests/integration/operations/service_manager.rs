@@ -11,11 +11,11 @@ use std::sync::{Arc, Mutex};
 use interlock_wire::v1::Severity;
 use tokio::sync::mpsc;
 
-use crate::operations::custody::{hand_over, signer, start_signer};
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
+use crate::support::signer::{hand_over, signer, start_signer};
 use crate::{eventually, soon};
 
 /// Reads what nodes send, in a thread, as systemd does: a node must not have to wait for the test.

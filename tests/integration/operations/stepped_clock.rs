@@ -1,31 +1,12 @@
 //! A clock that stands still until it is stepped: for plays and tests, and for nothing else.
 
-use interlock_wire::v1;
-use interlock_wire::v1::stepping_client::SteppingClient;
-use interlock_wire::{time, timestamp};
+use interlock_wire::{time, v1};
 use tonic::Code;
-use tonic::transport::Endpoint;
 
 use crate::support::consortium::Consortium;
-use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const START: &str = "2026-03-01T00:00:00Z";
-
-pub(crate) async fn step(node: &Node, to: &str) -> Result<(), tonic::Status> {
-    let channel = Endpoint::from_shared(node.api())
-        .expect("an address")
-        .connect()
-        .await;
-    let mut client = SteppingClient::new(channel.expect("it answers"));
-    let to = Some(timestamp(to.parse().expect("a time")));
-    client
-        .step(v1::StepRequest {
-            to,
-            after: Vec::new(),
-        })
-        .await
-        .map(|_| ())
-}
 
 #[tokio::test]
 async fn time_stands_until_it_is_stepped_and_never_goes_back() {

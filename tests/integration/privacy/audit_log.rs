@@ -1,42 +1,10 @@
 //! Sensitive actions reach the audit log whether or not the request names a person.
 
-use interlock_wire::v1::{self, Severity};
+use interlock_wire::v1::Severity;
 
-use crate::api::tokens::{create, guarded};
 use crate::support::calls::{flag, tag};
-use crate::support::node::{Node, program};
-
-/// Runs a command, with a token unless that is empty. Returns its output or its error message.
-pub(crate) fn cli(node: &Node, token: &str, line: &str) -> Result<String, String> {
-    let mut command = program();
-    command
-        .args(line.split_whitespace())
-        .current_dir(&node.home)
-        .env("INTERLOCK_NODE", node.api());
-    command.envs((!token.is_empty()).then_some(("INTERLOCK_TOKEN", token)));
-    let output = command.output().expect("the program starts");
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    if output.status.success() {
-        Ok(text(&output.stdout))
-    } else {
-        Err(text(&output.stderr))
-    }
-}
-
-/// The JSON output of a command that must succeed.
-#[track_caller]
-pub(crate) fn json(node: &Node, line: &str) -> serde_json::Value {
-    serde_json::from_str(&cli(node, "", &format!("-o json {line}")).expect(line)).expect(line)
-}
-
-pub(crate) async fn audit_log(node: &Node) -> Vec<v1::AuditEntry> {
-    let log = node
-        .review()
-        .await
-        .list_audit(v1::ListAuditRequest::default())
-        .await;
-    log.expect("the node answers").into_inner().entries
-}
+use crate::support::commands::{audit_log, cli};
+use crate::support::tokens::{create, guarded};
 
 #[tokio::test]
 async fn actions_without_a_person_are_audited_under_the_account() {

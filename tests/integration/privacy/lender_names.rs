@@ -3,14 +3,14 @@
 use interlock_record::hex;
 use interlock_wire::v1::{self, Severity};
 
-use crate::api::tokens::create;
 use crate::eventually;
 use crate::loans::applications::{check, policy};
-use crate::privacy::audit_log::{audit_log, cli};
 use crate::support::calls::{flag, subject, tag};
+use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::process::reserve_address;
+use crate::support::tokens::create;
 
 #[tokio::test]
 async fn the_journal_does_not_name_who_resolves_or_withdraws_an_application() {

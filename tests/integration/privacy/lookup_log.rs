@@ -10,13 +10,13 @@ use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 use tonic_types::StatusExt as _;
 
-use crate::api::tokens::{create, with_token};
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::say;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
+use crate::support::tokens::{create, with_token};
 
 /// A node that logs look-ups, and its address for holders of tokens.
 async fn logging(settings: &str) -> (Consortium, String) {

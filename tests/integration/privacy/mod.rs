@@ -1,6 +1,6 @@
 //! What must not leak, and the logs of who saw or did what.
 
-pub(crate) mod audit_log;
+mod audit_log;
 mod canaries;
 mod lender_names;
 mod lookup_log;

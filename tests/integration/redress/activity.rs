@@ -3,8 +3,8 @@
 use interlock_wire::v1;
 
 use super::{Lender, WHO};
-use crate::decisions::approvals::owner;
 use crate::program::terminal::{terminal, typing};
+use crate::support::approvals::owner;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dispute_as_repaid_points_to_the_flags_that_stay() {

@@ -10,9 +10,9 @@ mod streams;
 
 use serde_json::Value;
 
-use crate::operations::stepped_clock::step;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, say, word};
+use crate::support::stepped_clock::step;
 
 const SAMPLE: &str = include_str!("../../../node-config/policy.toml");
 const WHO: &str = "--id-number 11010519491231002X";

@@ -2,9 +2,9 @@
 
 use super::{Lender, SAMPLE, WHO};
 use crate::eventually;
-use crate::operations::stepped_clock::step;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{say, word};
+use crate::support::stepped_clock::step;
 
 const INVITATION: &[&str] = &["How to dispute", "如何提出异议"];
 

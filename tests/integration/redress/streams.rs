@@ -4,7 +4,7 @@ use interlock_client::{IdType, identifier};
 use interlock_wire::v1::{self, Measure, WatchDecisionsRequest};
 
 use super::{Lender, WHO};
-use crate::decisions::approvals::owner;
+use crate::support::approvals::owner;
 
 #[tokio::test]
 async fn no_stream_keeps_a_measure_that_was_lifted_ahead_of_the_clock() {

@@ -15,7 +15,7 @@ use super::pending_changes::approve;
 use super::releases::EXTENDED_42095E34;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::privacy::audit_log::cli;
+use crate::support::commands::cli;
 use crate::support::node::{Node, PROGRAM};
 
 /// Each case's running loans at the counter, before and after coil continues its work.

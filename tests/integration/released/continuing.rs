@@ -13,9 +13,9 @@ use serde_json::{Value, json};
 use super::fixture::{MEMBERS, Released};
 use super::releases::EXTENDED_2D1D4D7F;
 use crate::eventually;
-use crate::operations::stepped_clock::step;
-use crate::privacy::audit_log::cli;
+use crate::support::commands::cli;
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 /// Every feature of a store but an unfinished recall and membership of a cluster.
 const SINGLE_NODE_FORMAT: u32 = 448;

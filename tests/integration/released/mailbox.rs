@@ -1,8 +1,8 @@
 //! Charter drafts beside nodes of releases before 0.4.0, which have no mailbox.
 
 use super::releases::{Release, test_each_release};
-use crate::decisions::approvals::owner;
 use crate::governance::mailbox::{Proposal, await_list, await_signers};
+use crate::support::approvals::owner;
 use crate::support::consortium::Consortium;
 
 test_each_release!(programs_0_2_and_0_3: a_rollback_hides_a_draft_and_an_upgrade_brings_it_back);

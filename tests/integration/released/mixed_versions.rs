@@ -9,9 +9,9 @@ use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, subject};
 use super::releases::{Release, test_each_release};
 use crate::eventually;
-use crate::operations::doctor::doctor;
 use crate::operations::health::finding;
 use crate::replication::undialable::hide;
+use crate::support::doctor::doctor;
 use crate::support::node::{program, program_at};
 use crate::support::process::reserve_address;
 

@@ -11,9 +11,9 @@ use super::fixture::Released;
 use super::releases::EXTENDED_0AC3781C;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::operations::stepped_clock::step;
-use crate::privacy::audit_log::cli;
+use crate::support::commands::cli;
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const LOOKUP: &str = "lookup --attributes --allow-unknown-activity";
 /// A command about a borrower, and a field of its answer.

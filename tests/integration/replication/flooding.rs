@@ -12,6 +12,7 @@ use crate::eventually;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::hostile::{Stream, feed, harm, reason, record, records};
+use crate::support::metrics::{http, metric};
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 
@@ -30,29 +31,6 @@ pub(crate) async fn besieged() -> (Consortium, String) {
     }
     consortium.connected(2).await;
     (consortium, metrics)
-}
-
-/// What an HTTP server answers: status line and headers, and the body.
-pub(crate) async fn http(address: &str, request: &str) -> (String, String) {
-    let mut stream = TcpStream::connect(address).await.expect("it listens");
-    let request = format!("{request} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-    stream
-        .write_all(request.as_bytes())
-        .await
-        .expect("it is sent");
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await.expect("text");
-    let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
-    (head.to_owned(), body.to_owned())
-}
-
-pub(crate) async fn metric(address: &str, name: &str) -> Option<String> {
-    let (_, body) = http(address, "GET /metrics").await;
-    let line = body
-        .lines()
-        .find(|line| line.starts_with(&format!("{name} ")));
-    line.and_then(|line| line.split(' ').nth(1))
-        .map(str::to_owned)
 }
 
 /// What `interlock node peers -o json` says of a member.

@@ -4,9 +4,9 @@ use std::process::Command;
 
 use interlock_wire::v1::{Measure, Severity};
 
-use crate::governance::succession::decides;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::node::Node;
 
 /// The default of a consortium with a hundred members.

@@ -7,11 +7,11 @@ use interlock_wire::peer::{self, push_frame};
 use interlock_wire::v1::Measure;
 
 use crate::eventually;
-use crate::replication::flooding::metric;
 use crate::support::calls::tag;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::said;
 use crate::support::hostile::{Stream, feed, harm_observed, record, records};
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 
 /// Mallory's feed, as it writes it.

@@ -1,6 +1,6 @@
 //! Records between nodes, including those of faulty and hostile members.
 
-pub(crate) mod flooding;
+mod flooding;
 mod fork_recovery;
 mod forks;
 mod lateness;

@@ -3,12 +3,12 @@
 use interlock_wire::v1::{DegradedReason, DiagnosticCode, Severity};
 
 use crate::eventually;
-use crate::operations::stepped_clock::step;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{alike, said};
 use crate::support::hostile::{Mask, feed, reason};
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const MEMBERS: [&str; 3] = ["acme", "bolt", "cato"];
 

@@ -4,9 +4,9 @@ use interlock_test_support::relay::Relay;
 use interlock_wire::v1::{self, Severity};
 
 use crate::eventually;
-use crate::operations::doctor::{doctor, found};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{alike, all_at, said};
 use crate::support::node::Node;
 use crate::support::process::reserve_address;

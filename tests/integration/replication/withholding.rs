@@ -18,9 +18,9 @@ use tokio_stream::{Stream as Values, StreamExt as _};
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::eventually;
-use crate::governance::succession::decides;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::said;
 use crate::support::hostile::{Stream, feed, harm, record, records};
 use crate::support::node::Node;

@@ -7,10 +7,10 @@ use interlock_wire::v1;
 use serde_json::{Value, json};
 
 use super::{ANN, BOB, fields, flag, found, register, text};
-use crate::api::tokens::{create, guarded};
-use crate::privacy::audit_log::{audit_log, cli};
+use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, program};
+use crate::support::tokens::{create, guarded};
 
 fn rows(node: &Node, line: &str) -> Value {
     let lines = text(node, &format!("-o json export {line}"));

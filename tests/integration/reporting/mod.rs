@@ -8,7 +8,7 @@ mod stale_loans;
 
 use serde_json::Value;
 
-use crate::privacy::audit_log::{cli, json};
+use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 

@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::{ANN, BOB, fields, flag, found, json, register, text};
-use crate::operations::stepped_clock::step;
-use crate::privacy::audit_log::cli;
+use crate::support::commands::cli;
+use crate::support::stepped_clock::step;
 
 #[tokio::test]
 async fn each_event_is_in_its_month_of_the_nodes_time_zone() {

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{ANN, BOB, fields, flag, found, json, register, text};
-use crate::privacy::audit_log::audit_log;
+use crate::support::commands::audit_log;
 
 const PHONE: &str = "--phone 13912345678";
 

@@ -8,10 +8,10 @@ use prost_types::Timestamp;
 
 use super::{fields, flag, found, json, register, text};
 use crate::importing::person;
-use crate::operations::stepped_clock::step;
-use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::backups::{back_up, start_from_backup};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 /// A time on a day such as `01-31`. It cannot be taken for a whole date.
 fn at(day: &str) -> String {

@@ -4,13 +4,13 @@ use interlock_record::{Span, Time};
 use serde_json::Value;
 
 use crate::eventually;
-use crate::operations::doctor::{doctor, doctor_output};
-use crate::operations::stepped_clock::step;
-use crate::replication::flooding::metric;
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{doctor, doctor_output};
 use crate::support::governed::say;
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
+use crate::support::stepped_clock::step;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK";

@@ -9,11 +9,11 @@ use serde_json::{Value, json};
 use super::imports::LIST;
 use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
-use crate::decisions::approvals::{by, owner};
 use crate::importing::person;
-use crate::operations::doctor::doctor;
 use crate::program::terminal::{terminal, typing};
 use crate::sso::issuer::Issuer;
+use crate::support::approvals::{by, owner};
+use crate::support::doctor::doctor;
 
 /// One such flag freezes, and those of two lenders lock.
 pub(super) const RAISE: &str =
@@ -438,7 +438,7 @@ async fn a_governor_sees_the_effect_of_a_release_but_not_which_customers_exist()
     let mut office = Office::open("").await;
     for (name, roles) in [("wang", "--role=govern,lookup"), ("li", "--role=govern")] {
         let token =
-            crate::api::tokens::create(office.acme(), &format!("{name}-governor"), &[roles]);
+            crate::support::tokens::create(office.acme(), &format!("{name}-governor"), &[roles]);
         office.tokens.insert(name, token);
     }
     office.bolt_flags_ann().await;

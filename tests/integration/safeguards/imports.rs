@@ -11,9 +11,9 @@ use sha2::{Digest as _, Sha256};
 
 use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
-use crate::decisions::approvals::{pending, reason};
 use crate::importing::person;
 use crate::program::terminal::{terminal, typing};
+use crate::support::approvals::{pending, reason};
 
 pub(super) const LIST: &str =
     "loan import list.csv --as-of DAY --applied-measure LOCK --why monthly";

@@ -8,8 +8,8 @@ use interlock_wire::methods::{Audit, Callers, Effect, Method};
 use interlock_wire::v1;
 
 use super::{ANN, BOB, Office, PENDING, STRICT};
-use crate::decisions::approvals::{pending, reason};
 use crate::eventually;
+use crate::support::approvals::{pending, reason};
 use crate::support::calls::{flag, tag};
 
 /// These change no flag, no customer and no manual action. They are audited whoever calls them.

@@ -13,11 +13,11 @@ use interlock_client::Client;
 use interlock_wire::v1;
 use serde_json::Value;
 
-use crate::api::tokens::create;
-use crate::decisions::approvals::owner;
+use crate::support::approvals::owner;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{CommandOutput, outcome};
 use crate::support::node::{Node, program};
+use crate::support::tokens::create;
 
 const ANN: &str = "11010519491231002X";
 const BOB: &str = "999999199001010016";
@@ -167,7 +167,7 @@ impl Office {
     }
 
     async fn decision(&self, id_number: &str) -> v1::SubjectDecision {
-        let borrower = Some(crate::decisions::approvals::by(
+        let borrower = Some(crate::support::approvals::by(
             v1::IdType::IdNumber,
             id_number,
         ));
@@ -267,7 +267,7 @@ async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction()
     request.customers[0]
         .identifiers
         .append(&mut methods::customer("", BOB, "").customers[0].identifiers);
-    let id = crate::decisions::approvals::pending(office.client("li").call(&request).await);
+    let id = crate::support::approvals::pending(office.client("li").call(&request).await);
     let item = &office.done("wang", &format!("review approvals {id}"))["approvals"][0]["change"]["items"]
         [0];
     assert_eq!(item["added_identifiers"], serde_json::json!(["ID_NUMBER"]));

@@ -63,7 +63,7 @@ async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited
 async fn a_plan_that_was_hidden_from_the_importer_is_not_shown_as_harmless() {
     let mut office = Office::open(STRICT).await;
     let token =
-        crate::api::tokens::create(office.acme(), "clerk", &["--role=flag", "--person=李娜"]);
+        crate::support::tokens::create(office.acme(), "clerk", &["--role=flag", "--person=李娜"]);
     office.tokens.insert("li", token);
     office.write(
         "list.csv",

@@ -224,7 +224,7 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
     for person in [ANN, BOB] {
         assert_eq!(office.announced(person).await, Measure::Freeze);
     }
-    let borrower = Some(crate::decisions::approvals::by(v1::IdType::IdNumber, ANN));
+    let borrower = Some(crate::support::approvals::by(v1::IdType::IdNumber, ANN));
     let explained = office
         .client("li")
         .call(&v1::ExplainRequest {
@@ -250,7 +250,7 @@ async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
     assert_has(&warning.to_string(), &["MEASURE_INTERRUPTED"]);
     office.tokens.insert(
         "blind",
-        crate::api::tokens::create(office.acme(), "blind", &["--role=flag"]),
+        crate::support::tokens::create(office.acme(), "blind", &["--role=flag"]),
     );
     let hidden = &office.done("blind", &format!("{RESTORE} --dry-run"))["effect"];
     assert_eq!(hidden["warnings"], serde_json::json!([]));

@@ -7,14 +7,14 @@ use interlock_client::{Client, Options};
 use interlock_wire::v1::{self, Role};
 use serde_json::json;
 
-use crate::api::json::curl;
-use crate::api::tokens::{create, with_token};
 use crate::eventually;
-use crate::privacy::audit_log::{audit_log, cli};
+use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
+use crate::support::curl::curl;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
+use crate::support::tokens::{create, with_token};
 use issuer::{ISSUER, Issuer, now};
 
 pub(crate) const OVERRIDE: &str =

@@ -6,7 +6,7 @@ use std::process::Output;
 
 use interlock_wire::v1::Severity;
 
-use crate::storage::backups::{back_up, restored};
+use crate::support::backups::{back_up, restored};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, PROGRAM, program_at};
@@ -68,7 +68,7 @@ mod ci {
         for directory in [&logs, &keys] {
             fs::create_dir_all(directory).expect("the directory is writable");
         }
-        crate::api::tokens::create(acme, "backend", &["--role", "lookup"]);
+        crate::support::tokens::create(acme, "backend", &["--role", "lookup"]);
         assert!(
             !run_job(acme).status.success(),
             "a new disk lacks copy-enabled"

@@ -1,50 +1,18 @@
 //! A backup of a running node makes a node again that knows what it knew and then catches up.
 
-use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
-use interlock_wire::v1::{self, DecisionChange::Effective, Measure, Severity};
+use interlock_wire::v1::DecisionChange::Effective;
+use interlock_wire::v1::{self, Measure, Severity};
 use sha2::Digest as _;
 
 use crate::eventually;
+use crate::support::backups::{back_up, reports_admit_loss, restore, restored};
 use crate::support::calls::{flag, instant, raising, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::hostile::reason;
-use crate::support::node::{Node, program};
+use crate::support::node::program;
 use crate::support::process::Process;
-
-pub(crate) fn back_up(node: &Node, file: &str) -> PathBuf {
-    let path = node.path(file);
-    run(&[
-        "backup",
-        "--node",
-        &node.api(),
-        "--out",
-        &path.display().to_string(),
-    ]);
-    path
-}
-
-fn restore(from: &Path, node: &Node, more: &[&str]) -> Output {
-    let mut command = program();
-    command.args(["restore", "-o", "json", "--from"]).arg(from);
-    command.arg("--data").arg(node.path("data")).args(more);
-    command.output().expect("the program starts")
-}
-
-pub(crate) fn restored(from: &Path, node: &Node, more: &[&str]) -> serde_json::Value {
-    let done = restore(from, node, more);
-    assert!(done.status.success(), "{done:?}");
-    serde_json::from_slice(&done.stdout).expect("one line of JSON")
-}
-
-/// Replaces a stopped node's store with a backup, starts the node, and waits until it answers.
-pub(crate) async fn start_from_backup(node: &mut Node, backup: &Path) {
-    std::fs::remove_dir_all(node.path("data")).expect("the store exists");
-    restored(backup, node, &[]);
-    node.start();
-    node.answers().await;
-}
 
 /// Asserts that a restore was refused for what is wrong with its input, and made nothing.
 fn refused(what: &str, done: &Output, expected: &str) {
@@ -231,28 +199,6 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
     ]);
     let page = std::fs::read_to_string(page).expect("the report was written");
     assert!(page.contains("Entries may be missing"), "{page}");
-}
-
-/// `data_lost` in the reports on a person, on this month and on an earlier month.
-pub(crate) fn reports_admit_loss(node: &Node) -> [bool; 3] {
-    let api = node.api();
-    let report = |words: &[&str]| -> serde_json::Value {
-        let words = [
-            &["report"][..],
-            words,
-            &["-o", "json", "--node", api.as_str()],
-        ]
-        .concat();
-        serde_json::from_str(&run(&words)).expect("one line of JSON")
-    };
-    let person = report(&["person", "--id-number", "999999199001010016"]);
-    let month = jiff::Zoned::now().strftime("%Y-%m").to_string();
-    [
-        person,
-        report(&["month", month.as_str()]),
-        report(&["month", "2020-01"]),
-    ]
-    .map(|it| it["data_lost"] == true)
 }
 
 #[tokio::test(flavor = "multi_thread")]

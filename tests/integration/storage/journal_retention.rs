@@ -13,13 +13,13 @@ use tonic::Status;
 use tonic_types::StatusExt as _;
 
 use crate::eventually;
-use crate::operations::stepped_clock::step;
-use crate::privacy::audit_log::{cli, json};
 use crate::released::releases::RELEASE_C1959F6;
 use crate::support::calls::flag;
+use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::needles::{contains, files};
 use crate::support::node::Node;
+use crate::support::stepped_clock::step;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const CLOCK: &str = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n";

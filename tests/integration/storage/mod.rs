@@ -1,7 +1,7 @@
 //! The store: backups, restarts, losses, erasure and retention.
 
 mod backup_job;
-pub(crate) mod backups;
+mod backups;
 mod compact_rows;
 pub(crate) mod erasure;
 mod journal_retention;

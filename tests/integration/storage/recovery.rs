@@ -5,12 +5,12 @@ use std::path::Path;
 use interlock_wire::v1::DegradedReason::{self, Behind, DataLoss, MissingContent};
 use interlock_wire::v1::{self, Severity};
 
-use crate::api::json::at_socket;
 use crate::eventually;
 use crate::loans::applications::{check, heard, policy};
-use crate::storage::backups::{back_up, restored};
+use crate::support::backups::{back_up, restored};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::curl::at_socket;
 use crate::support::node::Node;
 
 async fn start(members: &[&str]) -> Consortium {

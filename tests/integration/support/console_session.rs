@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::process::Stdio;
 
-use crate::api::json::{Answer, curl};
 use crate::support::consortium::Consortium;
+use crate::support::curl::{Answer, curl};
 use crate::support::governed::word;
 use crate::support::node::program;
 use crate::support::process::{Process, reserve_address};

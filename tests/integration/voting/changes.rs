@@ -5,9 +5,9 @@ use serde_json::json;
 
 use super::MEMBERS;
 use super::company::{Company, short_hash};
-use crate::governance::succession::decides;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, POLICY};
+use crate::support::decisions::decides;
 use crate::support::governed::all_at;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;

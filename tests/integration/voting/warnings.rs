@@ -5,10 +5,10 @@ use interlock_wire::v1::Severity;
 use super::MEMBERS;
 use super::company::{Company, short_hash};
 use crate::program::terminal::{terminal, typing};
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
 use crate::support::governed::all_at;
+use crate::support::metrics::metric;
 use crate::support::process::reserve_address;
 
 #[tokio::test]

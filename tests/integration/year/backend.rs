@@ -9,9 +9,9 @@ use interlock_wire::v1::{self, Measure};
 use tokio::sync::watch;
 
 use super::book::{Loan, id_number, loan_number, passport};
-use crate::api::tokens::{create, with_token};
-use crate::decisions::approvals::owner;
+use crate::support::approvals::owner;
 use crate::support::node::Node;
+use crate::support::tokens::{create, with_token};
 
 pub(super) struct Backend {
     pub(super) book: BTreeMap<usize, Loan>,

@@ -4,11 +4,11 @@ use interlock_record::hex;
 use interlock_wire::v1;
 
 use super::book::{id_number, loan_number};
-use crate::api::tokens::create;
-use crate::decisions::approvals::owner;
 use crate::importing::person;
+use crate::support::approvals::owner;
 use crate::support::governed::{CommandOutput, outcome};
 use crate::support::node::{Node, program};
+use crate::support::tokens::create;
 
 /// The exit code of a write that waits for a second person.
 const APPROVAL_PENDING: i32 = 9;

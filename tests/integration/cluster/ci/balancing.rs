@@ -9,12 +9,12 @@ use serde_json::Value;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use crate::api::json::JSON;
-use crate::api::tokens::{create, with_token};
 use crate::cluster::fixture::Cluster;
-use crate::governance::succession::decides;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
+use crate::support::curl::JSON;
+use crate::support::decisions::decides;
+use crate::support::tokens::{create, with_token};
 use crate::{eventually, soon};
 
 /// The name of the node that answers a JSON call through HAProxy.

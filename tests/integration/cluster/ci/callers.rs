@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use crate::api::tokens::create;
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
-use crate::privacy::audit_log::{audit_log, cli};
 use crate::sso::issuer::Issuer;
 use crate::sso::{OVERRIDE, caller};
+use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
+use crate::support::tokens::create;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

@@ -1,9 +1,9 @@
 //! The web console beside a cluster without its database.
 
-use crate::api::tokens::create;
 use crate::cluster::fixture::Cluster;
 use crate::support::console_session::ConsoleSession;
 use crate::support::consortium::Consortium;
+use crate::support::tokens::create;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

@@ -6,11 +6,11 @@ use interlock_wire::v1::{DegradedReason, Measure, Severity};
 use super::outages::{degraded_by, refuses_writes};
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
-use crate::governance::succession::decides;
-use crate::operations::doctor::{doctor, found};
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
+use crate::support::doctor::{doctor, found};
+use crate::support::metrics::metric;
 
 /// A sequence counts the attempts, because it is not rolled back.
 const FULL_DISK: &str = "

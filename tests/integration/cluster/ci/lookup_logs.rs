@@ -6,11 +6,11 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::reports_client::ReportsClient;
 use rustix::process::Signal;
 
-use crate::api::tokens::{create, with_token};
 use crate::cluster::fixture::Cluster;
 use crate::support::calls::{subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, program};
+use crate::support::tokens::{create, with_token};
 
 fn borrower() -> v1::Borrower {
     let by = Some(v1::identifier::By::Tag(tag(1).0.to_vec()));

@@ -1,8 +1,8 @@
 //! Charter drafts at a member with several nodes.
 
 use crate::cluster::fixture::Cluster;
-use crate::decisions::approvals::owner;
 use crate::governance::mailbox::{Proposal, apply_collected, await_signers};
+use crate::support::approvals::owner;
 use crate::support::consortium::Consortium;
 use crate::support::governed::all_at;
 

@@ -6,15 +6,15 @@ use interlock_engine::charter::DEFAULT_CHARTER_RULES;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::Value;
 
-use crate::api::tokens::with_token;
 use crate::cluster::fixture::{Cluster, DATABASE};
-use crate::governance::succession::decides;
-use crate::operations::doctor::{doctor, found};
 use crate::released::releases::NEWEST_RELEASE;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::word;
 use crate::support::node::{Node, program, program_at};
+use crate::support::tokens::with_token;
 
 /// What a backend holds on to, and what it was told.
 struct Backend {

@@ -4,14 +4,14 @@ use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
-use crate::api::json::at_socket;
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
-use crate::governance::succession::decides;
-use crate::operations::doctor::{doctor, found};
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, raising, subject, tag};
 use crate::support::consortium::Consortium;
+use crate::support::curl::at_socket;
+use crate::support::decisions::decides;
+use crate::support::doctor::{doctor, found};
+use crate::support::metrics::metric;
 use crate::support::node::Node;
 
 /// Waits until a look-up is degraded for this reason, among others, and returns its measure.

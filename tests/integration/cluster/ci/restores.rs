@@ -9,9 +9,9 @@ use super::outages::{degraded_by, refuses_writes};
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
 use crate::loans::applications::policy;
-use crate::operations::doctor::{doctor, found};
 use crate::support::calls::{flag, instant, tag};
 use crate::support::consortium::Consortium;
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{said, word};
 use crate::support::node::Node;
 

@@ -9,10 +9,10 @@ use super::outages::{degraded_by, refuses_writes};
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
 use crate::governance::peppers::hand_out;
-use crate::governance::succession::decides;
-use crate::operations::doctor::{doctor, found};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::decisions::decides;
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::word;
 use crate::support::node::Node;
 

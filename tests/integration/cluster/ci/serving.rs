@@ -3,15 +3,15 @@
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
-use crate::api::json::at_socket;
-use crate::api::tokens::{create, with_token};
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
-use crate::operations::doctor::{doctor, doctor_output, found};
-use crate::replication::flooding::metric;
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
+use crate::support::curl::at_socket;
+use crate::support::doctor::{doctor, doctor_output, found};
+use crate::support::metrics::metric;
 use crate::support::node::Node;
+use crate::support::tokens::{create, with_token};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

@@ -6,9 +6,9 @@ use interlock_wire::v1::{self, Measure, Severity};
 
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
-use crate::governance::succession::decides;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::decisions::decides;
 use crate::support::governed::{said, word};
 use crate::support::needles::{contains, files, forms};
 use crate::support::node::Node;

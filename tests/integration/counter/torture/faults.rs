@@ -7,7 +7,7 @@ use interlock_test_support::postgres::{Postgres, Replication};
 use tempfile::TempDir;
 
 use crate::counter::DATABASE;
-use crate::storage::backups::restored;
+use crate::support::backups::restored;
 use crate::support::node::Node;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

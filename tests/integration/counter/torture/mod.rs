@@ -29,9 +29,9 @@ use super::{
     Backing, KEY, Rig, all_sent, application, check, found, open_disputes, stores, try_check,
 };
 use crate::cluster::fixture::Cluster;
-use crate::decisions::approvals::owner;
 use crate::eventually;
-use crate::storage::backups::back_up;
+use crate::support::approvals::owner;
+use crate::support::backups::back_up;
 use crate::support::consortium::Consortium;
 use crate::support::governed::all_at;
 use crate::support::node::Node;

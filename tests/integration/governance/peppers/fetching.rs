@@ -6,13 +6,13 @@ use serde_json::json;
 
 use super::{applies, comes, draft, look_up, pepper, tagged};
 use crate::eventually;
-use crate::operations::custody::{encrypt, hand_over, signer, start_signer};
-use crate::operations::doctor::{doctor, found};
 use crate::support::calls::raising;
 use crate::support::consortium::{Consortium, run};
+use crate::support::doctor::{doctor, found};
 use crate::support::governed::{CommandOutput, all_at, outcome, say, word};
 use crate::support::hostile::reason;
 use crate::support::node::{Node, program};
+use crate::support::signer::{encrypt, hand_over, signer, start_signer};
 
 pub(super) fn fetch(node: &Node, options: &[&str]) -> CommandOutput {
     say(&[

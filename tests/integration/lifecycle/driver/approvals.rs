@@ -7,9 +7,9 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
-use crate::api::tokens::with_token;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::violation::Check;
+use crate::support::tokens::with_token;
 
 /// After this long, `ListApprovals` may leave effects unset.
 const EFFECTS_TIMEOUT: Duration = Duration::from_secs(3);

@@ -3,7 +3,7 @@
 use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, QueuedWrite};
 use crate::ledger::{Column, LedgerError};
 use crate::replica::member::loans::erased::bar_loan;
-use crate::replica::member::loans::news::{doubt_all_sent, forget_sent};
+use crate::replica::member::loans::repeats::{doubt_all_sent, forget_sent};
 use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;

@@ -3,7 +3,6 @@
 //! the same step.
 
 mod activity;
-mod adopt;
 mod audit;
 mod copies;
 mod counter;
@@ -18,12 +17,13 @@ mod flags;
 mod history;
 mod limits;
 mod merge;
-mod news;
 mod outcome;
 mod plan;
+mod read_history;
 mod recheck;
 mod recovery;
 mod renewal;
+mod repeats;
 mod replay;
 mod sale;
 mod switch;
@@ -49,8 +49,8 @@ use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::loans::activity::{grants, is_disproved};
 use crate::replica::member::loans::limits::is_activity;
 use crate::replica::member::loans::merge::upgrade;
-use crate::replica::member::loans::news::NewsFilter;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
+use crate::replica::member::loans::repeats::NewsFilter;
 use crate::replica::publish::{
     Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
 };

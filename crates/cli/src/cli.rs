@@ -126,7 +126,8 @@ fn asks_a_node(program: &clap::Command, matches: &ArgMatches) -> bool {
         let Some(found) = command.find_subcommand(name) else {
             return false;
         };
-        (command, matches) = (found, below);
+        command = found;
+        matches = below;
     }
     command
         .get_arguments()

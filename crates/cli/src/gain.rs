@@ -87,23 +87,19 @@ fn tables(rows: &[(String, Vec<String>)], room: usize) -> Vec<String> {
             .max()
             .unwrap_or(0)
     };
+
+    let fits = |group: &[usize], column: usize| {
+        let columns: usize = group.iter().chain([&column]).map(|it| width(*it)).sum();
+        labels + columns <= room
+    };
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for column in 0..rows[0].1.len() {
         match groups.last_mut() {
-            Some(group)
-                if labels
-                    + group
-                        .iter()
-                        .chain([&column])
-                        .map(|it| width(*it))
-                        .sum::<usize>()
-                    <= room =>
-            {
-                group.push(column);
-            }
+            Some(group) if fits(group, column) => group.push(column),
             _ => groups.push(vec![column]),
         }
     }
+
     let line = |group: &[usize], (label, cells): &(String, Vec<String>)| {
         let mut line = padded(label, if cells.is_empty() { 0 } else { labels });
         for (column, cell) in group.iter().filter_map(|it| Some((*it, cells.get(*it)?))) {

@@ -159,6 +159,7 @@ fn read(
             Direction::Ahead => Moment::Ahead(span),
         });
     }
+
     let at = if let Some(date) = day(text) {
         let date = match reading.day {
             Edge::Beginning => Ok(date),
@@ -202,16 +203,15 @@ fn exact(text: &str) -> Option<Time> {
     let is_plain = text
         .bytes()
         .all(|byte| byte.is_ascii_digit() || b"-+:. T".contains(&byte));
-    let timestamp = text
-        .parse()
-        .ok()
-        .filter(|_| is_plain && !text.contains(":60"));
-    timestamp.and_then(time_of)
+    if !is_plain || text.contains(":60") {
+        return None;
+    }
+    text.parse().ok().and_then(time_of)
 }
 
 fn day(text: &str) -> Option<Date> {
     let is_day = text.len() == "2026-12-24".len() && text.as_bytes().get(4) == Some(&b'-');
-    text.parse().ok().filter(|_| is_day)
+    if is_day { text.parse().ok() } else { None }
 }
 
 /// A day and a time of day, without an offset.
@@ -222,7 +222,7 @@ fn time_of_day(text: &str) -> Option<DateTime> {
         .all(|byte| byte.is_ascii_digit() || b":.".contains(&byte));
     let is_full = clock.len() >= "18:30".len() && !clock.contains(":60") && is_clock;
     day(day_text)?;
-    text.parse().ok().filter(|_| is_full)
+    if is_full { text.parse().ok() } else { None }
 }
 
 fn time_of(at: Timestamp) -> Option<Time> {
@@ -266,11 +266,13 @@ pub(crate) fn localised(text: &str) -> String {
 fn with_times_in(text: &str, zone: &TimeZone) -> String {
     let word = |word: &str| {
         let core = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
-        let time = core.parse().ok().filter(|_| core.ends_with('Z'));
-        time.map_or_else(
-            || word.to_owned(),
-            |at| word.replacen(core, &in_zone(at, zone), 1),
-        )
+        if core.ends_with('Z')
+            && let Ok(at) = core.parse()
+        {
+            word.replacen(core, &in_zone(at, zone), 1)
+        } else {
+            word.to_owned()
+        }
     };
     text.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }

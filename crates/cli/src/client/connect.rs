@@ -64,6 +64,10 @@ pub(crate) async fn next_or_outage<W: Watch>(
 
 /// The certificates that the environment trusts for this address.
 pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
+    if !address.is_tls() {
+        return Ok(None);
+    }
+
     let read = |file: PathBuf| {
         interlock_files::read(&file).map_err(|error| {
             Failure::usage(format!(
@@ -72,7 +76,7 @@ pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> 
             ))
         })
     };
-    ca_file().filter(|_| address.is_tls()).map(read).transpose()
+    ca_file().map(read).transpose()
 }
 
 pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Failure> {

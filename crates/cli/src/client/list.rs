@@ -124,6 +124,7 @@ impl<'a> ListUse<'a> {
         )
         .map_err(|error| self.with_advice(error))?;
         self.check_columns(id_type, &list.summary)?;
+
         let mut listed = Listed::default();
         let mut mistakes = Mistakes::new(FILE);
         let mut skipped = BTreeMap::<_, Vec<u64>>::new();
@@ -140,6 +141,7 @@ impl<'a> ListUse<'a> {
                         Skip::OtherSheet | Skip::Total | Skip::Note | Skip::AboveHeader
                     )
             );
+
             // The node would refuse all flags, and name no line.
             let value = match value {
                 ListValue::Identifier(raw) if matches!(self, Self::Flags(_)) => {
@@ -153,6 +155,7 @@ impl<'a> ListUse<'a> {
                 }
                 other => other,
             };
+
             let cause = match value {
                 ListValue::Identifier(value) => {
                     listed.has_gaps |= listed
@@ -180,12 +183,14 @@ impl<'a> ListUse<'a> {
             };
             skipped.entry((on_sheet, cause)).or_default().push(line);
         }
+
         for ((on_sheet, cause), lines) in &skipped {
             say(&format!(
                 "{FILE}: {on_sheet}skipped {}: {cause}",
                 named_lines(lines)
             ));
         }
+
         match mistakes.or(()) {
             Ok(()) if listed.values.is_empty() => {
                 Err(Failure::usage(format!("expected a {id_type} in stdin, got none")).into())
@@ -213,13 +218,16 @@ impl<'a> ListUse<'a> {
             mut error, remedy, ..
         }: OpenError,
     ) -> FileErrors {
-        error.cause.append(match remedy.filter(|_| self.args().is_some()) {
-            Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
-            Some(Remedy::MapColumn) => {
-                ". --column TITLE chooses the column to read, and --ignore-column TITLE leaves one out"
-            }
-            None => "",
-        });
+        if self.args().is_some() {
+            let advice = match remedy {
+                Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
+                Some(Remedy::MapColumn) => {
+                    ". --column TITLE chooses the column to read, and --ignore-column TITLE leaves one out"
+                }
+                None => "",
+            };
+            error.cause.append(advice);
+        }
         error.into()
     }
 
@@ -229,16 +237,17 @@ impl<'a> ListUse<'a> {
         for error in &summary.rounded {
             mistakes.add(error.line.into(), error.cause.to_string());
         }
-        let zeros = summary
-            .unread
-            .iter()
-            .filter(|it| it.has_zero_arrears && it.concern.is_none());
-        for title in zeros
-            .filter(|_| matches!(self, Self::Flags(_)))
-            .map(|it| &it.title)
-        {
-            mistakes.add(1, format!("column {title:?} is not read, and is 0 in some rows: use `loan import`, or flag all with --ignore-column {title:?}"));
+
+        if matches!(self, Self::Flags(_)) {
+            let zeros = summary
+                .unread
+                .iter()
+                .filter(|it| it.has_zero_arrears && it.concern.is_none());
+            for title in zeros.map(|it| &it.title) {
+                mistakes.add(1, format!("column {title:?} is not read, and is 0 in some rows: use `loan import`, or flag all with --ignore-column {title:?}"));
+            }
         }
+
         for (unread, concern) in summary.concerns() {
             let title = &unread.title;
             let problem = format!("column {title:?} is not read, and seems to hold {concern}");

@@ -16,6 +16,7 @@ impl From<Error> for Failure {
             );
             return Self::new(Exit::Pending, text);
         }
+
         let exit = if error.is_unavailable() {
             Exit::Unreachable
         } else {

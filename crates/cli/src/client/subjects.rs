@@ -185,11 +185,13 @@ impl SubjectArgs {
                     origin,
                 });
             };
+
             for value in values {
                 if value != STDIN {
                     add(value.clone(), None, None);
                     continue;
                 }
+
                 if std::mem::replace(&mut stdin_read, true) {
                     return Err(
                         Failure::usage("expected - once: stdin can be read only once").into(),
@@ -203,10 +205,12 @@ impl SubjectArgs {
                 }
             }
         }
+
         if !stdin_read && list.args().is_some_and(ListArgs::is_given) {
             let message = "expected - as an identifier: the options for tables apply to stdin";
             return Err(Failure::usage(message).into());
         }
+
         named.extend((1u32..).zip(&self.tag).map(|(number, tag)| Named {
             subject: v1::Subject {
                 by: Some(By::Tag(tag.as_bytes().to_vec())),
@@ -215,6 +219,7 @@ impl SubjectArgs {
             label: format!("tag {number}"),
             origin: None,
         }));
+
         if named.len() > MAX_SUBJECTS {
             let message = format!(
                 "expected at most {MAX_SUBJECTS} subjects, got {}",

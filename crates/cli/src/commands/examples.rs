@@ -56,10 +56,12 @@ fn example(line: &str, width: usize) -> String {
         let after = rest.split_off(place);
         if after.starts_with(' ') {
             lines.push(format!("{rest} \\"));
-            (rest, quote) = (format!("{INDENT}{}", after.trim_start()), None);
+            rest = format!("{INDENT}{}", after.trim_start());
+            quote = None;
         } else {
             lines.push(format!("{rest}\\"));
-            (rest, quote) = (after, Some('"'));
+            rest = after;
+            quote = Some('"');
         }
     }
     lines.push(rest);

@@ -144,6 +144,7 @@ fn page() -> String {
         .iter()
         .map(|(name, top)| (*name, of_group(top)))
         .collect();
+
     let mut uses = BTreeMap::<_, usize>::new();
     for option in groups
         .iter()
@@ -159,6 +160,7 @@ fn page() -> String {
         .collect();
     by_use.sort_by_key(|(_, count)| *count);
     let common: BTreeMap<_, _> = by_use.into_iter().map(|(option, _)| option).collect();
+
     let mut page = INTRODUCTION.to_owned();
     let mut described = BTreeMap::new();
     for (heading, commands) in &groups {
@@ -172,6 +174,7 @@ fn page() -> String {
             }
         }
     }
+
     let _ = writeln!(
         page,
         "\n## Common options\n\nThe identifiers are {IDENTIFIERS}.\n"

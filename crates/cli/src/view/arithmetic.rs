@@ -73,6 +73,7 @@ impl Arithmetic<'_> {
         let mut table = Table::new(&titles)
             .right(&["#", "BASE", "CONF%", "TRUST%", "DECAY%", "CURED%", "POINTS"])
             .indented(2);
+
         for (number, flag) in &self.flags {
             let cells = [
                 number.to_string(),
@@ -93,6 +94,7 @@ impl Arithmetic<'_> {
             let identifier = has_tags.then(|| format!("{} {}", flag.id_type, short(&flag.subject)));
             table.row(cells.into_iter().chain(identifier));
         }
+
         if table.is_empty() {
             return Ok(());
         }
@@ -119,6 +121,7 @@ impl Arithmetic<'_> {
             "RULE IS",
         ];
         let mut table = Table::new(&titles).right(&titles[1..8]).indented(2);
+
         for MeasureView {
             measure,
             sums,
@@ -140,6 +143,7 @@ impl Arithmetic<'_> {
                 ]);
             }
         }
+
         if table.is_empty() {
             Ok(())
         } else {
@@ -155,6 +159,7 @@ impl Arithmetic<'_> {
             let numbered = self.flags.iter().find(|(_, flag)| flag.statement == *id);
             numbered.map_or_else(|| id.clone(), |(number, _)| format!("flag {number}"))
         };
+
         for TransitionView {
             at,
             from,
@@ -178,6 +183,7 @@ impl Arithmetic<'_> {
                 because.join(", "),
             ]);
         }
+
         if table.is_empty() {
             writeln!(f, "\nno measure was ever announced")
         } else {

@@ -73,6 +73,7 @@ impl Render for Scorecard {
         let severity =
             |it: Option<Severity>| it.map_or_else(|| "-".to_owned(), |it| it.to_string());
         let history = |partial| if partial { "partial" } else { "complete" }.to_owned();
+
         let Self {
             risk_points,
             fraud_lenders,
@@ -97,6 +98,7 @@ impl Render for Scorecard {
                 )?;
             }
         }
+
         let mut titles = vec![
             "REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY",
         ];
@@ -110,6 +112,7 @@ impl Render for Scorecard {
             table.row(cells.take(titles.len()));
         };
         let dash = || "-".to_owned();
+
         row(
             "overdue",
             "now".to_owned(),
@@ -117,28 +120,35 @@ impl Render for Scorecard {
             [dash(), severity(self.worst_severity), dash(), dash()],
         );
         for Arrears {
-            window: it,
+            window,
             calendar_months,
         } in &self.overdue
         {
             let rest = [
-                it.overdue_months.to_string(),
-                severity(it.worst_severity),
-                history(it.partial),
+                window.overdue_months.to_string(),
+                severity(window.worst_severity),
+                history(window.partial),
                 known(*calendar_months),
             ];
-            row("overdue", format!("{} months", it.months), it.lenders, rest);
+            row(
+                "overdue",
+                format!("{} months", window.months),
+                window.lenders,
+                rest,
+            );
         }
+
         for (what, windows) in [("applied", &self.applied), ("granted", &self.granted)] {
-            for it in windows {
+            for window in windows {
                 row(
                     what,
-                    crate::output::counted(it.days, "day"),
-                    it.lenders,
-                    [dash(), dash(), history(it.partial), dash()],
+                    crate::output::counted(window.days, "day"),
+                    window.lenders,
+                    [dash(), dash(), history(window.partial), dash()],
                 );
             }
         }
+
         write!(f, "{table}")?;
         if self.activity_unknown {
             f.write_str(

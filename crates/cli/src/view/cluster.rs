@@ -22,6 +22,7 @@ pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -
         Some(leader) => writeln!(f, "standby, {leader} leads in term {term}")?,
         None => writeln!(f, "NO LEADER")?,
     }
+
     if let Some(why) = &cluster.diverged {
         writeln!(f, "DIVERGED     {why}")?;
     }
@@ -46,6 +47,7 @@ pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -
             "SETTINGS     differ from the leader's (interlock node doctor)"
         )?;
     }
+
     let database = match (&cluster.database_error, cluster.synchronous_replication) {
         (Some(error), _) => return writeln!(f, "database     UNAVAILABLE: {error}"),
         (None, Some(true)) => "available, with a synchronous standby",

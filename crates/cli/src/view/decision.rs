@@ -38,6 +38,7 @@ impl Render for FreshnessView {
                 self.members_unheard.join(", ")
             )?;
         }
+
         if let Some(charter) = &self.unreadable_charter {
             write!(f, "\nBEHIND {}", charter.shown())?;
         }

@@ -97,6 +97,7 @@ impl Render for StatusView {
             self.charter_version
         )?;
         fmt_readiness(self, f)?;
+
         if self.api_is_open {
             writeln!(
                 f,
@@ -118,6 +119,7 @@ impl Render for StatusView {
         if let Some(why) = &self.not_listening {
             writeln!(f, "address      NOT REACHABLE: {}", localised(why))?;
         }
+
         writeln!(
             f,
             "program      {}, knows charter rules up to {}, up since {}",
@@ -127,6 +129,7 @@ impl Render for StatusView {
         )?;
         write_signing(f, self)?;
         write_clock(f, self)?;
+
         writeln!(
             f,
             "records      {} accepted, {} held by the breaker, {} known",
@@ -139,6 +142,7 @@ impl Render for StatusView {
             writeln!(f, "quota        {}", quota.shown())?;
         }
         fmt_customers(self, f)?;
+
         let late = tallied(self.late_records, "record");
         write!(
             f,
@@ -149,11 +153,13 @@ impl Render for StatusView {
             [] => writeln!(f)?,
             feeds => writeln!(f, ", ALARM for {}", feeds.join(", "))?,
         }
+
         let entries = tallied(self.journal, "entry");
         writeln!(f, "journal      {entries}, cursor {}", self.cursor)?;
         if let Some(disk) = &self.disk {
             writeln!(f, "disk         {}", disk.shown())?;
         }
+
         let subjects: Vec<String> = self
             .subjects
             .iter()
@@ -167,6 +173,7 @@ impl Render for StatusView {
             subjects.join(", ")
         };
         write!(f, "subjects     {subjects}")?;
+
         if self.cluster.is_some() && self.frontier.is_empty() {
             // Only the leader knows the heads.
             return Ok(());
@@ -214,6 +221,7 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if let Some(charter) = &status.unreadable_charter {
         writeln!(f, "UPGRADE      this node is behind {}", charter.shown())?;
     }
+
     if let since @ Some(_) = status
         .clock
         .as_ref()
@@ -231,6 +239,7 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             "CLOCK        stands still until it is stepped: a node for plays and tests"
         )?;
     }
+
     if let Some(loss) = &status.loss {
         writeln!(
             f,

@@ -38,6 +38,7 @@ impl Render for PeersView {
                 "BUDGET",
                 "CLOCK",
             ]);
+
         let yes_no = |yes: bool| if yes { "yes" } else { "no" }.to_owned();
         for peer in &self.peers {
             table.row([
@@ -56,6 +57,7 @@ impl Render for PeersView {
             ]);
         }
         write!(f, "{table}")?;
+
         for peer in &self.peers {
             for remark in remarks(peer, self.charter_rules) {
                 write!(f, "\n{}: {}", printable(&peer.member), printable(&remark))?;
@@ -94,6 +96,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
     if peer.has_left {
         remarks.push("has left: its feeds have ended".to_owned());
     }
+
     if let Some(address) = &peer.reached_at {
         remarks.push(format!(
             "reached at {address}, its earlier address: it does not answer at {}",
@@ -111,6 +114,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
                 .to_owned(),
         );
     }
+
     if peer.pauses + peer.shut_outs > 0 {
         remarks.push(format!(
             "paused {} and {} {}, last for {}",
@@ -127,6 +131,7 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
             .collect();
         remarks.push(format!("refused: {}", refused.join(", ")));
     }
+
     if !peer.withholds.is_empty() {
         let hidden = match peer.hidden_feeds.as_slice() {
             [] => String::new(),

@@ -28,6 +28,7 @@ impl Render for PublishView {
         {
             writeln!(f, "{statement}")?;
         }
+
         let is_written = |outcome: &&OutcomeView| {
             !matches!(
                 outcome.effect,
@@ -48,16 +49,21 @@ impl Render for PublishView {
         } else {
             write!(f, "{statements} in record {}", self.sequence)?;
         }
+
         let counts = |it: &&OutcomeView| it.effect == StatementEffect::InEffect && !it.not_opened;
         let counting = self.outcomes.iter().filter(counts).count();
-        match self.time.map(LocalTime).filter(|_| written > 0) {
-            Some(time) if counting == written || self.outcomes.is_empty() => {
+        if written > 0
+            && let Some(time) = self.time.map(LocalTime)
+        {
+            if counting == written || self.outcomes.is_empty() {
                 write!(f, ", in effect from {time}")?;
+            } else if counting > 0 {
+                write!(f, ", {counting} in effect from {time}")?;
+            } else {
+                write!(f, ", not in effect")?;
             }
-            Some(time) if counting > 0 => write!(f, ", {counting} in effect from {time}")?,
-            Some(_) => write!(f, ", not in effect")?,
-            None => {}
         }
+
         if let [
             OutcomeView {
                 before,
@@ -113,6 +119,7 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
         let why = localised(why);
         (!why.is_empty()).then(|| format!("{effect}: {which}: {why}{stands}{room}"))
     };
+
     let mut warnings: Vec<String> = (1..)
         .zip(written.statements.iter().zip(&written.outcomes))
         .filter_map(told)
@@ -122,6 +129,7 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
     if more > 0 {
         warnings.push(format!("and {more} more (-o json has all)"));
     }
+
     warnings.extend(
         written
             .quota

@@ -52,11 +52,11 @@ pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
         .to_lowercase()
         .replace('_', " ")
         .replace("lookup", "look-up");
-    let since = loss
-        .since
-        .filter(|_| !loss.restored)
-        .map(|at| format!(" since {}", LocalTime(at)));
-    (!kinds.is_empty()).then(|| format!("may be missing{}: {kinds}", since.unwrap_or_default()))
+    let since = match loss.since {
+        Some(at) if !loss.restored => format!(" since {}", LocalTime(at)),
+        _ => String::new(),
+    };
+    (!kinds.is_empty()).then(|| format!("may be missing{since}: {kinds}"))
 }
 
 impl Render for DiskView {

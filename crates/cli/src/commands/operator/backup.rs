@@ -94,6 +94,7 @@ impl Backup {
             .stream(&v1::MakeBackupRequest {})
             .await
             .map_err(failure)?;
+
         let mut hash = Sha256::new();
         let mut bytes = 0;
         loop {

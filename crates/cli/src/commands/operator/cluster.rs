@@ -384,6 +384,7 @@ impl fmt::Display for Joined {
             kept,
             discarded,
         } = self;
+
         writeln!(
             f,
             "copied   {rows} rows from node {from}, up to step {step}"
@@ -398,6 +399,7 @@ impl fmt::Display for Joined {
                 writeln!(f, "         without the loans that the cluster lacks")?;
             }
         }
+
         let Some(Discarded {
             since,
             journal_entries,
@@ -408,6 +410,7 @@ impl fmt::Display for Joined {
         else {
             return write!(f, "next     start this node");
         };
+
         let since = since
             .map(|at| format!(" since {}", LocalTime(at)))
             .unwrap_or_default();
@@ -432,6 +435,7 @@ impl fmt::Display for Joined {
             );
             writeln!(f, "           {}", printable(&line))?;
         }
+
         if *loans > 0 {
             let loans = counted(*loans, "loan");
             writeln!(
@@ -442,6 +446,7 @@ impl fmt::Display for Joined {
         if *customers {
             writeln!(f, "LOST     changes of customers: repeat all{since}")?;
         }
+
         write!(
             f,
             "next     start this node, repeat what is lost, then run `interlock store acknowledge`"

@@ -60,6 +60,7 @@ impl FetchCounterKey {
                 charters.newest().version
             ))
         })?;
+
         let file = self.out.clone().unwrap_or_else(|| key_file(&config, path));
         let signer = if file.exists() {
             let held = secret(&file, config.secret_access()).map_err(|error| bad_input(&error))?;
@@ -73,19 +74,18 @@ impl FetchCounterKey {
             Some(signer(&config).map_err(|error| bad_input(&error))?)
         };
         let peppers = config.pepper_files(charters.chain()[0].pepper_epoch)?;
+
         block_on(async {
             if let Some(signer) = signer
                 && let Some(key) = fetch_counter_key(&config, &charters, signer).await?
             {
-                save(
-                    &file,
-                    &key,
-                    peppers
-                        .values()
-                        .find(|it| self.out.is_none() && it.exists()),
-                )?;
+                let like = peppers
+                    .values()
+                    .find(|it| self.out.is_none() && it.exists());
+                save(&file, &key, like)?;
             }
             note_waiting(&config, &charters);
+
             let is_saved = file.exists();
             let configured = config.counter.is_some();
             output.result(&FetchedCounterKey {

@@ -75,6 +75,7 @@ impl FetchPepper {
         if is_overridden && self.out.is_none() {
             return Err(Failure::usage("the environment sets `pepper`: use --out").into());
         }
+
         let charters = config.known_charters().map_err(bad_input)?;
         let mut files = config
             .pepper_files(charters.chain()[0].pepper_epoch)
@@ -86,6 +87,7 @@ impl FetchPepper {
             .then(|| signer(&config))
             .transpose()
             .map_err(bad_input)?;
+
         block_on(async {
             if let Some(signer) = signer {
                 let like = files.values().find(|it| self.out.is_none() && it.exists());
@@ -93,6 +95,7 @@ impl FetchPepper {
                     save(&file, &pepper, like)?;
                 }
             }
+
             let (added, missing): (Vec<&MissingPepper>, Vec<&MissingPepper>) =
                 wanted.iter().partition(|it| it.file.exists());
             let fetched = FetchedPeppers {
@@ -104,6 +107,7 @@ impl FetchPepper {
                 missing: missing.iter().map(|it| it.key.epoch).collect(),
                 configured: self.out.is_none() && !added.is_empty(),
             };
+
             for MissingPepper { key, file, .. } in &added {
                 if files
                     .get(key)
@@ -114,11 +118,13 @@ impl FetchPepper {
                     ));
                 }
             }
+
             if fetched.configured {
                 files.retain(|_, file| added.iter().all(|it| it.file != *file));
                 files.extend(added.iter().map(|it| (it.key, it.file.clone())));
                 set_peppers(path, &files)?;
             }
+
             output.result(&fetched)?;
             Ok(if missing.is_empty() {
                 Exit::Done
@@ -143,10 +149,12 @@ fn wanted(
             .transpose()?;
         Ok(bytes.map(|it| Pepper::from_bytes(*it).check()))
     };
+
     let mut held: BTreeMap<PepperKey, Digest> = BTreeMap::new();
     for (key, file) in files {
         held.extend(check_of(file)?.map(|check| (*key, check)));
     }
+
     let needed = PepperKey::needed(charters, &config.unused_pepper_epochs);
     let mut wanted = Vec::new();
     for (&key, &check) in needed

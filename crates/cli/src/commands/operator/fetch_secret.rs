@@ -52,6 +52,7 @@ pub(super) async fn ask_for(
     if has_all {
         return Ok(());
     }
+
     for response in responses {
         say(&format!(
             "{}: its node did not provide {what}",

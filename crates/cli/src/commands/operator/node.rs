@@ -148,11 +148,13 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
             "applied settings from the environment"
         );
     }
+
     let materials = materials(config)?;
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
         .context("cannot start the node's threads")?;
+
     runtime.block_on(async {
         if let Start::Run {
             consent: Some(consent),
@@ -161,6 +163,7 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
         {
             consent.ask(FORCED).await?;
         }
+
         let signals = stop_signal().context("cannot wait for signals")?;
         let stop = async {
             signals.await;
@@ -171,6 +174,7 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
             is_ready.set(true);
             tokio::spawn(service_manager::report(handles));
         };
+
         let ended = match start {
             Start::Run { first, .. } => {
                 Box::pin(interlock_node::run(materials, first, Tcp, stop, ready)).await

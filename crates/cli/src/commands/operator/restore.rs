@@ -78,6 +78,7 @@ impl Restore {
             }
             Some(keys)
         };
+
         let asked = RestoreOptions {
             from: self.from,
             data: self.data,
@@ -85,6 +86,7 @@ impl Restore {
         };
         let restored = interlock_node::restore(&asked)
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+
         let loss = LossView::from(&LossRow::of_restore(
             restored.made_at.micros(),
             now().micros(),
@@ -98,6 +100,7 @@ impl Restore {
             LocalTime(restored.made_at),
             lost_data(&loss).unwrap_or_default()
         );
+
         output.result(&Done {
             data: asked.data,
             sha256: hex(&restored.digest.0),

@@ -116,6 +116,7 @@ impl fmt::Display for Report {
         let Some(charters) = &self.charters else {
             return self.status.render(f);
         };
+
         // A fork has an alarm of its own.
         if self.status.charter_rivals.is_empty() {
             for Version { number, hash, .. } in &charters.unresolved {
@@ -126,6 +127,7 @@ impl fmt::Display for Report {
                 )?;
             }
         }
+
         self.status.render(f)?;
         if let Some(absence) = &self.absence
             && let Some(summary) = absence.summary(str::to_owned)
@@ -135,6 +137,7 @@ impl fmt::Display for Report {
                 write!(f, "\nabsent       {}", sentence.text(Language::English))?;
             }
         }
+
         for Version {
             number,
             effective_from,
@@ -147,6 +150,7 @@ impl fmt::Display for Report {
                 "\npending      policy and limits of charter version {number}, from {from}"
             )?;
         }
+
         for member in &charters.members_with_unreadable_drafts {
             write!(
                 f,

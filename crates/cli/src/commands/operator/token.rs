@@ -186,6 +186,7 @@ impl Create {
             backend: self.holder.backend,
             person: self.holder.person.unwrap_or_default(),
         };
+
         let node = self.node.connect().await?;
         let v1::CreateTokenResponse { token, text } = node.call(&request).await?;
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
@@ -195,6 +196,7 @@ impl Create {
             let why = "this node is too old to mark tokens, so the new token was revoked: upgrade the node, or omit --backend and --person";
             return Err(Failure::new(Exit::Failed, why).into());
         }
+
         warn_of_second_identity(&node, &token).await;
         output.result(&NewToken {
             text,
@@ -355,6 +357,7 @@ impl fmt::Display for Tokens {
         if self.tokens.is_empty() {
             return write!(f, "no tokens");
         }
+
         let titles = [
             "NAME",
             "ID",
@@ -375,6 +378,7 @@ impl fmt::Display for Tokens {
                 limit.to_string()
             }
         };
+
         for token in &self.tokens {
             table.row([
                 token.name.clone(),

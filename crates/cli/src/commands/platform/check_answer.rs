@@ -84,6 +84,7 @@ impl AnswerOptions {
             ..
         } = response;
         let view = ApplicationView::from(response);
+
         self.readiness.check(&view.freshness)?;
         if let Some(reason) = &view.not_recorded_reason {
             say(&(self.warning)(reason));
@@ -99,6 +100,7 @@ impl AnswerOptions {
         if self.attributes && attributes.is_none() && view.counts.is_some() {
             say(NO_ATTRIBUTES);
         }
+
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
         let decided_by = decided_by.map(|index| label(&self.labels, index));
         let shared = view
@@ -126,6 +128,7 @@ impl AnswerOptions {
             not_recorded_reason: view.not_recorded_reason,
             freshness: view.freshness,
         })?;
+
         if !is_well_formed {
             return Ok(Exit::Refused);
         }
@@ -147,6 +150,7 @@ impl fmt::Display for Answer {
             ""
         };
         writeln!(f, "{}{again}", self.seen.shown())?;
+
         let shared = self
             .shared_identifiers
             .iter()
@@ -157,6 +161,7 @@ impl fmt::Display for Answer {
             self.activities.shown(),
             SharedTables(shared.collect())
         )?;
+
         if self.verify_identity {
             writeln!(f, "{}", Hint::VerifyIdentity)?;
         }
@@ -178,6 +183,7 @@ impl fmt::Display for Answer {
                 "not everything could be looked up: the measure may be too mild"
             )?;
         }
+
         if let Some(attributes) = &self.attributes {
             writeln!(f, "\n{}", attributes.shown())?;
         }

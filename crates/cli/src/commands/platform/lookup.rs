@@ -109,6 +109,7 @@ impl Lookup {
                 given.list_country(Box::pin(self.node.connect())).await?,
             )?
         };
+
         let (applicant, labels) = self.subjects.applicant_of(&named);
         let (subjects, applicants) = if self.person || is_customer {
             (Vec::new(), vec![applicant])
@@ -126,11 +127,13 @@ impl Lookup {
             attributes: self.attributes,
             brief: false,
         };
+
         let node = self.node.connect().await?;
         let mut response = node.call(&request).await?;
         let (attributes, mut of_rows) = take_attributes(&mut response);
         let response = LookupView::from(response);
         self.readiness.check(&response.freshness)?;
+
         let (person, decisions) = match response.applicants.into_iter().next() {
             Some(ApplicantView {
                 apply,
@@ -155,12 +158,12 @@ impl Lookup {
             }
             None => (None, response.decisions),
         };
-        let of_person = person.iter().map(|it| it.attributes.is_some());
-        let of_subjects = of_rows
-            .iter()
-            .filter(|_| person.is_none())
-            .map(Option::is_some);
-        if self.attributes && !of_person.chain(of_subjects).all(|is_given| is_given) {
+
+        let has_attributes = match &person {
+            Some(person) => person.attributes.is_some(),
+            None => of_rows.iter().all(Option::is_some),
+        };
+        if self.attributes && !has_attributes {
             let advice = if self.allow_unknown_activity {
                 ""
             } else {
@@ -168,10 +171,12 @@ impl Lookup {
             };
             crate::exit::say(&format!("{NO_ATTRIBUTES}{advice}"));
         }
+
         let found = self
             .at_least
             .is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
         let is_complete = report_problems(&labels, &decisions) && !has_refused;
+
         let understood = decisions
             .into_iter()
             .enumerate()
@@ -184,6 +189,7 @@ impl Lookup {
                 attributes: of_rows[index].take(),
             })
             .collect();
+
         let freshness = response.freshness;
         output.result(&Answer {
             person,
@@ -249,6 +255,7 @@ impl fmt::Display for Answer {
             ]);
         }
         writeln!(f, "{table}")?;
+
         if let Some(PersonView {
             apply,
             decided_by,
@@ -267,6 +274,7 @@ impl fmt::Display for Answer {
         {
             writeln!(f, "{}: {}", row.argument, Hint::VerifyIdentity)?;
         }
+
         let of_person = self.person.iter().map(|it| ("the person", &it.attributes));
         let of_subjects = self
             .decisions

@@ -88,6 +88,7 @@ impl Watch {
             (None, true) => Start::Tail,
             (None, false) => Start::State,
         };
+
         let node = self.node.connect().await?;
         let request = WatchDecisionsRequest {
             at_least: self.at_least.map_or(0, wire),
@@ -96,6 +97,7 @@ impl Watch {
             ..Default::default()
         };
         let mut follower = node.follow(decisions_from(start, request)).await?;
+
         let colour = if screen::has_colours(&io::stdout()) {
             Colour::Always
         } else {
@@ -117,6 +119,7 @@ impl Watch {
                     counted(outdated, "customer")
                 ));
             }
+
             let Some(line) = Line::of(message) else {
                 continue;
             };
@@ -144,6 +147,7 @@ impl Watch {
                     loss.shown()
                 ));
             }
+
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
                 output.json(&line)?;
@@ -151,6 +155,7 @@ impl Watch {
                 output.line(text)?;
             }
             output.flush()?;
+
             events += u64::from(is_event);
             if self.limit == Some(events) && is_event {
                 return Ok(Exit::Done);
@@ -221,6 +226,7 @@ fn event_line(view: &EventView, colour: Colour) -> String {
         because,
         ..
     } = view;
+
     let at = time_or_dash(view.at);
     let own = if *scope == Scope::Own { " (own)" } else { "" };
     let ground = view
@@ -245,6 +251,7 @@ fn event_line(view: &EventView, colour: Colour) -> String {
         format!(", ended by {}{}", ended.because, flag.unwrap_or_default())
     });
     let ended = ended.unwrap_or_default();
+
     let subject = short(subject);
     let to = painted(*to, colour);
     format!(

@@ -141,6 +141,7 @@ fn sections(help: &str) -> Roff {
                 paragraph.lines().collect()
             }
         };
+
         if rest.first().is_some_and(|line| numbered(line).is_some()) {
             for line in rest {
                 if let Some((number, line)) = numbered(line) {
@@ -153,6 +154,7 @@ fn sections(help: &str) -> Roff {
             }
             continue;
         }
+
         page.control("nf", []);
         for line in rest {
             page.text([roman(line.strip_prefix("  ").unwrap_or(line))]);

@@ -177,25 +177,27 @@ impl fmt::Display for Listed {
                 entry.why.clone(),
             ]);
         }
+
         if table.is_empty() {
             write!(f, "no entries")?;
         } else {
             write!(f, "{table}")?;
         }
+
         if screen::is_for_people() {
             self.entries
                 .iter()
                 .filter_map(Entry::footnote)
                 .try_for_each(|it| write!(f, "\n{it}"))?;
         }
-        if screen::is_for_people()
-            && self
-                .entries
-                .iter()
-                .any(|entry| entry.view.subject.is_some())
-        {
+        let has_subjects = self
+            .entries
+            .iter()
+            .any(|entry| entry.view.subject.is_some());
+        if screen::is_for_people() && has_subjects {
             write!(f, "\n(ids are shortened: -o json shows them in full)")?;
         }
+
         write!(
             f,
             "\nthe log ends at entry {}, hash {}",

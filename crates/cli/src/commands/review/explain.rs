@@ -73,6 +73,7 @@ impl Explain {
         let purpose = self.purpose.unwrap_or_default();
         let consent = self.consent.unwrap_or_default();
         let node = self.node.connect().await?;
+
         if self.borrower {
             let language = language.code().to_owned();
             let request = v1::GetNoticeRequest {
@@ -95,6 +96,7 @@ impl Explain {
             output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
+
         let request = v1::ExplainRequest {
             subject,
             borrower,
@@ -104,13 +106,15 @@ impl Explain {
             ..Default::default()
         };
         let (account, details) = node.explain_request(request).await?;
+
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
-            output.line(ForStaff(if self.all_flags || !screen::is_for_people() {
+            let explanation = if self.all_flags || !screen::is_for_people() {
                 Explanation::with_details(&account, &details, language, &zone)
             } else {
                 in_periods(&account, &details, language, &zone)
-            }))?;
+            };
+            output.line(ForStaff(explanation))?;
         } else {
             warn_of_gap([&account.decision]);
             output.result(&Explained { account, details }.shown())?;
@@ -159,6 +163,7 @@ impl Render for Explained {
         for (whose, held) in [("consortium", &decision.consortium), ("own", &decision.own)] {
             writeln!(f, "{whose}: {}", sentence(held))?;
         }
+
         if let Some(EndingView {
             measure,
             because,
@@ -179,6 +184,7 @@ impl Render for Explained {
         for act in &account.local {
             writeln!(f, "local: {}", act.shown())?;
         }
+
         if account.flags.is_empty() {
             writeln!(f, "\nno flag is known")?;
         }
@@ -190,6 +196,7 @@ impl Render for Explained {
             standing_name,
         };
         write!(f, "{arithmetic}{}", ActivityTable(account))?;
+
         if let Some(check) = &details.last_check {
             check.render(f)?;
         } else if let Some(counter) = &account.counter {
@@ -203,6 +210,7 @@ impl Render for Explained {
                 printable(why)
             )?;
         }
+
         for note in partial_counts(details) {
             writeln!(f, "\nhint: {}", note.text(Language::English))?;
         }

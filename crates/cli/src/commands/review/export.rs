@@ -123,6 +123,7 @@ impl ExportCommand {
         | Self::Checks { common, .. }
         | Self::Audit { common, .. }) = &self;
         let (by, why) = common.person.clone().into_fields();
+
         let request = match &self {
             &Self::Decisions { customers, .. } => {
                 Request::Decisions(v1::ExportDecisionsRequest { customers, by, why })
@@ -168,10 +169,12 @@ impl ExportArgs {
         let path = self.out.as_deref().filter(|path| path.as_os_str() != "-");
         let format = self.format(path, output)?;
         let file = path.map(PrivateFile::create).transpose()?;
+
         let node = self.node.connect().await?;
         let mut export = Export::start(&node, request).await.map_err(Failure::from)?;
         let was_ready = export.source().readiness.ready;
         self.readiness.check_source(export.source())?;
+
         let written = match &file {
             Some(file) => export.write(format, BufWriter::new(file.file())).await,
             None => export.write(format, BufWriter::new(io::stdout())).await,
@@ -187,6 +190,7 @@ impl ExportArgs {
                     .context(failure.unwrap_or_else(|| "cannot write to stdout".into()));
             }
         };
+
         if was_ready {
             self.readiness
                 .check_verdict(Some(&export.source().readiness))?;
@@ -196,6 +200,7 @@ impl ExportArgs {
                 "warning: Excel reads only the first {MAX_EXCEL_ROWS} of these {rows} rows"
             ));
         }
+
         if let Some(file) = file {
             let file = file.finish()?.display().to_string();
             output.result(&Exported {

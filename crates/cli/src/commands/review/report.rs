@@ -90,6 +90,7 @@ impl ReportCommand {
         | Self::Results { common, .. }) = &self;
         let (by, why) = common.person.clone().into_fields();
         let file = common.create_file(output)?;
+
         match &self {
             Self::Person {
                 borrower, purpose, ..
@@ -103,6 +104,7 @@ impl ReportCommand {
                     by,
                     why,
                 };
+
                 let node = common.node.connect().await?;
                 let report = PersonReport::fetch(&node, &request)
                     .await
@@ -122,6 +124,7 @@ impl ReportCommand {
                     by,
                     why,
                 };
+
                 let node = common.node.connect().await?;
                 let report = MonthReport::fetch(&node, &request)
                     .await
@@ -146,6 +149,7 @@ impl ReportCommand {
                     by,
                     why,
                 };
+
                 let node = common.node.connect().await?;
                 let report = ResultsReport::fetch(&node, &request)
                     .await

@@ -89,6 +89,7 @@ impl Evaluate {
         if self.measure == Measure::None {
             return Err(Failure::usage("--measure: expected a measure above NONE").into());
         }
+
         let policies = schedule(&self.policies)?;
         let said = self.said.said();
         let offset = self.said.utc_offset;
@@ -100,6 +101,7 @@ impl Evaluate {
                 purpose: Purpose::LookingAt,
             },
         )?;
+
         let named = self
             .derived
             .iter()
@@ -111,6 +113,7 @@ impl Evaluate {
             let message = format!("--derived: expected issuers of the file, got {stranger}");
             return Err(Failure::usage(message).into());
         }
+
         let told = log_evidence::log_evidence(&events, self.derived.clone())?;
         if let Counts {
             idle: idle @ 1..,
@@ -123,6 +126,7 @@ impl Evaluate {
                 self.file.display()
             ));
         }
+
         let outcomes = if self.k.is_empty() {
             vec![Line::of(None, told.outcome(&policies, self.measure))]
         } else {
@@ -132,6 +136,7 @@ impl Evaluate {
             };
             self.k.iter().map(of).collect()
         };
+
         let per_issuer = events
             .into_iter()
             .map(|(issuer, events)| (issuer, events.len() as u64));

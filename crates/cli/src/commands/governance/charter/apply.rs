@@ -117,6 +117,7 @@ impl Apply {
             .filter_map(|it| why_ignored(previous, &charter, it))
             .collect();
         let signed = Signers::of(previous, &charter, &signatures);
+
         let consortium = Some(chain.charters.consortium());
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &charter, consortium, ask).await;
@@ -126,6 +127,7 @@ impl Apply {
                 .map_or(Ok(()), |newer| newer.check(self.outdated))?;
             self.late.check_counter(previous, &charter)?;
         }
+
         let id = charter.id();
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
         warn_of_policy(&charter);
@@ -133,6 +135,7 @@ impl Apply {
             document: charter.text.clone(),
             signatures,
         };
+
         // None if the node knows the version already, or will say why it is invalid.
         let result = chain.charters.with("charter", &document).ok().flatten();
         // Nodes up to 0.3.0 do not check this themselves.
@@ -140,6 +143,7 @@ impl Apply {
             Some(result) if resolves_unreadable(&node, &result, &charter).await => Some(Ok(())),
             result => result.map(|result| chain.charters.may_advance_to(&result)),
         };
+
         let VoidCheck {
             voided, is_refused, ..
         } = if advance == Some(Ok(())) {
@@ -155,6 +159,7 @@ impl Apply {
             _ if is_refused => Err(WOULD_VOID.to_owned()),
             _ => send(&node, &charter, &document.signatures).await?,
         };
+
         let after = Chain::fetch(&node).await?;
         // A version that is known and does not hold has a rival. One that is unknown has not arrived.
         if outcome.is_ok() && after.version(id).is_none() {
@@ -164,6 +169,7 @@ impl Apply {
             );
             return Err(Failure::new(Exit::Unreachable, message).into());
         }
+
         let newest = after.charters.newest().version;
         let holds = after.charters.chain().iter().any(|held| held.id() == id);
         let is_new = |member: &MemberId| !previous.members.contains_key(member);
@@ -223,6 +229,7 @@ impl Apply {
             );
             text.lines().for_each(say);
         };
+
         warn_if_cut_off(node).await;
         warn_of_competition(node, next).await;
         let check = self
@@ -234,10 +241,12 @@ impl Apply {
         if !check.voided.records.is_empty() {
             report(&check);
         }
+
         if check.is_refused || !self.consent.is_asked() {
             return Ok(check);
         }
         self.consent.ask(preview(previous, next, signed)).await?;
+
         // More may have been written while the prompt was open.
         let latest = self.voiding.check(node, previous, next).await?;
         if latest.has_same_records(&check) {
@@ -364,6 +373,7 @@ impl Applied {
                 write!(f, "\n\nnext:{joining}")
             };
         }
+
         if self.refused.as_deref() == Some(WOULD_VOID) {
             return write!(
                 f,
@@ -373,6 +383,7 @@ impl Applied {
         if self.signed.iter().all(Signers::suffice) {
             return Ok(());
         }
+
         if let Some(proposer) = &self.proposer {
             return write!(
                 f,
@@ -381,6 +392,7 @@ impl Applied {
                 self.version
             );
         }
+
         let file = quoted(&self.file);
         write!(
             f,

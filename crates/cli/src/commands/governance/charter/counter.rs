@@ -46,11 +46,13 @@ impl CounterChanges {
             }
             CharterFile::Chain(_) | CharterFile::Document(_) => named,
         };
+
         let from = self.counter_from.map(|it| it.from(issued_at));
         if let Some(from) = from.filter(|from| *from < issued_at) {
             let why = format!("--counter-from: {} has passed", LocalTime(from));
             return Err(Failure::bad_input(why).into());
         }
+
         let key_check = self
             .counter_key
             .as_deref()
@@ -69,6 +71,7 @@ impl CounterChanges {
                 return Err(Failure::bad_input(why).into());
             }
         };
+
         if terms != named {
             next.set_counter(terms.map(table_of));
         }
@@ -134,12 +137,14 @@ pub(super) fn problems(next: &Charter, status: &v1::GetStatusResponse) -> Vec<St
             "this node cannot check the counter: use an upgraded node that has [counter], or add that table with wait_for_charter = true and restart".to_owned(),
         ];
     };
+
     if next
         .counter
         .is_some_and(|it| configured.key_check != it.key_check.0)
     {
         problems.push("the version names another counter key than this node has".to_owned());
     }
+
     for v1::CounterInstance {
         address,
         newest_rules,

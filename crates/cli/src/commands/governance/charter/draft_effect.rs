@@ -38,9 +38,11 @@ impl Render for CharterReviewView {
         for voided in &self.voided {
             write!(f, "\nwarning: {}", voided.shown())?;
         }
+
         if self.accounts > 0 {
             write_customers(f, self)?;
         }
+
         f.write_str("\n\nall borrowers on the effective date, by tag: ")?;
         write_totals(f, &self.borrowers, 0)?;
         write_kept(f, &self.borrowers_kept, 0)?;
@@ -49,6 +51,7 @@ impl Render for CharterReviewView {
             write_totals(f, &today.borrowers, 0)?;
             write_kept(f, &today.borrowers_kept, 0)?;
         }
+
         if self.effective.at > self.now.at {
             f.write_str(
                 "\nnote: the dated figures assume that no flag is raised or renewed until then",
@@ -101,6 +104,7 @@ fn write_customers(f: &mut fmt::Formatter<'_>, review: &CharterReviewView) -> fm
             &review.after_notice,
         ),
     ];
+
     write!(
         f,
         "\n\nyour customers ({}), without and with the draft",
@@ -116,6 +120,7 @@ fn write_customers(f: &mut fmt::Formatter<'_>, review: &CharterReviewView) -> fm
             write_effect(f, effect)?;
         }
     }
+
     if let Some(today) = review.differs_today() {
         f.write_str("\nif the policy took effect today: ")?;
         write_effect(f, &today.customers)?;

@@ -27,6 +27,7 @@ pub(in crate::commands) fn with_feed(
         "effective_from",
         value(wanted.max(earliest_after(previous)).to_string()),
     );
+
     if let Some(LastHead {
         sequence,
         id: record,
@@ -51,6 +52,7 @@ pub(in crate::commands) fn with_feed(
         );
         next.add_feed(id, &keys)?;
     }
+
     Charter::parse("the draft", &next.text()).map_err(|error| {
         Failure::bad_input(format!("the version would be refused: {}", error.message)).into()
     })

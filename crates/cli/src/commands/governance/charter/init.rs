@@ -168,6 +168,7 @@ impl Init {
             read_policy_text(&self.policy)?,
         );
         let pepper = read_secret(&self.pepper)?;
+
         let key_check = self
             .counter_key
             .as_deref()
@@ -182,6 +183,7 @@ impl Init {
             key_check,
             from: now(),
         });
+
         let Self {
             name,
             mut members,
@@ -194,6 +196,7 @@ impl Init {
         for file in &member_files {
             members.push(MemberLine::read(file)?);
         }
+
         FirstCharter {
             name,
             counter,

@@ -75,6 +75,7 @@ impl NewerRules {
         if next.rules <= previous.rules && !counter::has_new_key(previous, next) {
             return None;
         }
+
         let answer = ask()
             .await
             .map_err(|failure| failure.to_string())
@@ -94,6 +95,7 @@ impl NewerRules {
             ),
             Err(why) => (BTreeMap::new(), Vec::new(), Some(why)),
         };
+
         let mut this = Self {
             from: previous.rules,
             to: next.rules,

@@ -33,6 +33,7 @@ pub(super) fn warn_of_early_pepper(
     if is_new == Some(false) || !draft.is_too_soon_for_pepper(now()) {
         return;
     }
+
     let condition = if is_new.is_none() {
         "if it is new in this version, "
     } else {
@@ -45,6 +46,7 @@ pub(super) fn warn_of_early_pepper(
     say(&format!(
         "warning: {condition}the pepper of epoch {epoch} takes effect {when}. From then on, calls will be refused until every lender has fetched it, restarted its node and registered its customers again"
     ));
+
     if charters.is_some_and(|it| draft.effective_from <= it.newest().effective_from) {
         say("to allow more time, supersede with a later --effective-from, or not at all");
         return;

@@ -169,6 +169,7 @@ impl Propose {
         };
         let previous = known.newest().clone();
         let mut next = NextDocument::after(&previous)?;
+
         let issued_at = now();
         let rules = self.common.rules.unwrap_or(previous.rules);
         let effective_from = if self.supersede {
@@ -181,6 +182,7 @@ impl Propose {
         if self.resolves {
             next.set("resolves", rivals(&known)?);
         }
+
         let ends = self.ends(&previous).await?;
         let requests = self.members.join.iter();
         let requests: Vec<JoinRequest> = requests
@@ -192,18 +194,21 @@ impl Propose {
         self.members.apply(&mut next, &ends)?;
         self.common.apply(&known, &mut next)?;
         self.counter.apply(&known, issued_at, &mut next)?;
+
         let charter = Charter::parse("the draft", &next.text()).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {}", error.message))
         })?;
         charter.may_follow(&previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
+
         let charters = match &known {
             CharterFile::Chain(chain) => Some(&chain.charters),
             CharterFile::Document(_) => None,
         };
         let replaced = charters.map_or(&previous, |it| replaced_by(it, &charter));
         let charter = with_hints(charter, &previous, replaced)?;
+
         schedule::check_pepper(&known, &charter)?;
         warn_of_early_pepper(
             charters,
@@ -211,11 +216,13 @@ impl Propose {
             self.common.pepper.as_deref(),
             &self.node.option(),
         );
+
         let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules
             .as_ref()
             .map_or(Ok(()), |newer| newer.check(self.outdated))?;
+
         let node = if self.publish {
             Some(self.node.connect().await?)
         } else {
@@ -225,6 +232,7 @@ impl Propose {
             write_public(file, &charter.text)?;
         }
         self.warn(&known, &charter);
+
         let mut proposed = Proposed::new(&previous, &charter, newer_rules);
         for request in &requests {
             proposed
@@ -240,6 +248,7 @@ impl Propose {
                 None => error,
             })?);
         }
+
         output.result(&Proposed {
             file: self.out,
             ..proposed
@@ -270,6 +279,7 @@ impl Propose {
                 None => open.push(end.feed),
             }
         }
+
         for member in self.members.suspend.iter().chain(&self.members.remove) {
             let named = previous.members.get(member).ok_or_else(|| {
                 Failure::bad_input(format!("the charter does not name member {member}"))
@@ -281,10 +291,12 @@ impl Propose {
                 number: *number,
             }));
         }
+
         open.retain(|feed| !ends.contains_key(feed));
         if open.is_empty() {
             return Ok(ends);
         }
+
         let heads = self
             .node
             .connect()
@@ -317,12 +329,14 @@ impl MemberChanges {
         for member in &self.add_member {
             next.add_member(member)?;
         }
+
         for (feed, last) in ends {
             next.set_feed(*feed, "last", Some(last_item(*last)?))?;
         }
         for end in self.retire.iter().filter(|end| end.last.is_some()) {
             next.mark_deliberate_end(end.feed)?;
         }
+
         for (members, status) in [
             (&self.suspend, Status::Suspended),
             (&self.remove, Status::Removed),
@@ -332,6 +346,7 @@ impl MemberChanges {
                 next.set_member(*member, "status", value(status.name()))?;
             }
         }
+
         for new in &self.add_feed {
             let mut keys = vec![("key", value(new.key.to_string()))];
             if let Some(quota) = &new.quota {
@@ -346,6 +361,7 @@ impl MemberChanges {
             ];
             next.add_feed(*feed, &keys)?;
         }
+
         for FeedQuota { feed, quota } in &self.quota {
             let quota = quota.as_ref().map(quota_item).transpose()?;
             next.set_feed(*feed, "quota", quota)?;
@@ -357,6 +373,7 @@ impl MemberChanges {
                 Some(allowance_item(allowance)?),
             )?;
         }
+
         self.describe(next)
     }
 

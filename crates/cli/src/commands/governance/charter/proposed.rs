@@ -153,6 +153,7 @@ impl fmt::Display for Proposed {
                 "ask {member} whether the fingerprint of its request is {fingerprint}"
             )?;
         }
+
         let [before, own] = &self.quorum;
         if let Some(file) = &self.file {
             writeln!(f, "version {} is in {}", self.version, file.display())?;
@@ -163,6 +164,7 @@ impl fmt::Display for Proposed {
             self.hash,
             counted(*before, "group")
         )?;
+
         match (&self.published, &self.file) {
             (Some(published), _) => self.voting_steps(f, published),
             (None, Some(file)) => file_steps(

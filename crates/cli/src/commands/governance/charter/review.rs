@@ -83,6 +83,7 @@ impl Review {
         let Some(argument) = &self.draft else {
             return self.list(output).await;
         };
+
         let name = DraftName::read(argument)?;
         let node = self.node.connect().await?;
         let (draft, open) = match name {
@@ -92,11 +93,13 @@ impl Review {
             }
             DraftName::File(draft) => (*draft, OpenDrafts::fetch_if_supported(&node).await?),
         };
+
         let chain = Chain::fetch(&node).await?;
         check_draft(&chain, &draft)?;
         warn_if_distant(&draft);
         warn_if_late(chain.charters.newest(), &draft);
         warn_of_early_pepper(Some(&chain.charters), &draft, None, "");
+
         // Saved first, so that a slow or failed evaluation cannot hold up an urgent change.
         self.save(&draft, &chain)?;
         let review = if let Some(open) = &open {
@@ -107,12 +110,14 @@ impl Review {
             warn_of_policy(&draft);
             None
         };
+
         let open = open.unwrap_or_default();
         let previous = chain.charters.newest();
         let published = open.with_document(&draft.text);
         let ask = async || RulesSupport::ask(&node).await;
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;
+
         let option = self.node.option();
         let late = self.late_option_for_signer(previous, &draft);
         output.result(&ReviewedDraft {
@@ -257,6 +262,7 @@ impl fmt::Display for ReviewedDraft<'_> {
             None => writeln!(f, "from a file")?,
         }
         writeln!(f, "hash {}\n", self.hash)?;
+
         match &self.review {
             Some(review) => writeln!(f, "{}", review.shown())?,
             None => self
@@ -267,6 +273,7 @@ impl fmt::Display for ReviewedDraft<'_> {
         if let Some(newer) = &self.newer_rules {
             write!(f, "{newer}")?;
         }
+
         for (member, fingerprint) in &self.joining {
             match fingerprint {
                 Some(fingerprint) => writeln!(
@@ -279,6 +286,7 @@ impl fmt::Display for ReviewedDraft<'_> {
                 )?,
             }
         }
+
         match self.published {
             Some(draft) if draft.own => write!(f, "\nsignatures:")?,
             Some(draft) => write!(f, "\nsignatures, as {} reports them:", draft.proposer)?,
@@ -291,6 +299,7 @@ impl fmt::Display for ReviewedDraft<'_> {
             write!(f, "\n  {} has not confirmed your vote yet", draft.proposer)?;
         }
         writeln!(f, "{}", self.problems)?;
+
         if let Some(file) = self.file {
             writeln!(f, "the draft is saved in {}", file.display())?;
         }

@@ -157,19 +157,20 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
     if !next.resolves.is_empty() {
         check_displaced_peppers(known, next)?;
     }
+
     let is_superseding = next.effective_from <= previous.effective_from;
     let mut earlier = scheduled(known);
     earlier.retain(|it| it.effective_from < next.effective_from);
     if epoch > previous.pepper_epoch {
-        if is_superseding
-            && earlier
-                .iter()
-                .any(|it| it.pepper_check == next.pepper_check)
-        {
+        let is_reused = earlier
+            .iter()
+            .any(|it| it.pepper_check == next.pepper_check);
+        if is_superseding && is_reused {
             return Err(Failure::bad_input(
                 "--pepper: an earlier epoch has this pepper, and a rotation cannot be cancelled. Generate a new pepper to replace the pending one",
             ));
         }
+
         say(&format!(
             "note: keep the pepper as pepper.{epoch} beside your node's configuration. Once this version is applied, you and then every other member run `interlock key fetch-pepper` and restart, before it takes effect"
         ));
@@ -184,6 +185,7 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
             "warning: the pepper of epoch {epoch} still takes effect, because a rotation cannot be cancelled. To replace that pepper, add --pepper"
         ));
     }
+
     let is_pending = scheduled(known)
         .iter()
         .rfind(|it| it.effective_from <= next.issued_at)

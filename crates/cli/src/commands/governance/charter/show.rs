@@ -261,6 +261,7 @@ impl fmt::Display for CharterView {
                 self.rivals.join(", ")
             )?;
         }
+
         writeln!(f, "name      {}", self.name)?;
         let role = if self.version == 1 {
             " (of version 1: the consortium's id)"
@@ -278,6 +279,7 @@ impl fmt::Display for CharterView {
         if let Some(from) = &self.effective_from {
             writeln!(f, "in force  policy and limits for records from {from} on")?;
         }
+
         writeln!(
             f,
             "quorum    {} of {}, {} accept a held record",
@@ -303,6 +305,7 @@ impl fmt::Display for CharterView {
             self.statements_a_day,
             self.disputes_a_day
         )?;
+
         write!(f, "{}\n{}", self.member_table(), self.feed_table())?;
         if self.versions.is_empty() {
             Ok(())

@@ -99,12 +99,14 @@ impl Sign {
             )
             .into());
         }
+
         warn_of_early_pepper(chain.as_ref().map(|it| &it.charters), &charter, None, "");
         let previous = chain.as_ref().and_then(|it| it.version(charter.previous?));
         self.late.check(previous, &charter)?;
         let late_option = late_option(previous, &charter);
         warn_if_distant(&charter);
         warn_of_policy(&charter);
+
         let key = SigningKey::from_seed(*read_secret(&self.key)?);
         let (role, named) = if self.recovery {
             (Role::Recovery, named.recovery_key)
@@ -115,6 +117,7 @@ impl Sign {
         let verified = chain
             .map(|chain| verify(&chain, &charter, &signature))
             .transpose()?;
+
         let entry = serde_json::to_string(&SignatureEntry::from(&signature))?;
         write_public(&self.out, &format!("{entry}\n"))?;
         output.result(&Signed {
@@ -181,6 +184,7 @@ impl fmt::Display for Signed {
             late_option,
             ..
         } = self;
+
         if let Some(VerifiedChanges {
             consortium,
             changes,
@@ -199,6 +203,7 @@ impl fmt::Display for Signed {
                 .iter()
                 .try_for_each(|change| writeln!(f, "{change}"))?;
         }
+
         write!(
             f,
             "{member} signed version {version}, hash {hash}, with its {role} key"
@@ -210,6 +215,7 @@ impl fmt::Display for Signed {
                 "\nnote: this version does not name that key: it counts only where the version before does"
             )?;
         }
+
         writeln!(f, "\n\nnext:")?;
         let document = quoted(document);
         let file = quoted(file);

@@ -78,9 +78,11 @@ impl SignedDraft {
             .charters
             .known()
             .filter(|it| prefix.matches(&it.id().to_string()));
-        let (Some(charter), None) = (matching.next(), matching.next()) else {
+        let charter = matching.next()?;
+        if matching.next().is_some() {
             return None;
-        };
+        }
+
         let signed = chain.signed.iter().find(|it| it.document == charter.text)?;
         let signatures = signed.signatures.clone();
         Some(Self {

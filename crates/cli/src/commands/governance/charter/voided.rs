@@ -41,34 +41,38 @@ impl Voided {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
-        let mut count = 0_u64;
+
         let newest = chain.charters.newest();
         let named = chain.charters.known().flat_map(|charter| charter.feeds());
         let displaced: BTreeSet<_> = named.filter(|feed| newest.feed(*feed).is_none()).collect();
         let mut ends = newest
             .retired_feeds()
             .chain(displaced.into_iter().map(|it| (it, 0)));
+
         if let Some(feed) = self.repaid {
             let (_, last) = ends.find(|it| it.0 == feed).ok_or_else(|| {
                 Failure::bad_input(format!("{feed} is not a retired feed at this node"))
             })?;
             return list_repaid(&node, feed, last, output).await;
         }
+
+        let mut count = 0_u64;
         for (feed, last) in ends {
             let mut next = Some(last);
             let before = count;
             while let Some(after) = next {
                 let page = node.list_voided(feed, after).await?;
-                next = page
-                    .records
-                    .last()
-                    .filter(|_| page.more)
-                    .map(|it| it.sequence);
+                next = if page.more {
+                    page.records.last().map(|it| it.sequence)
+                } else {
+                    None
+                };
                 for record in &page.records {
                     output.result(&record.shown())?;
                     count += 1;
                 }
             }
+
             if count > before
                 && let Some(effect) = Effect::fetch(&node, feed, last).await
             {
@@ -76,6 +80,7 @@ impl Voided {
                 effect.to_string().lines().for_each(say);
             }
         }
+
         if count == 0 {
             say("this node has no voided records");
         }

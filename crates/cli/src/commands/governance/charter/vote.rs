@@ -71,6 +71,7 @@ impl Vote {
         let draft = self
             .signed_draft(&open, &signature)
             .with_context(|| self.signature.display().to_string())?;
+
         let signed_rivals = signed_rivals(&node, &open, draft, signature.member).await?;
         warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
         if let Ok(charter) = draft.charter() {
@@ -82,12 +83,14 @@ impl Vote {
                 .ask(format!("{} will receive the signature.", draft.proposer))
                 .await?;
         }
+
         let request = v1::VoteForDraftRequest {
             hash: draft.hash_bytes.clone(),
             proposer: draft.proposer.clone(),
             signature: Some((&signature).into()),
         };
         let changed = node.call(&request).await?.changed;
+
         let after = OpenDrafts::fetch(&node)
             .await
             .context("the vote is stored")?;
@@ -102,6 +105,7 @@ impl Vote {
             Some(draft) => draft.next_step(&option),
             None => format!("  the draft has just closed: interlock charter show{option}"),
         };
+
         output.result(&CastVote {
             member: signature.member,
             version: draft.version,
@@ -144,9 +148,11 @@ impl Vote {
                 },
             ));
         }
+
         let chosen = match self.proposer {
             Some(proposer) => signed.iter().find(|it| it.proposer == proposer.as_str()),
-            None => signed.first().filter(|_| signed.len() == 1),
+            None if signed.len() == 1 => signed.first(),
+            None => None,
         };
         chosen.copied().ok_or_else(|| {
             let proposers: Vec<&str> = signed.iter().map(|it| it.proposer.as_str()).collect();
@@ -160,9 +166,13 @@ impl Vote {
 
 /// Whether the draft replaces the key that signed, and its own quorum still needs the new one.
 fn lacks_new_key(draft: &OpenDraft, signature: &CharterSignature) -> bool {
-    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else {
+    let Ok(charter) = draft.charter() else {
         return false;
     };
+    let Some(quorum) = draft.signed.last() else {
+        return false;
+    };
+
     !quorum.suffice()
         && charter
             .members

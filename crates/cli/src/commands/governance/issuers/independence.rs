@@ -87,6 +87,7 @@ impl IndependenceView {
             .iter()
             .filter(|one| one.verdict == Verdict::TooFew)
             .count();
+
         let echoes = |issuer: &String| seen.counts.get(issuer).map_or(0, |count| count.echoes);
         let members = report.members.iter().map(|member| MemberView {
             member: member.issuer.clone(),
@@ -94,6 +95,7 @@ impl IndependenceView {
             imported: member.imported,
             echoes: echoes(&member.issuer),
         });
+
         Self {
             members: members.collect(),
             pairs: report
@@ -273,6 +275,7 @@ fn write_locks(f: &mut fmt::Formatter<'_>, locks: &LocksView) -> fmt::Result {
             groups.join("; ")
         }
     )?;
+
     let titles = [
         "WITNESSES",
         "EVER",

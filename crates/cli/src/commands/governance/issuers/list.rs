@@ -78,23 +78,20 @@ impl fmt::Display for ListView {
         let mut table = Table::new(&titles)
             .right(&["RECORDS", "FLAGS", "ECHOES"])
             .prose(&["NAME"]);
+
         for issuer in &self.issuers {
             let feeds: Vec<String> = issuer
                 .feeds
                 .iter()
                 .map(|feed| feed.feed.to_string())
                 .collect();
+            let records: u64 = issuer.feeds.iter().map(|feed| feed.sequence).sum();
             table.row([
                 issuer.member.clone(),
                 issuer.name.clone(),
                 issuer.group.clone(),
                 feeds.join(","),
-                issuer
-                    .feeds
-                    .iter()
-                    .map(|feed| feed.sequence)
-                    .sum::<u64>()
-                    .to_string(),
+                records.to_string(),
                 issuer.flags.to_string(),
                 issuer.echoes.to_string(),
                 or_dash(issuer.last_record_at.as_ref()),

@@ -58,16 +58,17 @@ impl Report {
 impl Render for report::Report {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Held by the counter at {}", time(self.at))?;
-        let entries = self.entries.iter().map(|it| {
-            let lender = it.lender.name.clone();
-            let id_type = or_dash(it.id_type.as_ref());
+
+        let entries = self.entries.iter().map(|entry| {
+            let lender = entry.lender.name.clone();
+            let id_type = or_dash(entry.id_type.as_ref());
             [
-                time(it.observed_at),
+                time(entry.observed_at),
                 lender,
-                it.kind.to_owned(),
+                entry.kind.to_owned(),
                 id_type,
-                short(&it.id),
-                notes(it),
+                short(&entry.id),
+                notes(entry),
             ]
         });
         section(
@@ -76,22 +77,24 @@ impl Render for report::Report {
             ["TIME", "LENDER", "KIND", "IDENTIFIER", "ENTRY", "NOTES"],
             entries,
         )?;
+
         let defaults = self
             .defaults
             .iter()
             .map(|it| [time(it.at), it.lender.name.clone(), short(&it.entry)]);
         section(f, "Defaults", ["TIME", "LENDER", "ENTRY"], defaults)?;
-        let disputes = self.disputes.iter().map(|it| {
-            let of = it
+
+        let disputes = self.disputes.iter().map(|dispute| {
+            let of = dispute
                 .entry
                 .as_deref()
-                .map_or_else(|| or_dash(it.id_type.as_ref()), short);
+                .map_or_else(|| or_dash(dispute.id_type.as_ref()), short);
             [
-                time(it.since),
-                it.lender.name.clone(),
+                time(dispute.since),
+                dispute.lender.name.clone(),
                 of,
-                or_dash(it.ground.as_ref()),
-                result(it, self.at),
+                or_dash(dispute.ground.as_ref()),
+                result(dispute, self.at),
             ]
         });
         section(
@@ -100,6 +103,7 @@ impl Render for report::Report {
             ["TIME", "OPENED BY", "OF", "GROUND", "RESULT"],
             disputes,
         )?;
+
         let questions = self
             .questions
             .iter()

@@ -109,6 +109,7 @@ impl Init {
             Ok(false) if !self.recover => create_key(&config).await?,
             _ => config.options().map_err(|error| bad_input(&error))?,
         };
+
         if self.recover {
             if !options.keeps_history().await? {
                 let why =
@@ -119,6 +120,7 @@ impl Init {
         } else {
             options.initialise().await?;
         }
+
         let address = match config.listen.parse::<SocketAddr>() {
             Ok(any) if any.ip().is_unspecified() => format!("HOST:{}", any.port()),
             _ => config.listen,
@@ -128,6 +130,7 @@ impl Init {
             addresses: vec![address],
             public_key: options.signer.public(),
         })?;
+
         let start = if self.counter.config == Path::new(DEFAULT_COUNTER_PATH) {
             "sudo systemctl enable --now interlock-counter".to_owned()
         } else {

@@ -119,6 +119,7 @@ impl Denied {
             let why = msg!(doctor_file_access_why);
             findings.push(Finding::wrong("FILE_OWNER", what, why, fix));
         };
+
         if !self.others.is_empty() {
             let list = paths(&without_inner(self.others));
             let owners = self.owners.into_iter().map(|owner| Account::of(owner).name);
@@ -127,6 +128,7 @@ impl Denied {
             let chown = users.as_root(&format!("chown -R {} {list}", user.as_owner()));
             report(what, Message::verbatim(chown));
         }
+
         if !self.own.is_empty() {
             let list = paths(&without_inner(self.own));
             let what = msg!(doctor_file_mode, user = name, files = list);
@@ -135,6 +137,7 @@ impl Denied {
                 Message::verbatim(users.as_node(&format!("chmod -R u+rwX {list}"))),
             );
         }
+
         if site.is_service() {
             // systemd makes them at each start.
             let made = [service::RUN, service::STATE];
@@ -145,6 +148,7 @@ impl Denied {
             .missing
             .into_iter()
             .partition(|directory| is_for_node_only(site, directory));
+
         if !own.is_empty() {
             let list = paths(&own);
             let what = msg!(doctor_directory_denied, user = name, directories = list);

@@ -49,6 +49,7 @@ pub(super) fn check_compared(
     let drifts = clock
         .ahead_micros
         .is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
+
     if !is_wrong && !drifts && clock.problem.is_empty() {
         findings.push(match offset {
             _ if owner == ClockOwner::Leader => {
@@ -59,6 +60,7 @@ pub(super) fn check_compared(
         });
         return false;
     }
+
     let (what, remedy) = match owner {
         ClockOwner::ThisNode => (
             offset.unwrap_or_else(|| msg!(doctor_clock_suspect)),

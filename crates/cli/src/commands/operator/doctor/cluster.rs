@@ -33,6 +33,7 @@ pub(super) async fn check_running(
         findings.push(database_down(site, error));
         return false;
     }
+
     findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
     findings.extend(
         cluster
@@ -41,6 +42,7 @@ pub(super) async fn check_running(
     );
     findings.extend(Database::Cluster.snapshot(cluster.snapshot_age));
     check_database_settings(site, findings).await;
+
     let status = || {
         msg!(
             doctor_cluster_status_fix,
@@ -62,6 +64,7 @@ pub(super) async fn check_running(
         ));
         return false;
     }
+
     if !cluster.problems.is_empty() {
         let what = msg!(doctor_node_unfit);
         let why = msg!(doctor_node_unfit_why);
@@ -79,6 +82,7 @@ pub(super) async fn check_running(
             see(manual::CLUSTER_UPGRADES),
         ));
     }
+
     let Some(leader) = &cluster.leader else {
         let what = msg!(doctor_no_leader);
         let why = msg!(doctor_no_leader_why);
@@ -87,12 +91,14 @@ pub(super) async fn check_running(
     };
     let leads = msg!(doctor_leader, node = cluster.node, leader);
     findings.push(Finding::good("CLUSTER_LEADER", leads));
+
     if cluster.lag_micros > MAX_LAG_MICROS {
         let what = msg!(doctor_lagging, seconds = seconds(cluster.lag_micros));
         let why = msg!(doctor_lagging_why);
         let fix = msg!(doctor_lagging_fix);
         findings.push(Finding::warning("CLUSTER_LAG", what, why, fix));
     }
+
     let standbys: Vec<&str> = cluster
         .eligible_standbys()
         .map(|node| node.name.as_str())
@@ -110,6 +116,7 @@ pub(super) async fn check_running(
             msg!(doctor_standbys, nodes = standbys.join(", ")),
         )
     });
+
     findings.extend(versions(cluster));
     true
 }

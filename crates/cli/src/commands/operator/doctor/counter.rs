@@ -67,6 +67,7 @@ pub(super) fn check_running(
         );
         return;
     };
+
     let what = msg!(doctor_counter_private);
     let why = msg!(doctor_counter_private_why);
     findings.push(Finding::note(
@@ -75,6 +76,7 @@ pub(super) fn check_running(
         why,
         msg!(doctor_counter_private_fix),
     ));
+
     if counter.unreadable_writes > 0 {
         findings.push(Finding::warning(
             "COUNTER_OUTBOX",
@@ -83,6 +85,7 @@ pub(super) fn check_running(
             msg!(doctor_unreadable_writes_fix),
         ));
     }
+
     if counter.problem.is_empty() {
         findings.push(Finding::good("COUNTER", msg!(doctor_counter_up)));
         findings.push(groups(counter.groups));

@@ -33,6 +33,7 @@ pub(super) fn check(
             see(manual::COUNTER_IN_CHARTER),
         ));
     }
+
     // A node of release 0.3.0 reports neither its configured counter nor the history.
     let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
     if usable.is_some() && status.configured_counter.is_none() {
@@ -54,6 +55,7 @@ pub(super) fn check(
             msg!(doctor_counter_cannot_recover_fix),
         ));
     }
+
     // A counter that cannot be used at all has a finding of its own.
     if !site.config.local.simulated && status.counter.iter().all(|it| it.problem.is_empty()) {
         findings.extend(

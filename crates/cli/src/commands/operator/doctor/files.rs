@@ -126,6 +126,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         api,
         ..
     } = site.config;
+
     let files = site
         .config
         .files()
@@ -141,6 +142,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         .cloned()
         .chain([site.config.content_keys()]);
     let open = open_to_others(secrets.chain(state), site.config.secret_access());
+
     if !open.is_empty() {
         let is_group_only = open
             .iter()
@@ -152,6 +154,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         };
         findings.push(secret_mode(site, &open, why));
     }
+
     let is_named = |problem: &Problem| match problem.with {
         Requirement::FeedKey => feed_key
             .iter()
@@ -170,6 +173,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         }
         _ => false,
     };
+
     let mut problems = site.config.problems();
     // The node starts from its stored charter, which can be newer than the file.
     problems.retain(|problem| {
@@ -185,6 +189,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
             findings.push(finding(site, problem));
         }
     }
+
     if problems.is_empty() && open.is_empty() {
         let name = source(site.path);
         findings.push(Finding::good(
@@ -309,6 +314,7 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
             msg!(doctor_setting_invalid_fix, config = name),
         ),
     };
+
     let why = msg!(doctor_cannot_start_why);
     Finding::wrong(check, what, why, fix).saying(&format!("{:#}", problem.error))
 }
@@ -318,7 +324,9 @@ fn other_charter(site: &Site<'_>) -> Message {
     let request = site
         .path
         .with_file_name(format!("{}.join", site.config.member));
-    if let Some(join) = site.join().filter(|_| request.exists()) {
+    if let Some(join) = site.join()
+        && request.exists()
+    {
         return msg!(doctor_join_unfinished_fix, command = join);
     }
     let name = quoted(site.path);
@@ -369,7 +377,10 @@ fn lost_pepper(site: &Site<'_>, is_missing: bool) -> Message {
         CharterFile::read(&site.config.charter),
         Ok(CharterFile::Chain(chain)) if chain.charters.newest().members.len() > 1
     );
-    let Some(join) = site.join().filter(|_| has_others) else {
+    if !has_others {
+        return by_hand();
+    }
+    let Some(join) = site.join() else {
         return by_hand();
     };
     if is_missing {

@@ -162,11 +162,13 @@ impl Finding {
             State::Warning => msg!(doctor_state_warning),
             State::Wrong => msg!(doctor_state_wrong),
         };
+
         // The node's English sentence is always shown, because the manual lists it.
-        let translation = self
-            .translation
-            .as_ref()
-            .filter(|_| language != Language::English);
+        let translation = if language == Language::English {
+            None
+        } else {
+            self.translation.as_ref()
+        };
         let parts = [
             (msg!(doctor_label_detail), detail),
             (
@@ -176,6 +178,7 @@ impl Finding {
             (msg!(doctor_label_why), why),
             (msg!(doctor_label_fix), fix),
         ];
+
         let mut text = padded(&state.text(language), STATE_WIDTH) + &printable(&what);
         for (label, value) in parts {
             let Some(value) = value else { continue };

@@ -41,6 +41,7 @@ pub(super) async fn check(
         }
         result => result?,
     };
+
     match &reporting {
         Some(reporting) => {
             findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
@@ -50,6 +51,7 @@ pub(super) async fn check(
         }
         None => findings.push(unfinished_scan()),
     }
+
     let cap = LoanSettings::max_renewal(chain.charters.policy_at(now()));
     let repeats = reporting.as_ref().map_or(0, |it| it.repeated_flags);
     findings.extend(match site.config.loans.renew_every {

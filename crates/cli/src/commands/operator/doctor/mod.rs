@@ -109,6 +109,7 @@ fn print(
             output.line(finding.text(language))?;
         }
     }
+
     let count = |state| {
         findings
             .iter()
@@ -127,6 +128,7 @@ fn print(
     } else {
         output.line(summary.text(language))?;
     }
+
     Ok(if summary.wrong > 0 {
         Exit::No
     } else {
@@ -150,6 +152,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         findings.push(files::other_user(path, Some(&site.users)));
         return Ok((findings, None));
     }
+
     access::check(&site, &mut findings);
     let status = match &node {
         Some(node) => Some(node.call(&v1::GetStatusRequest {}).await?),
@@ -158,6 +161,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     let old_epochs = status
         .as_ref()
         .map_or(&[][..], |status| &status.missing_old_peppers);
+
     files::check(&site, old_epochs, &mut findings);
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
@@ -167,6 +171,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     findings.extend(country::changed(&site).or_else(|| country::unset(&site)));
     machine::check_disk(&site, &mut findings);
     cluster::check_discarded(&site, &mut findings);
+
     let Some((node, status)) = node.zip(status) else {
         findings.extend(signer::check_stopped(&site));
         machine::check_open_files(&site, &mut findings);
@@ -178,6 +183,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         running::not_running(&site, &mut findings);
         return Ok((findings, None));
     };
+
     findings.push(running::running(&status));
     findings.extend(status.cluster.as_ref().and_then(cluster::time_zones));
     if let Some(view) = status.cluster.clone().map(ClusterView::from) {
@@ -190,6 +196,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
             clock::check_synchronised(&site.users, &mut findings);
         }
     }
+
     running::check(&site, &status, &mut findings);
     peers::check(
         &site,
@@ -197,6 +204,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         &node.call(&v1::ListPeersRequest {}).await?.peers,
         &mut findings,
     );
+
     // Only the node's own user may list the tokens.
     if let Ok(listed) = node.call(&v1::ListTokensRequest {}).await {
         expiry::check_tokens(&site, &listed.tokens, &mut findings);
@@ -204,6 +212,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     } else if !status.api_is_open {
         findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
     }
+
     let chain = Chain::fetch(&node).await?;
     charter_limits::check(&chain.signed, &mut findings);
     counter_setup::check(&chain, &site, &status, &mut findings);
@@ -214,6 +223,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     if !status.stepped_clock {
         findings.extend(backup::check(&node, &site).await);
     }
+
     let readiness = status.readiness.map(ReadinessView::from);
     if let Some(verdict) = &readiness {
         running::check_readiness(verdict, &mut findings);
@@ -225,6 +235,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
 pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Exit> {
     let config = Config::load(path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
     let name = interlock_node::config::Environment::of_process().describe(path);
+
     if !files::has_keys(&config) {
         let mut problems = config.problems().into_iter();
         if let Some(problem) = problems.find(|problem| !problem.is_missing_file()) {
@@ -235,6 +246,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         ))?;
         return Ok(Exit::Done);
     }
+
     let site = Site {
         path,
         config: &config,
@@ -248,6 +260,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         findings.push(files::other_user(path, Some(&site.users)));
     }
     findings.retain(|finding| finding.state == State::Wrong);
+
     if findings.is_empty() {
         output.line(format!(
             "{name} is in order, and so are the files that it names"
@@ -259,6 +272,7 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         }
         return Ok(Exit::Done);
     }
+
     for finding in &findings {
         say(&format!("interlock: {}", finding.line(Language::English)));
     }
@@ -288,10 +302,11 @@ impl Summary {
                 msg!(doctor_summary, wrong, warnings),
             ),
         };
-        let degraded = readiness
-            .as_ref()
-            .filter(|_| *wrong > 0)
-            .and_then(ReadinessView::warning);
+        let degraded = if *wrong > 0 {
+            readiness.as_ref().and_then(ReadinessView::warning)
+        } else {
+            None
+        };
         let unchecked = (*skipped > 0).then_some(unchecked);
         let lines: Vec<_> = unchecked
             .into_iter()

@@ -20,6 +20,7 @@ pub(super) fn check(
         findings.push(Finding::good("PEERS", msg!(doctor_no_peers)));
         return;
     }
+
     // Where this node reaches nobody either, the connection is named for each of them.
     if members.iter().all(|peer| !peer.heard) && members.iter().any(|peer| peer.dialled) {
         findings.push(unreachable(site));
@@ -28,6 +29,7 @@ pub(super) fn check(
         findings.extend(one_way.map(|peer| not_heard(&peer.member)));
     }
     check_callbacks(&members, findings);
+
     let absence = status.absence.clone().map(AbsenceView::from);
     let absent = absence.as_ref().map_or(&[][..], |it| &it.members);
     for peer in members.iter().filter(|peer| !peer.dialled) {
@@ -41,6 +43,7 @@ pub(super) fn check(
     if members.iter().all(|peer| peer.dialled && peer.heard) {
         findings.push(Finding::good("PEERS", msg!(doctor_peers_connected, count)));
     }
+
     let newest = members
         .iter()
         .map(|peer| peer.newest_rules)

@@ -149,7 +149,7 @@ fn socket_in(line: &str, port: u16) -> Option<&str> {
     let mut words = line.split_whitespace().skip(1);
     let (_, local) = words.next()?.rsplit_once(':')?;
     let is_it = u16::from_str_radix(local, 16) == Ok(port) && words.nth(1)? == LISTENS;
-    is_it.then(|| words.nth(5)).flatten()
+    if is_it { words.nth(5) } else { None }
 }
 
 #[cfg(test)]

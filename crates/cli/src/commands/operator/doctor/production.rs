@@ -70,6 +70,7 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
             see(manual::PRODUCTION_SETTINGS),
         ));
     }
+
     // The service can write only beside its store.
     let state = directory_of(&site.config.data);
     // Recommend the country and zone in use, so that stored data keeps its meaning.
@@ -82,6 +83,7 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
             .to_owned(),
         metrics: METRICS,
     };
+
     for setting in settings {
         let line = format!("{} = {}", setting.key, (setting.value)(&values));
         let fix = match setting.table {

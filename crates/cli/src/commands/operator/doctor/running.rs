@@ -58,11 +58,12 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
         ClockOwner::ThisNode
     };
     let is_clock_wrong = clock::check_compared(&clock, owner, &site.users, findings);
+
     let is_outvoted = matches!(
         clock.problem_diagnostic.as_ref().map(v1::Diagnostic::code),
         Some(v1::DiagnosticCode::ClockSkewed | v1::DiagnosticCode::ClockBehindRecords)
     );
-    if let Some(since) = time(clock.unconfirmed_since).filter(|_| !is_outvoted) {
+    if !is_outvoted && let Some(since) = time(clock.unconfirmed_since) {
         findings.push(Finding::warning(
             "CLOCK_UNCONFIRMED",
             msg!(doctor_clock_unconfirmed, since),
@@ -73,8 +74,10 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             ),
         ));
     }
+
     check_signing(site, status, is_clock_wrong, findings);
     check_records(site, status, findings);
+
     if !status.not_listening.is_empty() {
         let finding = Finding::wrong(
             "ADDRESS",
@@ -87,6 +90,7 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             status.not_listening_diagnostic.as_ref(),
         ));
     }
+
     let is_unresolved = status
         .charters
         .as_ref()
@@ -129,6 +133,7 @@ fn check_signing(
         findings.push(signer::signing(site, status));
         return;
     }
+
     // One clock is one fault.
     let says_clock = status.clock.as_ref().is_some_and(|clock| {
         match (&clock.problem_diagnostic, &status.not_signing_diagnostic) {
@@ -140,6 +145,7 @@ fn check_signing(
     if is_clock_wrong && says_clock {
         return;
     }
+
     let show = site.ask("node peers");
     let fix = match status
         .not_signing_diagnostic
@@ -154,6 +160,7 @@ fn check_signing(
             see = see(manual::NOT_SIGNING)
         ),
     };
+
     let finding = Finding::wrong(
         "SIGNING",
         msg!(doctor_not_signing),
@@ -212,6 +219,7 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
         findings.extend((!loss.is_store_intact()).then(|| lost_commits(site, &loss)));
         findings.extend((loss.voided_records > 0).then(|| voided_records(site)));
     }
+
     if let Some(charter) = &status.unreadable_charter {
         findings.push(Finding::wrong(
             "PROGRAM_VERSION",
@@ -220,6 +228,7 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             see(manual::UPGRADE),
         ));
     }
+
     if status.missing_pepper > 0 {
         findings.push(Finding::wrong(
             "PEPPER",
@@ -234,6 +243,7 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             .iter()
             .map(|epoch| old_pepper_missing(site, *epoch)),
     );
+
     if let Some(count @ 1..) = status.customers.as_ref().map(|it| it.without_newest_tag) {
         findings.push(Finding::warning(
             "CUSTOMERS",
@@ -242,6 +252,7 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             Message::verbatim(site.ask("customers import FILE")),
         ));
     }
+
     if status.unavailable_statements > 0 {
         findings.push(Finding::warning(
             "CONTENT_UNAVAILABLE",

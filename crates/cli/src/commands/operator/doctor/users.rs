@@ -86,7 +86,12 @@ impl Users {
             };
             std::fs::metadata(path).ok().map(|found| found.uid())
         };
-        let socket = config.api.socket.as_deref().filter(|_| is_running);
+
+        let socket = if is_running {
+            config.api.socket.as_deref()
+        } else {
+            None
+        };
         let files = config.files();
         let secrets = files.iter().filter(|file| file.usage == FileUse::Secret);
         let secrets = secrets.map(|file| file.path.as_path());
@@ -100,6 +105,7 @@ impl Users {
             .filter_map(owner)
             .filter(|uid| *uid != ROOT);
         let uid = socket.and_then(owner).or_else(|| owners.next());
+
         let mut node = Account::of(uid.unwrap_or(own));
         if node.uid == own {
             // A container's groups are not in the user database.

@@ -152,6 +152,7 @@ fn phrases(detail: &Map<String, Value>) -> Vec<String> {
         "audit",
         "kind",
     ];
+
     let measures = match (detail.get("from"), detail.get("to")) {
         (Some(from), Some(to)) => Some(format!("{} -> {}", word(from), word(to))),
         (Some(from), None) => Some(format!("from record {} on", word(from))),

@@ -89,6 +89,7 @@ impl Init {
         };
         // Read before anybody is asked.
         Policy::from_toml(&policy.0, &policy.1)?;
+
         let consortium = match consortium {
             Some(name) => Some(name),
             None if member.production && member.is_named() => None,
@@ -112,6 +113,7 @@ impl Init {
                 Purpose::FoundTogether => None,
             },
         };
+
         let is_production = member.production;
         let new = member.prepare(None)?;
         let founded = match consortium {
@@ -125,6 +127,7 @@ impl Init {
                 Some((charter, document, pepper))
             }
         };
+
         new.write(|files| {
             let Some((_, document, pepper)) = &founded else {
                 let text = toml::to_string(&new.line)?;
@@ -138,6 +141,7 @@ impl Init {
             files.file(&new.files.pepper(), |path| write_secret(path, pepper))?;
             files.file(&new.files.charters(), |path| write_charters(path, &[first]))
         })?;
+
         if let Some((charter, ..)) = &founded {
             warn_founders(charter);
             if is_production {
@@ -147,6 +151,7 @@ impl Init {
                 ));
             }
         }
+
         let line = if founded.is_some() {
             None
         } else {
@@ -198,6 +203,7 @@ impl fmt::Display for Made {
         } = self;
         let directory = directory.display();
         let config = config.display();
+
         if let Some(consortium) = consortium {
             writeln!(f, "founded the consortium {consortium}")?;
         }
@@ -212,6 +218,7 @@ impl fmt::Display for Made {
                 governance.display()
             )?;
         }
+
         writeln!(f, "\nnext:")?;
         if let Some(line) = line {
             write_founding_steps(f, files, member, line)
@@ -242,6 +249,7 @@ fn write_founding_steps(
     let counter_key = quoted(&files.directory.join("counter.key"));
     let charter = quoted(&files.charters());
     let member_file = files.to_give(&files.member_file(member));
+
     writeln!(
         f,
         "  send {member_file} to the founder, the member that writes the charter."
@@ -250,6 +258,7 @@ fn write_founding_steps(
         f,
         "  It has no secrets, and stands for:\n  --member \"{line}\""
     )?;
+
     writeln!(
         f,
         "\nif you are the founder, collect every member's file, and run:"
@@ -261,6 +270,7 @@ fn write_founding_steps(
         f,
         "  {program} charter init --name NAME --policy policy.toml --pepper {pepper} --counter-key {counter_key} --out {charter} --member-file FILE..."
     )?;
+
     writeln!(
         f,
         "\notherwise, save the founder's charter as {charter}, add the counter's"

@@ -128,6 +128,7 @@ impl Join {
                 |file| charters(Path::new(file)).map_err(|error| format!("{error:#}")),
             )?,
         };
+
         let newest = chain.charters.newest();
         let new = self.member.prepare(Some(newest))?;
         let member = new.line.id;
@@ -136,6 +137,7 @@ impl Join {
             consortium: chain.charters.consortium(),
             member: new.line.clone(),
         };
+
         let path = new.files.request(member.as_str());
         let text = request.text()?;
         new.write(|files| {
@@ -144,6 +146,7 @@ impl Join {
             })?;
             files.file(&path, |path| write_public(path, &text))
         })?;
+
         let step = Step::Requested {
             member: member.to_string(),
             request: path,
@@ -189,6 +192,7 @@ async fn go_on(
     let mut told = String::new();
     let mut runs_since = None;
     let mut progress_at = Instant::now();
+
     loop {
         let newcomer = Newcomer::read(files)?;
         let (waits_for, every) = match newcomer.next(signer.clone()).await? {
@@ -202,21 +206,19 @@ async fn go_on(
                         let since = *runs_since.get_or_insert_with(Instant::now);
                         let trouble = level.trouble();
                         let is_starting = trouble.is_empty() || since.elapsed() < CONNECTS_WITHIN;
-                        let catches_up = || "the node runs, and catches up".to_owned();
                         if let Some(progress) = level.progress()
                             && progress_at.elapsed() >= PROGRESS_EVERY
                         {
                             say(&format!("interlock: {progress}"));
                             progress_at = Instant::now();
                         }
-                        (
-                            level.is_level(),
-                            if is_starting {
-                                catches_up()
-                            } else {
-                                trouble.join("; ")
-                            },
-                        )
+
+                        let waits_for = if is_starting {
+                            "the node runs, and catches up".to_owned()
+                        } else {
+                            trouble.join("; ")
+                        };
+                        (level.is_level(), waits_for)
                     }
                     // Who waits after that step waits for the node, which may be starting.
                     Step::Joined { is_new, .. } => (
@@ -225,12 +227,14 @@ async fn go_on(
                     ),
                     Step::Requested { .. } => (true, String::new()),
                 };
+
                 if is_done || until.is_none_or(|until| Instant::now() >= until) {
                     return Ok((step, is_done));
                 }
                 (waits_for, ASK_NODE_EVERY)
             }
         };
+
         if told != waits_for {
             say(&format!("interlock: {waits_for}"));
             told = waits_for;

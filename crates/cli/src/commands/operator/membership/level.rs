@@ -72,6 +72,7 @@ pub(super) async fn level(
     let Some(node) = node_of(config).await? else {
         return Ok(None);
     };
+
     let status = node.call(&v1::GetStatusRequest {}).await?;
     let peers = node.call(&v1::ListPeersRequest {}).await?.peers;
     let members = || peers.iter().filter(|peer| !peer.has_left);
@@ -82,6 +83,7 @@ pub(super) async fn level(
             address: peer.address.clone(),
             error: peer.last_error.clone(),
         });
+
     Ok(Some(Level {
         not_signing: Some(status.not_signing).filter(|why| !why.is_empty()),
         other_members: members().count(),

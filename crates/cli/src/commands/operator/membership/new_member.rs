@@ -127,7 +127,12 @@ impl MemberArgs {
     /// is one.
     pub(super) fn prepare(self, charter: Option<&Charter>) -> anyhow::Result<NewMember> {
         self.check_production()?;
-        let given = self.files().filter(|_| self.service || self.dir.is_some());
+
+        let given = if self.service || self.dir.is_some() {
+            self.files()
+        } else {
+            None
+        };
         let is_service = given.as_ref().is_some_and(|files| files.is_service);
         let owner = if is_service {
             Owner::of_service()?
@@ -136,6 +141,7 @@ impl MemberArgs {
         };
         given.as_ref().map_or(Ok(()), is_free)?;
         let (governance_key, recovery_key) = self.public_keys()?;
+
         let files_of = |id: MemberId| {
             given
                 .clone()
@@ -159,6 +165,7 @@ impl MemberArgs {
                 values::address,
             )?,
         };
+
         let files = files_of(id);
         let feed = NewKey {
             directory: files.directory.clone(),
@@ -167,6 +174,7 @@ impl MemberArgs {
         };
         let mut line = MemberLine::new(id, address, feed.public());
         let mut keys = vec![feed];
+
         let governance = if governance_key.is_some() {
             None
         } else {
@@ -183,6 +191,7 @@ impl MemberArgs {
             line.governance_key = Some(key.public());
             keys.push(key);
         }
+
         line.name = self.name;
         line.group = self.group;
         line.contact = self.contact;
@@ -190,6 +199,7 @@ impl MemberArgs {
         if charter.is_none_or(|charter| charter.rules >= BORROWER_CONTACT_RULES) {
             line.borrower_contact = local_contact.take();
         }
+
         let flags = self
             .quota
             .flags
@@ -198,16 +208,22 @@ impl MemberArgs {
             flags,
             ..self.quota
         });
+
         let country = self.country;
         let metrics = self.metrics_listen.unwrap_or(METRICS);
         let state = files.relative(&files.state);
-        let chosen = country.zip(self.time_zone).filter(|_| self.production);
+        let chosen = if self.production {
+            country.zip(self.time_zone)
+        } else {
+            None
+        };
         let production = chosen.map(|(country, time_zone)| SettingInputs {
             state,
             country,
             time_zone,
             metrics,
         });
+
         Ok(NewMember {
             line,
             files,
@@ -226,6 +242,7 @@ impl MemberArgs {
             return Ok(());
         }
         check_system(std::env::consts::OS)?;
+
         let absent = [
             self.governance_key
                 .is_none()
@@ -244,6 +261,7 @@ impl MemberArgs {
                 "--production also needs {absent}: see {guide}"
             )));
         }
+
         // Prometheus' node exporter has the same default port.
         let metrics = self.metrics_listen.unwrap_or(METRICS);
         let own = [self.address.as_deref(), self.service.then_some(API_ADDRESS)];
@@ -349,6 +367,7 @@ impl NewMember {
                 write_public(path, &self.configuration())
             })
         };
+
         write(&mut new).and_then(|()| new.keep()).map_err(|error| {
             let cause = error
                 .chain()
@@ -358,6 +377,7 @@ impl NewMember {
                 None => error,
             }
         })?;
+
         if let Some(SettingInputs { metrics, .. }) = &self.production {
             say(&format!(
                 "wrote the production settings, with metrics on {metrics}"
@@ -383,6 +403,7 @@ impl NewMember {
         if let Some(country) = self.country {
             text.set("", "country", country.code());
         }
+
         for (key, path) in [
             ("charter", files.charters()),
             ("feed_key", files.directory.join("feed.key")),
@@ -393,6 +414,7 @@ impl NewMember {
         ] {
             text.set_path("", key, &files.relative(&path));
         }
+
         text.set_path("api", "socket", &files.relative(&files.socket));
         text.set("api", "restrict_lender_names", true);
         text.set("api", "strict_input", true);
@@ -401,6 +423,7 @@ impl NewMember {
             "log",
             &files.relative(&files.state.join("lookups")),
         );
+
         if files.is_service {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);

@@ -96,12 +96,14 @@ impl<'a> Newcomer<'a> {
                 pepper.display()
             )));
         };
+
         let public = signer.public();
         // During a rotation, some members lack the newest pepper.
-        let is_enough = |it: &JoinResponse| {
+        let is_enough = |response: &JoinResponse| {
             pepper.exists()
                 || matches!(
-                    self.chain_in(it).and_then(|chain| secrets(it, &chain)),
+                    self.chain_in(response)
+                        .and_then(|chain| secrets(response, &chain)),
                     Ok(Some(_))
                 )
         };
@@ -116,17 +118,16 @@ impl<'a> Newcomer<'a> {
         let Some(welcome) = responses.pop() else {
             return Ok(Err(self.not_yet(&member, &failed)));
         };
+
         let from = welcome.from;
         let chain = self.chain_in(&welcome)?;
-        if chain
-            .charters
-            .feed(self.feed)
-            .is_none_or(|named| named.key != public)
-        {
+        let feed_in_charter = chain.charters.feed(self.feed);
+        if feed_in_charter.is_none_or(|named| named.key != public) {
             return Ok(Err(format!(
                 "{from} does not know yet that {member} is a member"
             )));
         }
+
         // Somebody may have put it there: older programs do not give it.
         if !pepper.exists() {
             let Some(peppers) = secrets(&welcome, &chain)? else {
@@ -142,6 +143,7 @@ impl<'a> Newcomer<'a> {
             };
             keep_peppers(self.files, pepper, &peppers)?;
         }
+
         replace_owned_like(&self.config.charter, &self.files.config(), |path| {
             write_charters(path, &chain.signed)
         })?;
@@ -234,6 +236,7 @@ impl<'a> Newcomer<'a> {
         let Some(path) = &self.config.feed_key else {
             return Ok(());
         };
+
         let name = path.display();
         let feed = self.feed;
         let named = self.known.charters.feed(feed);
@@ -250,6 +253,7 @@ impl<'a> Newcomer<'a> {
             let error = format!("{name} is not the key that the charter names for feed {feed}");
             return Err(Failure::bad_input(error).into());
         }
+
         let member = feed.member;
         let Some(named) = self.known.charters.newest().members.get(&member) else {
             return Err(Failure::bad_input(format!(

@@ -61,6 +61,7 @@ impl fmt::Display for Step {
                     f,
                     "made {directory} with the keys of {member}, and the request {request}"
                 )?;
+
                 writeln!(f, "\nnext:")?;
                 writeln!(
                     f,
@@ -105,6 +106,7 @@ impl fmt::Display for Step {
                         governance.display()
                     )?;
                 }
+
                 writeln!(f, "\nnext:\n  {}", files.start_command())?;
                 write!(
                     f,

@@ -85,6 +85,7 @@ impl Files {
         let read = |path: &Path| {
             KeyFile::read(path, self.config.secret_access()).map_err(|error| bad_input(&error))
         };
+
         let path = old.with_file_name(format!("feed.{feed}.key"));
         if !path.try_exists()? {
             let seed = new_secret()?;
@@ -98,6 +99,7 @@ impl Files {
                     // A mistyped passphrase would make the new key unusable.
                     key.open(&passphrase)
                         .with_context(|| old.display().to_string())?;
+
                     let mut random = [0; 40];
                     fill_random(&mut random)?;
                     write_encrypted(
@@ -107,6 +109,7 @@ impl Files {
                 }
             })?;
         }
+
         let public_key = match read(&path)? {
             KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
             KeyFile::Encrypted(key) => key.public(),
@@ -138,6 +141,7 @@ impl Files {
             set(&mut document, "feed", i64::from(feed.number.0));
             set(&mut document, "feed_key", key_file);
         }
+
         replace(&self.path, &self.path, |new| {
             write_public(new, &document.to_string())?;
             let config = Config::load(new)?;

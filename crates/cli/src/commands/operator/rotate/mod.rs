@@ -71,10 +71,11 @@ impl Rotate {
         };
         let chain = Chain::fetch(&node).await?;
         let status = node.call(&v1::GetStatusRequest {}).await?;
+
         let consortium = CharterFile::read(&files.config.charter)?.consortium();
-        if status.member != files.config.member.as_str()
-            || consortium != Some(chain.charters.consortium())
-        {
+        let is_configured_node = status.member == files.config.member.as_str()
+            && consortium == Some(chain.charters.consortium());
+        if !is_configured_node {
             let address = node.address();
             let path = files.path.display();
             return Err(Failure::bad_input(format!("{address} is not the node of {path}")).into());
@@ -88,6 +89,7 @@ impl Rotate {
                 "the node has not read its cluster's list of nodes: see `interlock cluster status`";
             return Err(Failure::new(Exit::Unreachable, message).into());
         }
+
         let rotation = Rotation {
             files,
             node,
@@ -183,11 +185,13 @@ impl Rotation {
         let added = self.feeds().find(|(_, feed)| feed.key == plan.public_key);
         let new = self.id(added.map_or_else(|| self.unused_number(), |(number, _)| number));
         let running = self.id(self.status.feed);
-        if ![old, new].contains(&running) || added.is_some_and(|(_, feed)| feed.last.is_some()) {
+        let is_new_retired = added.is_some_and(|(_, feed)| feed.last.is_some());
+        if ![old, new].contains(&running) || is_new_retired {
             return Err(self
                 .files
                 .conflict("the feeds have changed since this rotation began"));
         }
+
         let step = if added.is_none() {
             self.require_active(old)?;
             let feed = Feed {
@@ -214,6 +218,7 @@ impl Rotation {
                 reason: self.status.not_signing.clone(),
             }
         };
+
         let config = quoted(&self.files.path);
         let is_switching = matches!(step, Step::Restart | Step::Configure { .. });
         let cluster = match &self.status.cluster {
@@ -232,6 +237,7 @@ impl Rotation {
             }),
             _ => None,
         };
+
         Ok(Progress {
             old_feed: old.to_string(),
             new_feed: new.to_string(),

@@ -69,6 +69,7 @@ impl fmt::Display for Progress {
             cluster,
             config,
         } = self;
+
         if let Some(cluster) = cluster {
             writeln!(
                 f,
@@ -79,6 +80,7 @@ impl fmt::Display for Progress {
                 "  then continue:\n    interlock key rotate --config {config}"
             );
         }
+
         match step {
             Step::AddFeed(draft) => {
                 writeln!(
@@ -112,6 +114,7 @@ impl fmt::Display for Progress {
                 );
             }
         }?;
+
         write!(
             f,
             "  then continue:\n    interlock key rotate --config {config}"

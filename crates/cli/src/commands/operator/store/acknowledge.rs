@@ -97,7 +97,9 @@ impl fmt::Display for Acknowledged {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(loss) = &self.loss {
             writeln!(f, "lost    {}", loss.shown())?;
-            if let Some(advice) = lost_data(loss).filter(|_| loss.is_store_intact()) {
+            if loss.is_store_intact()
+                && let Some(advice) = lost_data(loss)
+            {
                 return write!(f, "check   {advice}");
             }
         }

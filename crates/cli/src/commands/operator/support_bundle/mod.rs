@@ -94,6 +94,7 @@ impl SupportBundle {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let out = self.out.unwrap_or_else(|| file_name(now()));
         let file = create_private_file(&out)?;
+
         let config = Config::load(&self.config);
         let mut parts = Parts::default();
         parts.add("findings.txt", findings(&self.config).await);
@@ -116,6 +117,7 @@ impl SupportBundle {
                 parts.add("metrics.txt", metrics_at(metrics.listen));
             }
         }
+
         let mut archive = tar::Builder::new(GzEncoder::new(file, Compression::default()));
         for (name, text) in &parts.texts {
             let mut header = tar::Header::new_gnu();
@@ -128,6 +130,7 @@ impl SupportBundle {
             )?;
         }
         archive.into_inner()?.finish()?.sync_all()?;
+
         for (name, why) in &parts.missing {
             say(&format!("{name} is missing: {why}"));
         }

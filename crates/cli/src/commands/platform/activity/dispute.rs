@@ -99,7 +99,12 @@ impl Dispute {
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(deadline) = self.deadline.filter(|_| self.disputed > 0) else {
+        let deadline = if self.disputed > 0 {
+            self.deadline
+        } else {
+            None
+        };
+        let Some(deadline) = deadline else {
             return f.write_str(crate::screen::worded(
                 "no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag",
                 "nothing is counted that was not objected to before",

@@ -61,6 +61,7 @@ impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, mut map) = self.table.open()?;
         map.time_zone = self.utc_offset.or(map.time_zone);
+
         let reading = Reading {
             kind: Kind::Activity,
             as_of: None,
@@ -83,6 +84,7 @@ impl Import {
             .table
             .read(output, &self.node, (source, map), reading, preview)
             .await?;
+
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));
             book.plan_undo(&node, since, &Bar::new().callback()).await
@@ -90,6 +92,7 @@ impl Import {
             book.plan(&node, &Bar::new().callback()).await
         };
         let mut plan = plan.map_err(failure)?;
+
         if !self.table.dry_run {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             match plan.undoes {

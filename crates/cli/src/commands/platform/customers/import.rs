@@ -55,6 +55,7 @@ struct Imported<'a> {
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (source, map) = self.table.open()?;
+
         let reading = Reading {
             kind: Kind::Customers,
             as_of: None,
@@ -73,6 +74,7 @@ impl Import {
             .table
             .read(output, &self.node, (source, map), reading, preview)
             .await?;
+
         list.is_correction = self.correction;
         let others = if self.remove_others {
             Others::Remove {
@@ -85,6 +87,7 @@ impl Import {
             .plan(&node, others, &Bar::new().callback())
             .await
             .map_err(failure)?;
+
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
         } else {

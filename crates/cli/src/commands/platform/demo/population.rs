@@ -34,9 +34,11 @@ pub(super) async fn play(
     output.line(format!("\n{}", msg!(demo_replay, borrowers).text(language)))?;
     output.line(msg!(demo_replay_pace).text(language))?;
     output.flush()?;
+
     let path = |name: &str| members.path(name).display().to_string();
     let events = path("events.csv");
     let map = path("nodes.toml");
+
     let borrowers = borrowers.to_string();
     let seed = seed.to_string();
     let lenders = LENDERS.map(|lender| format!("--lender={lender}"));
@@ -50,11 +52,13 @@ pub(super) async fn play(
     ];
     words.extend(lenders.iter().map(String::as_str));
     std::fs::write(&events, interlock(&words).await?)?;
+
     let mut nodes = String::new();
     for lender in LENDERS {
         let _ = writeln!(nodes, "\"{lender}\" = \"{}\"", members.address(lender));
     }
     std::fs::write(&map, nodes)?;
+
     let words = [
         "replay",
         &events,
@@ -72,6 +76,7 @@ pub(super) async fn play(
         locks,
         alike,
     } = serde_json::from_str(&replayed).context("cannot parse the replay's result")?;
+
     let seconds = sending_ms.div_ceil(1_000).max(1);
     let reports = msg!(demo_reports, count = events);
     let result = if alike {

@@ -75,6 +75,7 @@ impl Home {
             );
             return Err(Failure::usage(message).into());
         }
+
         let temporary = directory
             .is_none()
             .then(|| tempfile::Builder::new().prefix("interlock-dev-").tempdir());
@@ -86,6 +87,7 @@ impl Home {
         let unusable = || format!("cannot use the directory {}", directory.display());
         std::fs::create_dir_all(&directory).with_context(unusable)?;
         let directory = directory.canonicalize().with_context(unusable)?;
+
         let mut home = Self {
             directory,
             temporary,
@@ -95,6 +97,7 @@ impl Home {
             mode,
             counter: None,
         };
+
         if home.config(OWN_MEMBER).exists() {
             let config = interlock_node::Config::load_file(&home.config(OWN_MEMBER));
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
@@ -106,6 +109,7 @@ impl Home {
                 );
                 return Err(Failure::usage(message).into());
             }
+
             if home.charter()?.contains_key("counter") {
                 home.mode = Mode::Production;
             } else if mode == Mode::Production {
@@ -113,9 +117,11 @@ impl Home {
                     "--production: this sandbox was created without it: name a new directory";
                 return Err(Failure::usage(message).into());
             }
+
             home.listen = available(listen.or(config.api.listen).unwrap_or(DEFAULT_LISTEN))?;
             return Ok(home);
         }
+
         if std::fs::read_dir(&home.directory)
             .with_context(unusable)?
             .next()
@@ -127,6 +133,7 @@ impl Home {
             );
             return Err(Failure::bad_input(message).into());
         }
+
         home.listen = available(listen.unwrap_or(DEFAULT_LISTEN))?;
         home.found().await?;
         home.is_new = true;

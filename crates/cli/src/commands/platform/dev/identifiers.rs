@@ -235,7 +235,7 @@ impl Identifiers {
     pub(super) fn under(self, rules: u32) -> Self {
         let is_known = rules >= IdType::Passport.since_rules();
         Self {
-            passport: self.passport.filter(|_| is_known),
+            passport: if is_known { self.passport } else { None },
             ..self
         }
     }

@@ -114,6 +114,7 @@ impl Lenders {
                     .map(|(id_type, text)| (row.outcome, identifier(id_type, text)))
             })
             .collect();
+
         let subjects = named.iter().map(|(_, subject)| subject.clone()).collect();
         let request = v1::LookupRequest {
             subjects,
@@ -121,6 +122,7 @@ impl Lenders {
             consent: "sandbox".to_owned(),
             ..Default::default()
         };
+
         loop {
             let found = client.lookup(request.clone()).await?.decisions;
             let mut both = found.iter().zip(&named);

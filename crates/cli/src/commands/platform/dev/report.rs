@@ -83,6 +83,7 @@ impl Report {
             socket,
             ..
         } = self;
+
         writeln!(f, "  address    {address}")?;
         writeln!(f, "  backend    {token}")?;
         for Person {
@@ -94,6 +95,7 @@ impl Report {
             writeln!(f, "  {name:<9}  {token}  {console}")?;
         }
         writeln!(f, "  socket     {socket}  (needs no token)\n")?;
+
         writeln!(f, "{}", self.table())?;
         writeln!(
             f,
@@ -103,6 +105,7 @@ impl Report {
             f,
             "A default is a loan that is 90 days overdue, with the applied measure LOCK.\n"
         )?;
+
         writeln!(
             f,
             "Open a person's link for the console, or try this in another terminal:"
@@ -131,11 +134,13 @@ impl Report {
             console,
             ..
         } = self;
+
         writeln!(f, "  address  {address}")?;
         writeln!(f, "  token    {token}")?;
         writeln!(f, "  socket   {socket}  (needs no token)")?;
         writeln!(f, "  console  {console}\n")?;
         writeln!(f, "{}\n", self.table())?;
+
         writeln!(
             f,
             "Try it in another terminal, with the command line or over HTTP:"

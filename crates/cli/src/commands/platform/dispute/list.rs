@@ -53,11 +53,13 @@ impl List {
         };
         let node = self.node.connect().await?;
         let page = node.list_disputes(request).await?;
+
         let is_filtered = self.others || self.reason.is_some() || self.flag.is_some();
         if is_filtered && page.disputes.is_empty() && !output.is_json() {
             say("no open dispute matches");
             return Ok(Exit::Done);
         }
+
         output.result(&page.shown())?;
         if !output.is_json() {
             output.flush()?;
@@ -97,6 +99,7 @@ impl Render for DisputePage {
         if self.disputes.is_empty() {
             return write!(f, "no dispute is open");
         }
+
         let mut titles = vec![
             "",
             "MUST ANSWER",
@@ -111,6 +114,7 @@ impl Render for DisputePage {
         let has_grounds = self.disputes.iter().any(|dispute| dispute.ground.is_some());
         titles.extend(has_grounds.then_some("GROUND"));
         let mut table = Table::new(&titles).spare(&["SINCE", "SUBJECT"]);
+
         for dispute in &self.disputes {
             let own = if dispute.own { "*" } else { "" };
             let cells = [
@@ -137,6 +141,7 @@ impl Render for DisputePage {
                     .chain(has_grounds.then(|| or_dash(dispute.ground.as_ref()))),
             );
         }
+
         write!(f, "{table}")?;
         if self.next_page.is_empty() {
             Ok(())

@@ -74,6 +74,7 @@ impl Resolve {
             Err(error) if error.code() == Some(tonic::Code::Unimplemented) => None,
             found => found?,
         };
+
         if let Some(dispute) = &dispute
             && let Some(id_type) = dispute.shared_id_type
         {
@@ -82,6 +83,7 @@ impl Resolve {
                 dispute.case_ref
             ));
         }
+
         if self.outcome == Outcome::Upheld
             && let Some(dispute) = dispute
             && let Some(warning) = other_cases_warning(&dispute)
@@ -92,6 +94,7 @@ impl Resolve {
             Outcome::Upheld => "The borrower is right: this permanently ends",
             _ => "The dispute ends, and so does a disputed application or loan",
         };
+
         let answer = v1::ResolveDisputeRequest {
             flag: self.flag.as_bytes().to_vec(),
             outcome: wire(self.outcome),

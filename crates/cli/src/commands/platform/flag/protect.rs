@@ -98,6 +98,7 @@ fn next_steps(
     let mut notes: Vec<String> = protection
         .map(|it| format!("protected until {}", time_or_dash(it.until)))
         .collect();
+
     for flag in flags
         .iter()
         .filter(|flag| flag.reason != Reason::IdentityTheftVictim && flag.points > 0)
@@ -120,6 +121,7 @@ fn next_steps(
             flag.issuer, flag.reason
         ));
     }
+
     if counter.is_some() {
         notes.push(
             "applications and loans in this name: unknown. If an impostor may have made any, run interlock activity dispute --ground NOT_MINE with the same identifiers".to_owned(),

@@ -91,6 +91,7 @@ impl Planned {
         } else {
             (node.preview_recall(&request).await?.summary, None)
         };
+
         let (restore, label) = match effect_includes_restore {
             None => (false, "effect"),
             Some(true) => (true, "effect with the restore"),
@@ -106,6 +107,7 @@ impl Planned {
                 ..Default::default()
             })
             .await;
+
         let approval = if summary.needs_approval {
             "; a second person must approve it"
         } else {
@@ -174,9 +176,9 @@ async fn send(
     for written in [done.recall].iter().chain(&done.restored) {
         show_written(output, written)?;
     }
-    if let Some(effect) = done
-        .effect
-        .filter(|_| !output.is_json() && is_interactive())
+    if let Some(effect) = done.effect
+        && !output.is_json()
+        && is_interactive()
     {
         output.flush()?;
         say(&format!("effect: {}", effect.shown()));
@@ -199,6 +201,7 @@ async fn recall_and_restore(
             counted(summary.replaced, "earlier flag")
         ));
     }
+
     let mut restored = RestoreCounts::default();
     // Scripts expect the recall's result, so it is repeated unless that would have to wait again.
     if plan.order == RestoreOrder::WithoutRecall && summary.needs_approval {
@@ -220,6 +223,7 @@ async fn recall_and_restore(
             format!("{counts} taken back")
         });
     }
+
     if !is_one_write {
         let mut restore = node.restore(&preview, &key);
         let later = "what had stood before is not raised again: repeat the command to do it";
@@ -228,6 +232,7 @@ async fn recall_and_restore(
         }
         restored = restore.counts();
     }
+
     say(&restored.shown().to_string());
     Ok(if restored.refused > 0 {
         Exit::Refused

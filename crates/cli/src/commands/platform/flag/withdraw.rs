@@ -82,6 +82,7 @@ impl Withdraw {
         if named.is_none() && self.case_ref.is_none() {
             return Err(Failure::usage("expected one borrower, or a --case-ref").into());
         }
+
         let (subject, borrower) = named
             .map(|it| Borrower::from(it).into_fields())
             .unwrap_or_default();
@@ -92,6 +93,7 @@ impl Withdraw {
             live_only: !self.all,
             ..Default::default()
         };
+
         let node = self.write.connect().await?;
         let for_reason = async |request: &v1::GetFlagsRequest| {
             let mut flags = node.find_flags(request.clone()).await?;
@@ -105,6 +107,7 @@ impl Withdraw {
             flags = for_reason(&request).await?;
             flags.truncate(1);
         }
+
         let message = match &flags[..] {
             [] => format!("this member has raised no such flag for {reason}"),
             [first, rest @ ..] if rest.iter().all(|flag| flag.case_ref == first.case_ref) => {

@@ -184,6 +184,7 @@ impl fmt::Display for Listed {
         if self.imports.is_empty() {
             return write!(f, "no imports");
         }
+
         let mut table = Table::new(&[
             "ID", "STARTED", "KIND", "FILE", "STATE", "APPLIED", "BY", "WHY",
         ])
@@ -209,6 +210,7 @@ impl fmt::Display for Listed {
                 started.why.clone(),
             ]);
         }
+
         write!(f, "{table}")?;
         if self.next_page.is_empty() {
             Ok(())
@@ -233,6 +235,7 @@ impl fmt::Display for Undone {
             warnings,
             dry_run,
         } = self;
+
         let verb = if *state == ImportState::Undone {
             "is undone: removed"
         } else {
@@ -250,6 +253,7 @@ impl fmt::Display for Undone {
             printable(&file.name),
             counted(effect.items, item)
         )?;
+
         // Once the undo has finished, no flag waits for the quota.
         let over_quota = if *state == ImportState::Undone {
             0
@@ -261,6 +265,7 @@ impl fmt::Display for Undone {
             ..effect.clone()
         }
         .render(f)?;
+
         warnings
             .iter()
             .try_for_each(|it| write!(f, "\nWarning: {}", it.shown()))?;

@@ -69,6 +69,7 @@ pub(in crate::commands) fn write_draft(
     if before.as_ref() != Some(&text) {
         write(path, &text)?;
     }
+
     say(&match before {
         None => format!(
             "saved the map in {name}; use it with --map {prefix}{}",
@@ -83,6 +84,7 @@ pub(in crate::commands) fn write_draft(
             "warning: {name} keeps its own, different entries for {entries}"
         ));
     }
+
     if is_first_version(&text) {
         say(&format!(
             "{name} stays a map of version 1. For a draft that you can confirm, pass it as --map, and a new file as --write-map"

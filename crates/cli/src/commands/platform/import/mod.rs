@@ -81,6 +81,7 @@ impl ImportArgs {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
+
         for (option, path) in [
             ("--write-map", &self.write_map),
             ("--refused", &self.refused),
@@ -100,10 +101,10 @@ impl ImportArgs {
             }
             PrivateFile::replacing(path)?;
         }
-        self.write_map
-            .as_deref()
-            .map(map_file::check_target)
-            .transpose()?;
+        if let Some(path) = self.write_map.as_deref() {
+            map_file::check_target(path)?;
+        }
+
         let map = self
             .map
             .as_deref()
@@ -152,15 +153,15 @@ impl ImportArgs {
             // The released commands wrote one line to a pipe.
             if screen::is_for_people() {
                 output.line(view::rows(counts))?;
-                input
-                    .import_id()
-                    .map(|id| output.line(format_args!("Recorded as import {id}.")))
-                    .transpose()?;
+                if let Some(id) = input.import_id() {
+                    output.line(format_args!("Recorded as import {id}."))?;
+                }
             } else if counts.skipped + counts.refused > 0 {
                 say(&view::rows(counts));
             }
         }
         output.flush()?;
+
         for line in remarks(input) {
             say(&line);
         }
@@ -171,6 +172,7 @@ impl ImportArgs {
         } else if input.has_questions() {
             say(&format!("the file leaves questions open: {MAP_ADVICE}"));
         }
+
         match &self.refused {
             Some(path) => replace(path, |out| input.write_refused(out).map_err(failure))?,
             None if counts.refused > 0 => {

@@ -53,11 +53,13 @@ impl ImportArgs {
             }
             Err(error) => (source, Err(error)),
         };
+
         let kind = reading.kind;
         let read = |map: &Map| (reading.read)(source.clone(), map);
         let result = read(&map);
         let input = result.as_ref().map(reading.input);
         let is_clear = input.is_ok_and(|it| !it.has_questions());
+
         // If no map can help, reading has failed for the same cause.
         let open = (!is_clear && !matches!(input, Err(Error::MapOutdated(_))))
             .then(|| Questions::find(&source, kind, &map).ok());
@@ -66,6 +68,7 @@ impl ImportArgs {
             .list
             .iter()
             .any(|it| it.is_required && !it.choices.is_empty());
+
         // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
         let may_guess = (self.dry_run || reading.is_undo) && !map.is_confirmed() && !is_stopped;
         let write_draft = |path| map_file::write_draft(path, "", &source, kind, &map);
@@ -81,6 +84,7 @@ impl ImportArgs {
             if !self.dry_run && !reading.is_undo && self.reason.is_missing(&node).await {
                 say("warning: you can confirm the map, but importing needs a reason: add --why");
             }
+
             let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
             let as_of = reading.as_of.as_deref();
             let list = confirmation::List {
@@ -92,22 +96,27 @@ impl ImportArgs {
             let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await;
             if confirmed.is_err() && is_stopped && !self.confirm_map {
                 // An unanswered question has the same exit code as without a terminal.
-                self.write_map.as_deref().map(write_draft).transpose()?;
+                if let Some(path) = self.write_map.as_deref() {
+                    write_draft(path)?;
+                }
                 return Ok((
                     self.list_questions(output, &open, read(&map), &reading)?,
                     node,
                 ));
             }
+
             let confirmed = confirmed?;
             self.destination(kind, &map).save(&confirmed).await?;
             return Ok((read(&confirmed).map_err(failure)?, node));
         }
+
         if let Some(path) = self.write_map.as_deref() {
             write_draft(path)?;
             if node.is_err() {
                 say("warning: the node did not answer, so the draft assumes that it is in China");
             }
         }
+
         if let Err(Error::MapOutdated(changes)) = &result {
             changes.to_string().lines().for_each(say);
             return Err(self.unanswered(Exit::BadInput));
@@ -123,11 +132,9 @@ impl ImportArgs {
 
     fn destination(&self, kind: Kind, before: &Map) -> Destination<'_> {
         let origin = self.map.as_deref();
+        let confirmed_origin = if before.is_confirmed() { origin } else { None };
         Destination {
-            chosen: self
-                .write_map
-                .as_deref()
-                .or(origin.filter(|_| before.is_confirmed())),
+            chosen: self.write_map.as_deref().or(confirmed_origin),
             origin,
             suggested: match kind {
                 Kind::Loans => "loans-map.toml",
@@ -152,6 +159,7 @@ impl ImportArgs {
             }
             return result.map_err(failure);
         }
+
         let mut lines: Vec<String> = open.list.iter().map(listed).collect();
         // Scripts know this as the case in which every row is refused.
         let exit = match result.as_ref().map(reading.input) {
@@ -172,6 +180,7 @@ impl ImportArgs {
                     .to_owned(),
             );
         }
+
         for line in &lines {
             say(&format!("{}: {line}", self.file.display()));
         }

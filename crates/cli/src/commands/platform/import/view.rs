@@ -119,6 +119,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             measures,
             changes,
         } = self.0;
+
         writeln!(f, "Plan: {changes}")?;
         if let Some(measures) = measures {
             let rise = counted(measures.rise(), "borrower");
@@ -134,6 +135,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             writeln!(f, "Measures: unknown; {why}")?;
         }
         writeln!(f, "{}", rows(input.rows.counts()))?;
+
         let FileView {
             format,
             encoding,
@@ -151,6 +153,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             f,
             "File: {name} ({format}{encoding}{separator}), dates in UTC{time_zone}"
         )?;
+
         for SheetView {
             name,
             read,
@@ -165,8 +168,12 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
                     if read { "" } else { ": not read" }
                 )?;
             }
+            if !read {
+                continue;
+            }
+
             let mut unread = Vec::new();
-            for ColumnView { title, read_as } in columns.iter().filter(|_| read) {
+            for ColumnView { title, read_as } in &columns {
                 match read_as {
                     Some(name) => write!(f, "\n    {} -> {name}", printable(title))?,
                     None => unread.push(printable(title)),
@@ -176,6 +183,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
                 write!(f, "\n    not read: {}", unread.join(", "))?;
             }
         }
+
         gaps.iter()
             .try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(gap)))
     }
@@ -198,15 +206,16 @@ pub(super) fn rows(
 /// Skipped rows and warnings by cause, then each refused row, then the warnings about the whole import.
 pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
     let has_sheets = input.layout.sheets.len() > 1;
-    let place = |sheet: Option<&str>, line: u32| match sheet.filter(|_| has_sheets) {
-        Some(sheet) => format!("{}:{line}: sheet {sheet:?}", input.name()),
-        None => format!("{}:{line}", input.name()),
+    let place = |sheet: Option<&str>, line: u32| match sheet {
+        Some(sheet) if has_sheets => format!("{}:{line}: sheet {sheet:?}", input.name()),
+        _ => format!("{}:{line}", input.name()),
     };
     let (refused, others): (Vec<_>, Vec<_>) = input
         .rows
         .remarks()
         .into_iter()
         .partition(|it| it.fate == RowOutcome::Refused);
+
     let mut text = Vec::new();
     for Remark {
         fate,
@@ -228,11 +237,13 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
         ));
     }
     let mut unnamed: usize = others.iter().skip(MAX_NAMED).map(|it| it.lines.len()).sum();
-    let first = refused.iter().flat_map(|it| {
-        it.lines
+
+    let first = refused.iter().flat_map(|remark| {
+        remark
+            .lines
             .iter()
             .take(MAX_NAMED)
-            .map(move |line| (it.sheet, *line, it.cause))
+            .map(move |line| (remark.sheet, *line, remark.cause))
     });
     let mut first: Vec<_> = first.collect();
     first.sort_unstable();
@@ -245,6 +256,7 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
             )
         )
     }));
+
     unnamed += refused
         .iter()
         .map(|it| it.lines.len())
@@ -253,6 +265,7 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
     if unnamed > 0 {
         text.push(format!("and {unnamed} more; -o json lists every row"));
     }
+
     text.extend(
         input
             .warnings

@@ -96,6 +96,7 @@ impl Import {
             Err(error) => Err(Error::InvalidDate(error.to_string())),
         };
         let as_of = date(&map).map_err(failure)?;
+
         let options = Options {
             as_of,
             applied_measure: self.applied_measure,
@@ -130,6 +131,7 @@ impl Import {
                 propose: None,
             },
         };
+
         let preview = async |list: LoanList, node: &Client| {
             let plan = list.plan(node, now(), &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
@@ -138,11 +140,13 @@ impl Import {
             .table
             .read(output, &self.node, (source, map), reading, preview)
             .await?;
+
         let as_of = date(list.input.map()).map_err(failure)?;
         let mut plan = list
             .plan(&node, now(), &Bar::new().callback())
             .await
             .map_err(failure)?;
+
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
             let exit = self
@@ -151,6 +155,7 @@ impl Import {
             warn_of_withheld(&plan);
             return Ok(exit);
         }
+
         self.table
             .confirm(&summary(&plan, as_of, plan.planned), plan.is_empty())
             .await?;
@@ -160,6 +165,7 @@ impl Import {
         if self.wait {
             wait(&mut plan, &node).await?;
         }
+
         let exit = self
             .table
             .finish(output, &summary(&plan, as_of, plan.sent))?;
@@ -253,6 +259,7 @@ impl fmt::Display for Imported<'_> {
             changes,
             renewals,
         } = self.changes;
+
         if self.backfill {
             let arrears = counted(changes, "loan");
             let others = counted(repayments + others, "report");
@@ -268,6 +275,7 @@ impl fmt::Display for Imported<'_> {
             )?;
         }
         write!(f, " without a flag, as of {}", LocalTime(self.as_of))?;
+
         if exempt > 0 {
             write!(f, "; {exempt} below the minimum amount")?;
         }
@@ -277,6 +285,7 @@ impl fmt::Display for Imported<'_> {
         if self.not_in_effect > 0 {
             write!(f, "; {} not in effect", self.not_in_effect)?;
         }
+
         if !self.missing.is_empty() {
             let named: Vec<_> = self
                 .missing
@@ -297,6 +306,7 @@ impl fmt::Display for Imported<'_> {
                 named.join(", ")
             )?;
         }
+
         if let Some(
             quota @ Quota {
                 flags,
@@ -317,6 +327,7 @@ impl fmt::Display for Imported<'_> {
                 quota.share()
             )?;
         }
+
         if let Some(Remaining {
             loans,
             next_at,
@@ -331,6 +342,7 @@ impl fmt::Display for Imported<'_> {
                 LocalTime(done_at)
             )?;
         }
+
         match &self.propose {
             Some(command) => {
                 write!(

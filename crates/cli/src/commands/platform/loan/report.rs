@@ -127,12 +127,13 @@ impl Report {
             over_quota,
             ..Default::default()
         };
-        if self.backfill {
+        let reports = if self.backfill {
             &mut request.backfill
         } else {
             &mut request.loans
-        }
-        .push(self.item()?);
+        };
+        reports.push(self.item()?);
+
         let node = self.audit.attach(&self.node.connect().await?);
         self.check_release(&node, &request).await?;
         let response = if self.dry_run {
@@ -141,6 +142,7 @@ impl Report {
             node.call(&request).await
         };
         let response = response.map_err(Failure::from)?;
+
         let standing_flag = response
             .outcomes
             .first()
@@ -161,6 +163,7 @@ impl Report {
             LoanResult::Refused => Exit::Refused,
             LoanResult::Held | LoanResult::NotInEffect | LoanResult::Unspecified => Exit::No,
         };
+
         // A refused loan number may be the borrower's identifier.
         let loan = if exit == Exit::Refused {
             String::new()
@@ -228,6 +231,7 @@ impl Report {
             Status::Sold => v1::LoanStatus::Sold,
             Status::ReportedInError => v1::LoanStatus::ReportedInError,
         };
+
         let mut borrower = self.borrower.of_loan()?;
         for tag in borrower.identifiers.iter_mut().filter(|it| it.id_type == 0) {
             tag.id_type = wire(
@@ -235,6 +239,7 @@ impl Report {
                     .ok_or_else(|| Failure::usage("--tag needs --id-type"))?,
             );
         }
+
         Ok(v1::LoanReport {
             loan: self.loan.clone(),
             borrower: Some(borrower),
@@ -275,12 +280,14 @@ impl fmt::Display for Reported {
         if self.dry_run {
             write!(f, " (dry run: nothing was written)")?;
         }
+
         if outcome.borrower_corrected {
             write!(f, "\n  the loan had been reported for a different borrower")?;
         }
         if let Some(id) = &self.standing_flag {
             write!(f, "\n  covered by flag {id}")?;
         }
+
         for DerivedView {
             kind,
             statement,

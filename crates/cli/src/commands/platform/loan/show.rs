@@ -97,6 +97,7 @@ impl fmt::Display for Found {
             if let (Some(id_type), Some(tag)) = (loan.id_type, &loan.subject) {
                 writeln!(f, "borrower      {id_type} {tag}")?;
             }
+
             writeln!(
                 f,
                 "flag          {}",
@@ -105,6 +106,7 @@ impl fmt::Display for Found {
             if self.waiting.contains(&loan.loan) {
                 writeln!(f, "              a new flag waits for the quota")?;
             }
+
             let activity = if loan.running {
                 "counted as a running loan"
             } else {
@@ -113,6 +115,7 @@ impl fmt::Display for Found {
             writeln!(f, "activity      {activity}")?;
             writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;
+
             let history = if self.in_periods {
                 periods(&loan.history)
             } else {

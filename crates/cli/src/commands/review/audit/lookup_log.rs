@@ -49,6 +49,7 @@ impl LookupLog {
             .map(timestamp);
         let node = self.node.connect().await?;
         let to = self.to.map(|to| timestamp(to.time()));
+
         let list = async |subject, borrower| {
             node.list_lookups(v1::ListLookupsRequest {
                 from,
@@ -63,6 +64,7 @@ impl LookupLog {
             Some(borrower) => node.for_borrower(borrower, list).await?,
             None => list(Vec::new(), None).await?,
         };
+
         let mut is_empty = true;
         let mut missing = BTreeSet::new();
         while let Some(part) = parts.next().await? {
@@ -72,6 +74,7 @@ impl LookupLog {
                 output.result(&Lookup::from(lookup).shown())?;
             }
         }
+
         if !missing.is_empty() {
             output.flush()?;
             let nodes = Vec::from_iter(missing).join(", ");

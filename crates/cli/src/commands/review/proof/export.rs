@@ -69,10 +69,12 @@ impl Export {
             by,
             why,
         };
+
         let node = self.node.connect().await?;
         let bytes = node.export_decision(request).await?;
         let verdict = verify(&bytes, None)
             .map_err(|error| Failure::new(Exit::Failed, format!("the node's file: {error}")))?;
+
         let tag = verdict.subject.to_string();
         let out = self.out.unwrap_or_else(|| {
             let entry = self
@@ -85,6 +87,7 @@ impl Export {
             io::stdout().write_all(&bytes)?;
             return Ok(Exit::Done);
         }
+
         let failed = || format!("cannot write {}", out.display());
         let mut file = File::create_new(&out).with_context(failed)?;
         file.write_all(&bytes).with_context(failed)?;

@@ -125,6 +125,7 @@ impl VerdictView {
                     activities: 0,
                 });
         let in_force = decided.effective.iter();
+
         Self {
             verified: true,
             consortium: verdict.consortium.to_string(),
@@ -285,6 +286,7 @@ impl fmt::Display for VerdictView {
         )?;
         writeln!(f, "subject     {}", self.subject)?;
         writeln!(f, "at          {}", self.at)?;
+
         let checked = if self.consortium_checked {
             "as you named it"
         } else {
@@ -308,6 +310,7 @@ impl fmt::Display for VerdictView {
             } = event;
             writeln!(f, "event       {number}: {change} {from} to {to} at {at}")?;
         }
+
         self.write_statements(f)?;
         let numbered = (1..).zip(&self.statements);
         let arithmetic = Arithmetic {

@@ -103,6 +103,7 @@ impl Approvals {
             next_page,
             total,
         } = node.call(&request).await?;
+
         let approvals = approvals.into_iter().map(Pending::new).collect();
         let mut page = Listed {
             approvals,
@@ -114,10 +115,8 @@ impl Approvals {
             .iter_mut()
             .filter_map(|it| it.request.change.as_mut())
         {
-            if let Some(import) = change
-                .import
-                .as_ref()
-                .filter(|_| change.act == "IMPORT_UNDONE")
+            if change.act == "IMPORT_UNDONE"
+                && let Some(import) = &change.import
             {
                 change.undo = Some(
                     node.call(&v1::PreviewUndoRequest { id: import.id })
@@ -126,17 +125,20 @@ impl Approvals {
                 );
             }
         }
+
         output.result(&page)?;
         if !output.is_json() {
             output.flush()?;
-            for it in &page.approvals {
-                if request.id != 0 && it.requested_effect.is_some() && it.effect.is_none() {
+            for pending in &page.approvals {
+                let cannot_be_approved =
+                    pending.requested_effect.is_some() && pending.effect.is_none();
+                if request.id != 0 && cannot_be_approved {
                     say(&format!(
                         "{}: this request cannot be approved now: reject it, unless it only waits for the quota",
                         request.id
                     ));
                 } else {
-                    it.say_effects();
+                    pending.say_effects();
                 }
             }
         }
@@ -194,6 +196,7 @@ impl Approve {
             change,
             ..
         } = node.find_approval(id).await?.unwrap_or_default();
+
         let is_import = change.is_some_and(|it| it.act == "IMPORT");
         let approved_effect = self.effect.map(Into::into).or(requested_effect);
         let mut request = v1::ApproveRequest {
@@ -203,6 +206,7 @@ impl Approve {
             approved_effect,
             ..Default::default()
         };
+
         let done: WithEffect<ActView> = loop {
             request.idempotency_key = random_key()?;
             match node.write(&request, request.idempotency_key.clone()).await {
@@ -219,8 +223,11 @@ impl Approve {
                 result => break result?,
             }
         };
+
         output.result(&done.shown())?;
-        if let Some(effect) = done.effect.filter(|_| !output.is_json()) {
+        if !output.is_json()
+            && let Some(effect) = done.effect
+        {
             output.flush()?;
             let when = if is_import {
                 " once the requester runs the import again"
@@ -281,41 +288,39 @@ impl fmt::Display for Listed {
         if self.approvals.is_empty() {
             return write!(f, "no requests are pending");
         }
+
         let mut table = Table::new(&["ID", "ACTION", "UNTIL", "BORROWER", "BY", "EXPIRES", "WHY"])
             .right(&["ID"])
             .prose(&["WHY"]);
-        for Pending { request: it, .. } in &self.approvals {
-            let borrower = match &it.customers[..] {
-                [] => it.subjects.first().cloned().unwrap_or_default(),
+        for Pending { request, .. } in &self.approvals {
+            let borrower = match &request.customers[..] {
+                [] => request.subjects.first().cloned().unwrap_or_default(),
                 customers => customers.join(", "),
             };
+            let action = if let Some(change) = &request.change {
+                change.act.clone()
+            } else {
+                let lift = if request.lift { "lift " } else { "" };
+                format!("{lift}{} {}", request.kind, request.measure)
+            };
             table.row([
-                it.id.to_string(),
-                match &it.change {
-                    Some(change) => change.act.clone(),
-                    None => {
-                        format!(
-                            "{}{} {}",
-                            if it.lift { "lift " } else { "" },
-                            it.kind,
-                            it.measure
-                        )
-                    }
-                },
-                time_or_dash(it.until),
+                request.id.to_string(),
+                action,
+                time_or_dash(request.until),
                 borrower,
-                it.requested_by.clone(),
-                time_or_dash(it.expires_at),
-                it.why.clone(),
+                request.requested_by.clone(),
+                time_or_dash(request.expires_at),
+                request.why.clone(),
             ]);
         }
         write!(f, "{table}")?;
+
         for Pending { request, .. } in &self.approvals {
-            request
-                .change
-                .iter()
-                .try_for_each(|it| write_change(f, request.id, it))?;
+            if let Some(change) = &request.change {
+                write_change(f, request.id, change)?;
+            }
         }
+
         if self.next_page.is_empty() {
             Ok(())
         } else {
@@ -344,6 +349,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
         (Some(import), None) => write!(f, "\n{id}: {}", import.shown())?,
         _ => {}
     }
+
     // The items that follow a recall are the flags that it restores.
     let restored = if change.act == "RECALL" {
         change.item_count.saturating_sub(1)
@@ -358,6 +364,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
         };
         write!(f, "\n{id}: {label}{}", printable(&describe(item)))?;
     }
+
     if change.items.len() < change.item_count as usize {
         write!(
             f,
@@ -365,6 +372,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
             change.item_count
         )?;
     }
+
     if restored > 0 {
         let recalled = change
             .recall
@@ -383,6 +391,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
             "\n{id}: `interlock review approvals {id}` shows its effect, unless it is very large"
         )?;
     }
+
     if change.takes_effect {
         write!(
             f,
@@ -397,6 +406,7 @@ fn describe(it: &PendingItemView) -> String {
     fn text(value: Option<impl ToString>) -> String {
         value.map(|it| it.to_string()).unwrap_or_default()
     }
+
     let loan = it.loan.as_ref();
     let fields = [
         (
@@ -445,6 +455,7 @@ fn describe(it: &PendingItemView) -> String {
             it.former_subject.chars().take(8).collect(),
         ),
     ];
+
     let given = fields.iter().filter(|(_, value)| !value.is_empty());
     given
         .map(|(label, value)| format!("{label}{value}"))

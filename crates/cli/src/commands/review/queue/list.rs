@@ -65,6 +65,7 @@ impl Render for QueuePage {
                 "nothing waits for a person",
             ));
         }
+
         let mut table = Table::new(&[
             "SUBJECT",
             "CUSTOMER",
@@ -96,6 +97,7 @@ impl Render for QueuePage {
                 because.join(", "),
             ]);
         }
+
         write!(f, "{table}")?;
         if self.next_page.is_empty() {
             Ok(())

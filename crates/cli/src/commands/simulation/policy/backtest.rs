@@ -106,6 +106,7 @@ impl BacktestCommand {
         if let Some(path) = self.html.iter().chain(&self.rows).find(|it| it.exists()) {
             return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
         }
+
         let policy = schedule(&self.policies)?;
         let compared = self
             .compare
@@ -113,6 +114,7 @@ impl BacktestCommand {
             .map(read_policy)
             .transpose()?
             .map(Schedule::constant);
+
         let source = self.source()?;
         let name = self.loans.display().to_string();
         let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.offset()?)?;
@@ -127,6 +129,7 @@ impl BacktestCommand {
                 (lists.lenders(), lists.first_time())
             }
         };
+
         let mut backtest = Backtest::new(&loans, &members, &policy, compared.as_ref());
         if let Some(member) = self.member {
             require_evidence(member, &members)?;
@@ -141,6 +144,7 @@ impl BacktestCommand {
             };
             backtest.keep_attributes(Coverage { flags, activities });
         }
+
         match &source {
             Source::File(file) => {
                 for InertLine { number, why } in file.inert_lines(&members) {
@@ -154,6 +158,7 @@ impl BacktestCommand {
             }
             Source::Lists(lists) => warn(&backtest.add_lists(lists)?),
         }
+
         let summary = backtest.summary();
         if summary.loans_with_evidence == 0 {
             say(
@@ -166,6 +171,7 @@ impl BacktestCommand {
                 "warning: without evidence only because the subject differs in letter case: {loans}"
             ));
         }
+
         self.write_files(&backtest, &summary)?;
         output.result(&Report(summary))?;
         Ok(Exit::Done)
@@ -237,6 +243,7 @@ impl BacktestCommand {
         let mut reader = self.maps.reader(offset, self.applied_measure)?;
         let mut lists = ListsBuilder::default();
         let minimums = self.minimums()?;
+
         let files = self.evidence.iter().map(|it| ListFile::parse(it, offset));
         let mut files = files.collect::<Result<Vec<_>, _>>()?;
         files.sort_by_key(|it| (it.lender, it.at));
@@ -246,6 +253,7 @@ impl BacktestCommand {
             for remark in remarks(&list.input) {
                 say(&remark);
             }
+
             let mut refused = Mistakes::new(file);
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
             lists.add(
@@ -272,6 +280,7 @@ impl BacktestCommand {
         }
         let lists = lists.finish();
         reader.finish()?;
+
         if let Some(lender) = minimums
             .keys()
             .flatten()
@@ -281,6 +290,7 @@ impl BacktestCommand {
                 Failure::usage(format!("--min-overdue-amount: {lender} has no list")).into(),
             );
         }
+
         let folded = lists
             .lenders()
             .into_iter()
@@ -297,6 +307,7 @@ impl BacktestCommand {
             ))
             .into());
         }
+
         if let Some((lender, as_of, line)) = lists.moved.first() {
             let rows = counted(lists.moved.len(), "row");
             say(&format!(
@@ -389,6 +400,7 @@ impl fmt::Display for Report {
             "{loans}, {bad} bad ({rate:.1}%), {loans_with_evidence} with evidence"
         )?;
         ranking(f, "policy", &summary.policy)?;
+
         if let Some(compared) = &summary.compare {
             ranking(f, "second policy", compared)?;
             let titles = [
@@ -400,15 +412,15 @@ impl fmt::Display for Report {
                 "GOOD AMOUNT",
             ];
             let mut table = Table::new(&titles).right(&titles[2..]).indented(2);
-            for it in &summary.moves {
-                let [from, to] = [it.from, it.to].map(|it| it.to_string());
+            for change in &summary.moves {
+                let [from, to] = [change.from, change.to].map(|it| it.to_string());
                 let [bad, good] =
-                    [it.bad_amount, it.good_amount].map(interlock_backtest::Money::grouped);
+                    [change.bad_amount, change.good_amount].map(interlock_backtest::Money::grouped);
                 table.row([
                     from,
                     to,
-                    it.loans.to_string(),
-                    it.bad.to_string(),
+                    change.loans.to_string(),
+                    change.bad.to_string(),
                     bad,
                     good,
                 ]);
@@ -419,6 +431,7 @@ impl fmt::Display for Report {
                 writeln!(f, "\nwhere they differ:\n{table}")?;
             }
         }
+
         ranking(
             f,
             "blacklist of all ever flagged",

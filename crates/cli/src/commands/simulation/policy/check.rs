@@ -134,6 +134,7 @@ impl Summary {
         };
         let is_manual = |measure: &Measure| policy.confirm_of(*measure) == Confirm::Manual;
         let ceilings = policy.id_type_ceilings.iter();
+
         Self {
             file,
             version: policy.version,
@@ -186,6 +187,7 @@ impl Summary {
         ])
         .right(&points);
         self.reasons.iter().for_each(|row| reasons.row(row.cells()));
+
         let groups = worded("MIN GROUPS", "LEAST GROUPS");
         let titles = [
             "MEASURE",
@@ -198,6 +200,7 @@ impl Summary {
         ];
         let mut rules = Table::new(&titles).right(&titles[1..6]);
         self.rules.iter().for_each(|row| rules.row(row.cells()));
+
         let mut activities =
             Table::new(&["MEASURE", "LENDERS", "ACTIVITY", "WITHIN"]).right(&["LENDERS"]);
         for ActivityRow {
@@ -210,10 +213,12 @@ impl Summary {
             let cells = [measure.to_string(), lenders.to_string(), kind.to_string()];
             activities.row(cells.into_iter().chain([within.to_string()]));
         }
+
         let mut id_types = Table::new(&["ID TYPE", "CEILING"]);
         for IdTypeRow { id_type, ceiling } in &self.id_types {
             id_types.row([id_type.to_string(), ceiling.to_string()]);
         }
+
         let mut cures = Table::new(&["CURE", "FLAGS", "LEAVES", "REASONS"]).right(&["LEAVES"]);
         for CureRow {
             cure,
@@ -226,12 +231,14 @@ impl Summary {
             let cells = [cure.to_string(), (*scope).to_owned(), format!("{percent}%")];
             cures.row(cells.into_iter().chain([reasons.join(", ")]));
         }
+
         let mut days = Table::new(&["SEVERITY", "FROM DAYS OVERDUE"]).right(&["FROM DAYS OVERDUE"]);
         if self.version >= 3 {
             for (severity, from) in Severity::ALL.iter().zip(self.overdue_days) {
                 days.row([severity.to_string(), from.to_string()]);
             }
         }
+
         let tables = [reasons, days, rules, activities, id_types, cures];
         let tables = tables.into_iter().filter(|table| !table.is_empty());
         tables.map(|table| table.indented(2)).collect()
@@ -337,6 +344,7 @@ impl fmt::Display for Summary {
             self.version,
             counts.join(", ")
         )?;
+
         write!(
             f,
             "  notice delay {}, at most {} points a group, a witness from {} points, kept at {}%{}",
@@ -352,6 +360,7 @@ impl fmt::Display for Summary {
         )?;
         let manual: Vec<&str> = self.manual.iter().map(|measure| measure.name()).collect();
         write!(f, "\n  waits for a person: {}", manual.join(", "))?;
+
         for table in self.tables() {
             write!(f, "\n{table}")?;
         }

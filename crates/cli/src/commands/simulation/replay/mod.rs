@@ -212,6 +212,7 @@ impl Replay {
             pace: Pace::starting_now(self.speed, first.unwrap_or(Time::MIN)),
             progress: progress(count),
         });
+
         let mut players = JoinSet::new();
         for (issuer, events) in events {
             // Reading the file made sure that every issuer has a node.
@@ -224,6 +225,7 @@ impl Replay {
                 players.spawn(player.play(events));
             }
         }
+
         let mut sent = Sent::default();
         while let Some(done) = players.join_next().await {
             sent.add(done??);

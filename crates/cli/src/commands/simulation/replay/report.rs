@@ -86,7 +86,10 @@ impl LockReport {
                 .iter()
                 .filter_map(|locks| locks.get(key).copied())
                 .collect();
-            let (Some(first), Some(last)) = (times.iter().min(), times.iter().max()) else {
+            let Some(first) = times.iter().min() else {
+                continue;
+            };
+            let Some(last) = times.iter().max() else {
                 continue;
             };
             if times.len() < nodes.len() {
@@ -145,6 +148,7 @@ impl fmt::Display for Report {
             tallied(self.issuers, "issuer"),
             tallied(self.nodes, "node")
         )?;
+
         let sent = &self.sent;
         writeln!(f, "flags              {}", sent.flags)?;
         if sent.held > 0 {
@@ -168,6 +172,7 @@ impl fmt::Display for Report {
                 sent.ignored
             )?;
         }
+
         writeln!(f, "subjects           {}", self.subjects)?;
         for (measure, subjects) in &self.subjects_at {
             writeln!(f, "  at {measure:<14} {subjects}")?;
@@ -179,6 +184,7 @@ impl fmt::Display for Report {
             self.sending_ms % 1_000
         )?;
         writeln!(f, "flags per second   {}", self.flags_per_second)?;
+
         let locks = &self.locks;
         writeln!(
             f,
@@ -196,6 +202,7 @@ impl fmt::Display for Report {
                 locks.not_everywhere
             )?;
         }
+
         if self.alike {
             return write!(f, "all nodes decided alike");
         }

@@ -132,6 +132,7 @@ impl Chaos {
         if let Some(seed) = self.seed {
             return self.one(&Trial { shape, seed }, output);
         }
+
         let mut rows = self
             .out
             .as_deref()
@@ -146,6 +147,7 @@ impl Chaos {
             seeds: self.seeds - done,
             jobs,
         };
+
         let bar = progress(self.seeds, done, "trials");
         let mut failed = None;
         let ended = trials.run(|trial, outcome| {
@@ -162,6 +164,7 @@ impl Chaos {
             Ok(())
         });
         bar.finish_and_clear();
+
         if let Err(Some(Stopped(error))) = ended {
             return Err(error);
         }

@@ -89,6 +89,7 @@ impl SimRun {
         if let Some(path) = self.html.as_ref().filter(|it| it.exists()) {
             return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
         }
+
         let variants = self.variants()?;
         // Before the runs, which may take long.
         if let (Some(out), Some(page)) = (&self.out, &self.html)
@@ -97,6 +98,7 @@ impl SimRun {
             fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         }
         let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
+
         let scenario = &variants[0].scenario;
         let reps = self.args.reps(scenario);
         let scope = self.scope(scenario);
@@ -111,6 +113,7 @@ impl SimRun {
             .map(|variant| self.simulate(variant, &bar));
         let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
         bar.finish_and_clear();
+
         let language = self.lang.unwrap_or_else(language::of_environment);
         if let Some(page) = page {
             let inputs = Inputs {
@@ -123,6 +126,7 @@ impl SimRun {
                 .context(page.failure())?;
             page.finish()?;
         }
+
         let shows_all = self.all || !screen::is_for_people();
         if !output.is_json() && (screen::is_for_people() || has_effects || self.sensitivity) {
             let mut report = answer(&outcomes);
@@ -130,19 +134,25 @@ impl SimRun {
                 report.assumptions = all_assumptions(&outcomes);
             }
             output.line(laid_out(&report, language))?;
+
             let hints = [
                 (self.policies.is_empty() && !has_effects).then(|| msg!(sim_note_compare)),
                 (scope != SimulationScope::Sensitivity).then(|| msg!(sim_note_sensitivity)),
                 self.html.is_none().then(|| msg!(sim_note_more)),
             ];
-            let hints: Vec<_> = hints.into_iter().flatten().filter(|_| !shows_all).collect();
-            (shows_all || !hints.is_empty())
-                .then(|| output.line(""))
-                .transpose()?;
-            hints
-                .iter()
-                .try_for_each(|hint| output.line(paragraph(&hint.text(language))))?;
+            let hints: Vec<_> = if shows_all {
+                Vec::new()
+            } else {
+                hints.into_iter().flatten().collect()
+            };
+            if shows_all || !hints.is_empty() {
+                output.line("")?;
+            }
+            for hint in &hints {
+                output.line(paragraph(&hint.text(language)))?;
+            }
         }
+
         if shows_all {
             reports
                 .iter()
@@ -175,19 +185,19 @@ impl SimRun {
         if count > 0 && self.policies.iter().all(|it| it != OWN) {
             Replacement::check_settings(&self.settings)?;
         }
+
         // An earlier comparison has its results in subdirectories.
-        let earlier = self
-            .out
-            .iter()
-            .filter(|_| count > 0)
-            .flat_map(fs::read_dir)
-            .flatten();
-        for entry in earlier
-            .flatten()
-            .filter(|it| it.file_name().to_string_lossy().starts_with("1-"))
+        if count > 0
+            && let Some(out) = &self.out
+            && let Ok(earlier) = fs::read_dir(out)
         {
-            check_unused(&entry.path())?;
+            for entry in earlier.flatten() {
+                if entry.file_name().to_string_lossy().starts_with("1-") {
+                    check_unused(&entry.path())?;
+                }
+            }
         }
+
         let source = Source::find(&self.args.scenario)?;
         let names = self
             .policies
@@ -196,9 +206,12 @@ impl SimRun {
             .chain((count == 0).then_some(None));
         let variant = |(number, name): (usize, Option<&String>)| {
             let policy = Replacement::find(name.map_or(OWN, String::as_str))?;
-            let stem = name
-                .and_then(|it| Path::new(it).file_stem())
-                .filter(|_| count > 1);
+
+            let stem = if count > 1 {
+                name.and_then(|it| Path::new(it).file_stem())
+            } else {
+                None
+            };
             let below = |out: &PathBuf| {
                 stem.map_or_else(
                     || out.clone(),
@@ -210,6 +223,7 @@ impl SimRun {
                 .iter()
                 .chain(&out)
                 .try_for_each(|it| check_unused(it))?;
+
             let plain = source.read_under(policy.as_ref(), &[])?;
             let scenario = source.read_under(policy.as_ref(), &self.settings)?;
             Ok(Variant {
@@ -238,6 +252,7 @@ impl SimRun {
             .as_deref()
             .map(|path| Directory::create(path, &scenario, &keys))
             .transpose()?;
+
         let seed = self.args.seed;
         let reps = self.args.reps(&scenario);
         let logged = if directory.is_some() {
@@ -257,6 +272,7 @@ impl SimRun {
             scenario.clone(),
             &self.settings,
         );
+
         let mut rows = Vec::new();
         runs.run(&scenario, |run: Run| {
             let row = Row::of(&scenario, &self.settings, &run);
@@ -272,10 +288,12 @@ impl SimRun {
             Ok::<_, Stopped>(())
         })
         .map_err(|Stopped(error)| error)?;
+
         if let (Some(directory), Some(path)) = (directory, &out) {
             directory.finish(&keys, &rows)?;
             manifest.write(path)?;
         }
+
         outcome
             .analyse(self.scope(&scenario), runs, &|| bar.inc(1))
             .map_err(|error| Stopped::from(error).0)?;

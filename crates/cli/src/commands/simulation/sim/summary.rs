@@ -100,6 +100,7 @@ impl Report {
         // Scripts that use neither `[effects]` nor `--sensitivity` get the output of 0.3.0.
         let is_extended =
             scenario.effects.is_some() || !outcome.varied.is_empty() || screen::is_for_people();
+
         let order = row_columns(scenario);
         let columns = order.iter().enumerate().map(|(index, column)| {
             let values: Vec<f64> = rows
@@ -110,6 +111,12 @@ impl Report {
             let quantiles = summary
                 .iter()
                 .flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
+            let few_events = if is_extended {
+                outcome.mean(column.name).map(|it| it.events < FEW_EVENTS)
+            } else {
+                None
+            };
+
             let report = ColumnReport {
                 unit: column.unit,
                 about: column.about,
@@ -118,14 +125,12 @@ impl Report {
                     .map(|(q, estimate)| (q.to_string(), estimate.into()))
                     .collect(),
                 mean: summary.map(|summary| summary.mean.into()),
-                few_events: outcome
-                    .mean(column.name)
-                    .filter(|_| is_extended)
-                    .map(|it| it.events < FEW_EVENTS),
+                few_events,
                 is_shown_as_unmodelled: is_extended && !column.is_modelled(scenario),
             };
             (column.name, report)
         });
+
         Self {
             scenario: scenario.name.clone(),
             policy: None,
@@ -203,6 +208,7 @@ impl fmt::Display for Report {
             policy.unwrap_or_default(),
             self.seed
         )?;
+
         let columns = self.order.iter().filter_map(|column| {
             let report = self.columns.get(column.name)?;
             Some((column.name, report))
@@ -221,6 +227,7 @@ impl fmt::Display for Report {
             }
             return write!(f, "{table}");
         }
+
         let numbers = [
             "mean",
             "95 % interval",
@@ -236,6 +243,7 @@ impl fmt::Display for Report {
             .chain(["unit"])
             .collect();
         let mut table = Table::new(&titles).right(&numbers);
+
         for (name, report) in columns {
             let mut cells = vec![name.to_owned()];
             let mut quantiles = report.quantiles.values();
@@ -262,6 +270,7 @@ impl fmt::Display for Report {
             cells.push(report.unit.to_owned());
             table.row(cells);
         }
+
         write!(f, "{table}")?;
         let note = "-o json has the intervals of the 5 % and 95 % quantiles, too; one run alone says what the columns mean";
         write!(f, "\n({note})")
@@ -282,10 +291,15 @@ fn description(about: &str) -> String {
         ("taken back", "retracted"),
         ("the greatest", "the maximum"),
     ];
-    let words = WORDS.iter().filter(|_| screen::is_for_people());
-    words.fold(about.to_owned(), |about, (released, word)| {
-        about.replace(released, word)
-    })
+
+    if !screen::is_for_people() {
+        return about.to_owned();
+    }
+    WORDS
+        .iter()
+        .fold(about.to_owned(), |about, (released, word)| {
+            about.replace(released, word)
+        })
 }
 
 fn interval(estimate: &EstimateReport) -> String {

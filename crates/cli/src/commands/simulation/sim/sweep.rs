@@ -75,6 +75,7 @@ impl Sweep {
         let plain = read(&[])?;
         let grid = self.grid()?;
         let first = read(&grid[0])?;
+
         let mut modelled: Vec<&Column> = Vec::new();
         // This also reports a mistake at the last point before the first is run.
         for point in &grid {
@@ -85,6 +86,7 @@ impl Sweep {
                 }
             }
         }
+
         let keys: Vec<&str> = self.settings.iter().map(|it| it.key.as_str()).collect();
         let seed = self.args.seed;
         let reps = self.args.reps(&first);
@@ -95,6 +97,7 @@ impl Sweep {
         let is_basic = first.effects.is_none() && weighed.check(&row_columns(&first)).is_ok();
         manifest.trade_off = (!is_basic).then(|| weighed.clone());
         let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
+
         let total = grid.len() * reps as usize;
         let done = files.done();
         let bar = progress(total as u64, done as u64, "runs");
@@ -112,11 +115,13 @@ impl Sweep {
         })
         .map_err(|Stopped(error)| error)?;
         bar.finish_and_clear();
+
         parquet(&self.out, &keys, &files.main.rows)?;
         let mut report = SweepReport::of(&files, &weighed);
         if self.frontier {
             report.mark_frontier();
         }
+
         if output.is_json() {
             report
                 .points

@@ -71,11 +71,13 @@ impl Rows {
             statements,
             from,
         };
+
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         let manifest = out.join(MANIFEST);
         let path = out.join(ROWS);
         let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
         let header = format!("{},{}\n", COLUMNS.join(","), names.join(","));
+
         if manifest.exists() {
             let text = interlock_files::read_to_string(&manifest)?;
             let other = || {
@@ -90,6 +92,7 @@ impl Rows {
             }
             return Self::go_on(&path, &rows);
         }
+
         fs::write(&path, header).with_context(|| format!("cannot write {}", path.display()))?;
         fs::write(&manifest, serde_json::to_string_pretty(&make)? + "\n")?;
         let file = OpenOptions::new().append(true).open(&path)?;

@@ -75,6 +75,7 @@ impl Validate {
             Some(path) if cases.contains(&Case::RealLog) => Some(read_log(path)?),
             _ => None,
         };
+
         let means = Means {
             effort: if self.quick {
                 Effort::Quick
@@ -84,6 +85,7 @@ impl Validate {
             jobs: self.jobs.map_or_else(|| cores().get(), usize::from),
             log: log.as_ref().map(|(apart, derived)| (apart, derived)),
         };
+
         let spinner = ProgressBar::new_spinner();
         spinner.enable_steady_tick(Duration::from_millis(200));
         let mut table = Table::new(&[
@@ -96,6 +98,7 @@ impl Validate {
             "pass",
         ])
         .right(&["runs", "expected", "tolerance", "found"]);
+
         let mut all_pass = true;
         for case in cases {
             spinner.set_message(case.name());
@@ -110,6 +113,7 @@ impl Validate {
             output.flush()?;
         }
         spinner.finish_and_clear();
+
         if !output.is_json() {
             output.line(&table)?;
         }

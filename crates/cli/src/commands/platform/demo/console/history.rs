@@ -191,10 +191,12 @@ impl History {
             };
             Some((index, report))
         };
+
         let (people, loans): (Vec<_>, Vec<_>) = batch.iter().filter_map(report).unzip();
         if loans.is_empty() {
             return Ok(0);
         }
+
         let reported = client
             .call(&v1::ReportLoansRequest {
                 loans,
@@ -240,6 +242,7 @@ impl History {
         } else {
             "risk team".to_owned()
         };
+
         let published = match event {
             Event::Loan(..) | Event::Confirm | Event::Exempt | Event::Override => return Ok(0),
             Event::Flag(reason, severity) => {
@@ -318,6 +321,7 @@ impl History {
         let borrower = Some(person.borrower());
         let why = self.reason(event);
         let until = Some(timestamp(at.plus(ACTION_TERM)));
+
         let done = match event {
             Event::Confirm => {
                 let measure = Measure::Freeze.into();
@@ -352,6 +356,7 @@ impl History {
                 client.call(&request).await
             }
         };
+
         let Err(error) = done else { return Ok(()) };
         let id = error.pending_approval().ok_or(error)?;
         if event == Event::Exempt {

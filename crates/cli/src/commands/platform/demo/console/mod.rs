@@ -50,6 +50,7 @@ pub(super) async fn run(
         output.line(msg!(demo_console_preparing).text(language))?;
         output.flush()?;
     }
+
     let policy = Sample::Automatic.text().to_owned() + MANUAL_MEASURES;
     let terms = terms(language);
     let consortium = tokio::select! {
@@ -57,10 +58,12 @@ pub(super) async fn run(
         () = &mut stop => return Ok(()),
         founded = Consortium::found(&policy, &terms) => founded?,
     };
+
     let mut history = History::new(language, seed, now())?;
     let clock = Clock::standing_at(history.start());
     let counter = consortium.start_counter(clock.clone()).await?;
     let counter_clock = clock.stepped().expect("a standing clock can be moved");
+
     let stepped = settings(&(stepped_clock(history.start()) + &counter.settings));
     let past = async |members: &Members| {
         let staff = Staff::create(members).await?;
@@ -70,6 +73,7 @@ pub(super) async fn run(
     let Some(staff) = consortium.run(&stepped, &mut stop, past).await? else {
         return Ok(());
     };
+
     let present = async |members: &Members| {
         history.play_today(members, &staff).await?;
         serve(members, &staff, &history, language, output).await

@@ -133,9 +133,11 @@ impl Person {
     }
 
     fn checked_loan(&self, lender: usize) -> Option<CheckedLoan> {
-        self.cohort
-            .loan
-            .filter(|_| lender == self.lender(Party::Own))
+        if lender == self.lender(Party::Own) {
+            self.cohort.loan
+        } else {
+            None
+        }
     }
 
     fn phone(&self) -> v1::Subject {

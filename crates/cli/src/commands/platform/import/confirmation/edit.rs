@@ -64,14 +64,15 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
             .await?
             .map(|unit| Answer::Setting(Setting::AmountUnit, unit)),
         Entry::Setting(index) => {
-            let it = &draft.settings[index];
-            let choices: Vec<_> = it
+            let detected = &draft.settings[index];
+            let choices: Vec<_> = detected
                 .choices
                 .iter()
-                .map(|value| (setting_value(it, value), value.clone()))
+                .map(|value| (setting_value(detected, value), value.clone()))
                 .collect();
-            let value = choose(&format!("Format: {}", setting_name(it.setting)), &choices).await?;
-            value.map(|value| Answer::Setting(it.setting, value))
+            let question = format!("Format: {}", setting_name(detected.setting));
+            let value = choose(&question, &choices).await?;
+            value.map(|value| Answer::Setting(detected.setting, value))
         }
         Entry::Unit { column } => {
             let title = draft.columns[column].title.clone();
@@ -90,6 +91,7 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
             None
         }
     };
+
     if let Some(answer) = answer {
         draft.answer(&answer);
     }
@@ -153,6 +155,7 @@ async fn field(draft: &mut Draft, position: usize, kind: Kind) -> Reply<Answer> 
             None,
         ));
     }
+
     let question = format!("What is column \"{}\"?", mask_identifiers(&column.title));
     let Some(answer) = choose(&question, &choices).await? else {
         return Ok(None);
@@ -294,7 +297,8 @@ async fn choose<T: Clone>(question: &str, choices: &[(String, T)]) -> Reply<T> {
                 .next()
                 .is_some_and(|word| word.eq_ignore_ascii_case(text))
         });
-        matches.next().filter(|_| matches.next().is_none())
+        let first = matches.next()?;
+        matches.next().is_none().then_some(first)
     };
     let parse = |text: &str| {
         numbered(choices, text)

@@ -31,6 +31,7 @@ pub(super) async fn fill(name: &str, draft: &mut Draft) -> Result<(), Failure> {
             printable(name),
             tables(form, &draft.columns)
         );
+
         match read_line(&screen).await?.to_ascii_lowercase().as_str() {
             "" | "y" | "yes" => {
                 // An answer can settle or reopen a later field.
@@ -105,6 +106,7 @@ async fn choose_columns(
         &format!("{label}: which column has it? {hint}"),
         columns.iter().map(described),
     );
+
     let positions: Vec<_> = (0..columns.len()).collect();
     let parse = |text: &str| {
         if text == "0" || text.eq_ignore_ascii_case("none") {
@@ -116,6 +118,7 @@ async fn choose_columns(
             .collect::<Option<_>>()?;
         (chosen.len() == 1 || (chosen.len() > 1 && field.takes_several)).then_some(chosen)
     };
+
     let numbers: Vec<_> = field
         .columns
         .iter()

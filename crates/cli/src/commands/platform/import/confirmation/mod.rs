@@ -66,6 +66,7 @@ pub(in crate::commands) async fn confirm(
     };
     let mut previewed = None;
     let mut examples = Ok(Vec::new());
+
     loop {
         while draft.form.is_some() {
             let before = draft.map.clone();
@@ -75,6 +76,7 @@ pub(in crate::commands) async fn confirm(
             }
             edit::answer_questions(&mut draft, kind, source).await?;
         }
+
         let map = draft.confirm();
         if map != previewed {
             examples = match &map {
@@ -83,6 +85,7 @@ pub(in crate::commands) async fn confirm(
             };
             previewed = map;
         }
+
         let screen = Screen {
             name,
             kind,

@@ -121,6 +121,7 @@ impl Screen<'_> {
         let title = |column: usize| mask_identifiers(&columns[column].title);
         let format =
             |name: &str, found, value| (Section::Formats, vec![name.to_owned(), found, value]);
+
         match entry {
             Entry::Column(index) => {
                 let column = &columns[index];
@@ -140,7 +141,7 @@ impl Screen<'_> {
             }
             Entry::Code { column, code } => {
                 let code = &columns[column].codes[code];
-                let meaning = code.meaning.filter(|_| !code.is_open);
+                let meaning = if code.is_open { None } else { code.meaning };
                 let explanation = meaning.map(|it| explanation(it.code)).unwrap_or_default();
                 let meaning = meaning.map_or_else(|| OPEN.to_owned(), |it| it.to_string());
                 let value = mask_identifiers(&code.value);
@@ -156,26 +157,32 @@ impl Screen<'_> {
                 )
             }
             Entry::Setting(index) => {
-                let it = &settings[index];
-                let value = setting_value(it, it.value.as_deref().unwrap_or(OPEN));
-                format(setting_name(it.setting), samples(&it.samples), value)
+                let detected = &settings[index];
+                let value = setting_value(detected, detected.value.as_deref().unwrap_or(OPEN));
+                format(
+                    setting_name(detected.setting),
+                    samples(&detected.samples),
+                    value,
+                )
             }
             Entry::Unit { column } => {
-                let it = &columns[column];
+                let amounts = &columns[column];
                 let name = format!("unit of {}", title(column));
-                let value = it
+                let value = amounts
                     .unit
                     .as_deref()
                     .map_or_else(|| "like the other amounts".to_owned(), unit);
-                format(&name, samples(&it.samples), value)
+                format(&name, samples(&amounts.samples), value)
             }
             Entry::Term(index) => {
-                let it = &self.draft.terms[index];
-                let meaning = it.meaning.map_or(OPEN, |meaning| it.kind.describe(meaning));
-                let text = if it.kind == TermKind::Symbol {
-                    &it.text
+                let term = &self.draft.terms[index];
+                let meaning = term
+                    .meaning
+                    .map_or(OPEN, |meaning| term.kind.describe(meaning));
+                let text = if term.kind == TermKind::Symbol {
+                    &term.text
                 } else {
-                    &it.sample
+                    &term.sample
                 };
                 let text = samples(std::slice::from_ref(text));
                 (Section::Terms, vec![text, meaning.to_owned()])
@@ -261,6 +268,7 @@ impl fmt::Display for Screen<'_> {
         if let Some(date) = self.as_of {
             writeln!(f, "The list is read as of {}.", printable(date))?;
         }
+
         let gone = draft.gone.iter().map(|(title, field)| match *field {
             "ignore" => format!("{title}, which was not read"),
             field => format!("{title}, which was read as {field}"),
@@ -268,14 +276,20 @@ impl fmt::Display for Screen<'_> {
         write_list(f, "Captions and notes", &draft.captions)?;
         write_list(f, "No longer in the file", gone)?;
         self.write_entries(f)?;
+
         let questions = draft.questions();
-        let problem = draft.problem.iter().filter(|_| questions.is_empty());
+        let problem = if questions.is_empty() {
+            draft.problem.as_ref()
+        } else {
+            None
+        };
         write_list(
             f,
             "The file cannot be read in this way",
             problem.map(|it| &it.error.cause),
         )?;
         write_list(f, "Questions", questions.iter().map(|it| &it.text))?;
+
         match self.examples {
             Ok(examples) => write_list(f, "With this map", examples),
             Err(error) => write_list(f, "No rows can be shown", format!("{error:#}").lines()),

@@ -74,6 +74,7 @@ impl MapArgs {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
+
         let mut maps = BTreeMap::new();
         let mut targets = BTreeMap::new();
         let parse = |argument: &str| {
@@ -84,6 +85,7 @@ impl MapArgs {
             };
             Some((lender.parse::<MemberId>().ok()?, since, PathBuf::from(file)))
         };
+
         for argument in &self.maps {
             let (lender, since, path) = parse(argument).ok_or_else(|| {
                 Failure::usage(format!(
@@ -100,6 +102,7 @@ impl MapArgs {
             map_file::check_target(&path)?;
             targets.insert(lender, path);
         }
+
         Ok(ListReader {
             maps,
             targets,
@@ -152,6 +155,7 @@ impl ListReader {
             .next_back();
         let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
         map.assume_zone(self.offset, country);
+
         let mut result = self.read_with(list, &source, &map);
         let is_outdated = matches!(result, Err(Error::MapOutdated(_)));
         if (self.confirms_drafts || (self.confirms_changes && map.is_confirmed()))
@@ -170,6 +174,7 @@ impl ListReader {
         {
             map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map)?;
         }
+
         if matches!(result, Err(Error::MapOutdated(_))) {
             say(&format!("{file} differs from its map: {ADVICE}"));
         }
@@ -180,6 +185,7 @@ impl ListReader {
             .check_columns()
             .inspect_err(advise)
             .map_err(failure)?;
+
         self.lenders
             .entry(lender)
             .or_insert_with(|| loans.input.guesses().cloned());
@@ -236,6 +242,7 @@ impl ListReader {
                 .0
                 .examples())
         };
+
         // The map that this list differs from is still needed for other lists.
         let is_first = !self.lenders.contains_key(&lender);
         let is_revision = draft.map.is_confirmed();
@@ -246,18 +253,21 @@ impl ListReader {
             as_of: Some(date),
         };
         let map = confirmation::confirm(shown, draft, preview).await?;
-        let name = if is_first && !is_revision {
+
+        let is_first_map = is_first && !is_revision;
+        let name = if is_first_map {
             lender.to_string()
         } else {
             format!("{lender}@{date}")
         };
+        let chosen = if is_first {
+            self.targets.get(&lender).map(PathBuf::as_path)
+        } else {
+            None
+        };
         let destination = Destination {
-            chosen: self
-                .targets
-                .get(&lender)
-                .map(PathBuf::as_path)
-                .filter(|_| is_first),
-            origin: origin.filter(|_| is_first && !is_revision),
+            chosen,
+            origin: if is_first_map { origin } else { None },
             suggested: &format!("{}-map.toml", name.replace(['@', '/', ' '], "-")),
             prefix: &format!("{name}="),
         };

@@ -35,6 +35,7 @@ pub(super) async fn found(
 ) -> anyhow::Result<Vec<Member>> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
+
     let breaker = scenario.platforms.breaker.as_ref();
     let release_k = breaker.map(|breaker| breaker.release_k.to_string());
     let mut options = vec!["--name", "play"];
@@ -43,6 +44,7 @@ pub(super) async fn found(
             .iter()
             .flat_map(|release_k| ["--release-k", release_k]),
     );
+
     let quota = breaker.map(|it| format!(",quota={}/{}", it.quota.flags, it.quota.window));
     let governed = scenario.later_policies().next().is_some();
     let mut governors = Governors::default();
@@ -58,6 +60,7 @@ pub(super) async fn found(
         };
         entries.push((id.as_str(), quota.clone().unwrap_or_default() + &governance));
     }
+
     let policy = scenario.policy_text();
     match ports.map(|ports| ports.map(|port| (Ipv4Addr::LOCALHOST, port).into())) {
         Some(addresses) => {
@@ -68,6 +71,7 @@ pub(super) async fn found(
     if governed {
         governors.follow_up(scenario, &directory.join("charter.toml"))?;
     }
+
     let mut members = Vec::new();
     for (id, overlay) in ids.iter().zip(&play.overlays) {
         let member = Member {

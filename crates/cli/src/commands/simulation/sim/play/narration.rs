@@ -36,7 +36,11 @@ impl<'a> Narration<'a> {
         bar: ProgressBar,
         output: &'a mut Output,
     ) -> io::Result<Self> {
-        let example = play.example().filter(|_| screen::is_for_people());
+        let example = if screen::is_for_people() {
+            play.example()
+        } else {
+            None
+        };
         let changes = example
             .iter()
             .flat_map(|it| it.applied.iter().flatten())
@@ -66,10 +70,10 @@ impl<'a> Narration<'a> {
         let is_told = self
             .borrower
             .is_some_and(|borrower| self.play.concerns(line, borrower));
-        match event(self.scenario, line.platform, &line.statement).filter(|_| is_told) {
-            Some(event) => self.tell(line.at, "", &event),
-            None => Ok(()),
+        if is_told && let Some(event) = event(self.scenario, line.platform, &line.statement) {
+            self.tell(line.at, "", &event)?;
         }
+        Ok(())
     }
 
     /// Stops the clocks at each expected change before `end`, and tells what the nodes answer then.

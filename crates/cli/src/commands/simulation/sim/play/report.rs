@@ -76,6 +76,7 @@ impl Report {
                     }
                 }));
             }
+
             if met < journal.len() {
                 differences.push(Difference {
                     node,
@@ -86,6 +87,7 @@ impl Report {
                 });
             }
         }
+
         differences.extend(said.unasked.iter().map(|answer| Difference {
             node: scenario.member(answer.platform).to_string(),
             borrower: answer.borrower.to_string(),
@@ -93,6 +95,7 @@ impl Report {
             expected: format!("{} since {}", answer.measure, answer.since),
             node_says: format!("nothing of it waits at {}", answer.at),
         }));
+
         let sum = |count: fn(&Decided) -> usize| play.decided.iter().map(count).sum();
         Self {
             scenario: scenario.name.clone(),
@@ -207,9 +210,11 @@ impl fmt::Display for Report {
             "at every node: {} announced, {} in force; applied by members: {}",
             self.announced, self.in_force, self.applied
         )?;
+
         if self.is_alike() {
             return write!(f, "every node decided as in virtual time");
         }
+
         let mut table = Table::new(&["node", "borrower", "what", "in virtual time", "the node"]);
         for line in self.differences.iter().take(MOST_SHOWN) {
             let cells = [

@@ -195,6 +195,7 @@ async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
     let by = "a reviewer".to_owned();
     let why = "as the scenario has it".to_owned();
     let idempotency_key = format!("{platform}/{borrower}/{at}");
+
     if confirms {
         let request = v1::ConfirmRequest {
             subject,

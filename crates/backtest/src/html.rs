@@ -59,6 +59,7 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
             .1
             .map(|name| (text(msg!(backtest_compared)), name.to_owned())),
     );
+
     let mut tables: Vec<_> = rankings
         .iter()
         .map(|(name, it)| bands(name, it, language))
@@ -67,6 +68,7 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
     if !summary.moves.is_empty() {
         tables.insert(2, moves(summary, language));
     }
+
     let highest = summary
         .policy
         .by_measure
@@ -78,6 +80,7 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         length: (band.bad_rate / highest * SIDE).round(),
         value: percent(Some(band.bad_rate)),
     };
+
     let body = Body {
         subtitle: summary.member.is_some().then(|| text(msg!(member_ranking))),
         tiles: vec![
@@ -114,6 +117,7 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
             text(msg!(backtest_note_bias)),
         ],
     };
+
     let body = summary
         .member_report()
         .map_or_else(|| body.to_string(), |it| it.body(language, &body));

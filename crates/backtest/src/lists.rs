@@ -99,18 +99,20 @@ impl ListsBuilder {
             dates,
             ..
         } = self;
+
         let mut missing = 0;
         let mut repeated = 0;
         rows.sort_unstable_by_key(|it| (it.loan, it.lender, it.as_of));
-        for (index, it) in rows.iter().enumerate() {
-            let next = rows.get(index + 1).filter(|next| next.is_same_loan(it));
-            let next_date = dates[&it.lender].range(it.as_of..).nth(1).copied();
+        for (index, row) in rows.iter().enumerate() {
+            let next = rows.get(index + 1).filter(|next| next.is_same_loan(row));
+            let next_date = dates[&row.lender].range(row.as_of..).nth(1).copied();
             let is_listed_next = next.is_some_and(|next| Some(next.as_of) <= next_date);
-            missing += u64::from(
-                it.status == LoanStatus::Overdue && next_date.is_some() && !is_listed_next,
-            );
-            repeated += u64::from(next.is_some_and(|next| next.as_of == it.as_of));
+            let is_missing =
+                row.status == LoanStatus::Overdue && next_date.is_some() && !is_listed_next;
+            missing += u64::from(is_missing);
+            repeated += u64::from(next.is_some_and(|next| next.as_of == row.as_of));
         }
+
         let moved = remove_moves(&mut rows);
         let groups = identifiers.group(rows.chunk_by(Row::is_same_loan).flat_map(|loan| {
             loan.iter()
@@ -118,6 +120,7 @@ impl ListsBuilder {
                 .map(|it| [loan[0].borrower[0], *it])
         }));
         rows.sort_by_cached_key(|it| groups.of(it.borrower[0]));
+
         MonthlyLists {
             rows,
             identifiers,

@@ -30,6 +30,7 @@ impl Summary {
             has_shorter_lists,
             gain,
         } = self.member.as_ref()?;
+
         let mut assumptions = vec![
             msg!(gain_note_refused),
             msg!(member_note_loans),
@@ -48,6 +49,7 @@ impl Summary {
             (*lenders == 1).then(|| msg!(member_no_others)),
             has_shorter_lists.then(|| msg!(member_shorter_lists)),
         ];
+
         Some(Report {
             facts: vec![
                 (msg!(report_lender), Message::verbatim(name)),

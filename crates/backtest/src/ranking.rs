@@ -83,28 +83,31 @@ impl Ranking {
         };
         let bad = sum(|it| it.bad);
         let good = sum(|it| it.good);
+
         let mut above = Tally::default();
         let mut by_measure = Vec::new();
         // Both are counted in pairs of a bad and a good loan, the first doubled.
         let mut ordered = 0;
         let mut gap = 0;
-        for (measure, it) in classes.iter().rev().filter(|(_, it)| it.loans() > 0) {
-            ordered += u128::from(it.good) * u128::from(2 * above.bad + it.bad);
-            (above.bad, above.good) = (above.bad + it.bad, above.good + it.good);
-            above.bad_amount += it.bad_amount;
-            above.good_amount += it.good_amount;
+        for (measure, class) in classes.iter().rev().filter(|(_, it)| it.loans() > 0) {
+            ordered += u128::from(class.good) * u128::from(2 * above.bad + class.bad);
+            above.bad += class.bad;
+            above.good += class.good;
+            above.bad_amount += class.bad_amount;
+            above.good_amount += class.good_amount;
             gap = gap.max((u128::from(above.bad) * good).abs_diff(u128::from(above.good) * bad));
+
             by_measure.push(Band {
                 measure,
-                loans: it.loans(),
-                bad: it.bad,
-                bad_rate: ratio(it.bad.into(), it.loans().into()).unwrap_or_default(),
+                loans: class.loans(),
+                bad: class.bad,
+                bad_rate: ratio(class.bad.into(), class.loans().into()).unwrap_or_default(),
                 lift: ratio(
-                    u128::from(it.bad) * (bad + good),
-                    u128::from(it.loans()) * bad,
+                    u128::from(class.bad) * (bad + good),
+                    u128::from(class.loans()) * bad,
                 ),
-                bad_amount: it.bad_amount,
-                good_amount: it.good_amount,
+                bad_amount: class.bad_amount,
+                good_amount: class.good_amount,
                 bad_caught_at_or_above: above.bad,
                 bad_share_at_or_above: ratio(above.bad.into(), bad),
                 bad_amount_at_or_above: above.bad_amount,
@@ -114,6 +117,7 @@ impl Ranking {
             });
         }
         by_measure.reverse();
+
         Self {
             by_measure,
             auc: ratio(ordered, 2 * bad * good),

@@ -89,6 +89,7 @@ impl<'a> Chunk<'a> {
                     .push(&loan[index..]);
             }
         }
+
         let mut engine = LoanReplay::new(context.members, context.policies);
         let mut sources = BTreeMap::new();
         for ((lender, as_of), mut list) in lists {

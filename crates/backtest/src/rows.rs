@@ -110,6 +110,7 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
         None,
         it.days_since_overdue.map(u64::from),
     );
+
     let mut count = |name, window, value: u32| column(name, window, Some(value.into()));
     count("overdue_lenders", None, it.overdue_lenders);
     count("worst_severity", None, severity(it.worst_severity));
@@ -117,6 +118,7 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
     count("open_disputes", None, it.open_disputes);
     count("victim_marker", None, it.victim_marker.into());
     count("running_loans", None, it.running_loans);
+
     for overdue in &it.overdue {
         let window = Some((overdue.months, 'm'));
         count("overdue_lenders", window, overdue.lenders);
@@ -133,6 +135,7 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
             count(names[1], Some((window.days, 'd')), window.partial.into());
         }
     }
+
     // New columns go last, because programs may read the others by position.
     for overdue in &it.overdue {
         count(

@@ -215,6 +215,7 @@ impl<'a> Backtest<'a> {
         if indices.is_empty() {
             return;
         }
+
         let first = timeline(&self.policy, evidence);
         let second = self
             .compared
@@ -229,6 +230,7 @@ impl<'a> Backtest<'a> {
             [own, evidence].map(|it| timeline(&context, it))
         });
         let of_member = of_member.unwrap_or_default();
+
         for index in indices {
             let at = self.loans.all[index].applied_at;
             let listings = evidence.flags.iter().enumerate().map(|(place, flag)| {
@@ -292,9 +294,11 @@ impl<'a> Backtest<'a> {
                 tallies.map(|(is_listed, it)| (if is_listed { "LISTED" } else { "NONE" }, it));
             Ranking::of(&named.collect::<Vec<_>>())
         };
+
         let pairs = self.tally(|it| (it.measure, it.compared)).into_iter();
         let moves = pairs.filter(|((from, to), _)| self.compared.is_some() && from != to);
         let all = self.tally(|_| ()).remove(&()).unwrap_or_default();
+
         Summary {
             loans: all.loans(),
             bad: all.bad,
@@ -312,13 +316,13 @@ impl<'a> Backtest<'a> {
                 .is_some()
                 .then(|| by_measure(|it| it.compared)),
             moves: moves
-                .map(|((from, to), it)| Move {
+                .map(|((from, to), tally)| Move {
                     from,
                     to,
-                    loans: it.loans(),
-                    bad: it.bad,
-                    bad_amount: it.bad_amount,
-                    good_amount: it.good_amount,
+                    loans: tally.loans(),
+                    bad: tally.bad,
+                    bad_amount: tally.bad_amount,
+                    good_amount: tally.good_amount,
                 })
                 .collect(),
             member: self.member.map(|it| self.member_gain(it)),

@@ -91,13 +91,17 @@ impl<M: Part> Parts<M> {
         if self.is_complete {
             return Ok(None);
         }
+
         // A fast node always has a message ready, and the caller could never be interrupted.
         tokio::task::yield_now().await;
         let mut part = required(self.messages.next().await?, "last message")?;
-        let source;
-        (source, self.is_complete) = part.frame();
+        let (source, is_complete) = part.frame();
+        self.is_complete = is_complete;
+
         self.source.data_lost |= source.as_ref().is_some_and(|later| later.data_lost);
-        if let Some(later) = source.filter(|_| self.source.readiness.ready) {
+        if self.source.readiness.ready
+            && let Some(later) = source
+        {
             self.source.readiness = Source::try_from(later)?.readiness;
         }
         Ok(Some(part))

@@ -24,6 +24,7 @@ impl MonthReport {
         document
             .warnings
             .extend((!self.complete).then(|| msg!(report_month_running)));
+
         let figure = |count: u64| Message::verbatim(count.to_string());
         let median = self
             .median_seconds_to_lift
@@ -45,6 +46,7 @@ impl MonthReport {
                 msg!(report_deadlines_missed),
             ),
         ];
+
         let scope = [
             msg!(report_month_scope_erased),
             msg!(report_month_scope_own),

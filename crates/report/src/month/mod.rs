@@ -142,6 +142,7 @@ impl MonthReport {
         }
         mistakes.sort_by_key(|mistake| Reverse(mistake.seconds));
         disputes.sort_by_key(|dispute| dispute.since);
+
         let totals = required(totals, "totals")?;
         let (from, to) = required(time(totals.from).zip(time(totals.to)), "period")?;
         let flags = totals.flags.iter().map(|count| FlagCount {

@@ -86,6 +86,7 @@ impl PersonReport {
         let is_automatic = part.because == AppliedBecause::Decided;
         let measure =
             Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how));
+
         let next = part.lasting_change.as_ref().and_then(|next| {
             let measure = msg!(report_measure, measure = next.measure);
             Some(msg!(
@@ -94,6 +95,7 @@ impl PersonReport {
                 measure
             ))
         });
+        let since = if is_restricted { part.since } else { None };
         let reasons = part
             .reasons
             .iter()
@@ -101,14 +103,10 @@ impl PersonReport {
         let reasons = reasons.chain(self.activity_rules.iter().map(activity_reason));
         let protection = part.protection.as_ref().and_then(|it| it.until);
         let protection = protection.map(|until| msg!(report_until, date = self.date(until)));
+
         let facts = present([
             (msg!(report_enforced), Some(measure)),
-            (
-                msg!(report_since),
-                part.since
-                    .filter(|_| is_restricted)
-                    .map(|at| self.time(Some(at))),
-            ),
+            (msg!(report_since), since.map(|at| self.time(Some(at)))),
             (msg!(report_next_change), next.map(Cell::words)),
             (
                 msg!(report_own_measure),
@@ -181,7 +179,12 @@ impl PersonReport {
                 .map(|at| Message::verbatim(self.date(at)));
             return Cell::words(msg!(report_taken_back, because)).note(day);
         }
-        let expiry = flag.expires_at.filter(|_| !flag.is_history());
+
+        let expiry = if flag.is_history() {
+            None
+        } else {
+            flag.expires_at
+        };
         let expiry = expiry.map(|at| msg!(report_until, date = self.date(at)));
         Cell::words(history.state()).note(expiry)
     }

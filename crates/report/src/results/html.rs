@@ -153,7 +153,9 @@ impl ResultsReport {
 
     fn details(&self) -> Vec<Table> {
         let sections = self.sections();
-        let [immature, unknown] = [msg!(results_immature), msg!(results_unknown)];
+        let immature = msg!(results_immature);
+        let unknown = msg!(results_unknown);
+
         let outcomes = Table {
             heading: msg!(results_performance),
             titles: vec![
@@ -162,13 +164,14 @@ impl ResultsReport {
                 immature.clone(),
                 unknown.clone(),
             ],
-            rows: rows(&sections, |it| {
+            rows: rows(&sections, |loans| {
                 let [all, immature, unknown] =
-                    [it.count(), it.immature.count, it.unknown.count].map(number);
-                [all, it.bad_rate().cell(), immature, unknown]
+                    [loans.count(), loans.immature.count, loans.unknown.count].map(number);
+                [all, loans.bad_rate().cell(), immature, unknown]
             }),
             notes: vec![msg!(results_performance_note)],
         };
+
         let window = msg!(days, count = self.window_days);
         let balances = Table {
             heading: msg!(results_balances),
@@ -181,6 +184,7 @@ impl ResultsReport {
             rows: rows(&sections, |it| it.totals().map(balance)),
             notes: vec![msg!(results_balances_note)],
         };
+
         let mut all = self.loans(|_| true);
         all += self.unmatched;
         let has_balances = all.totals().iter().any(|it| it.with_balance > 0);

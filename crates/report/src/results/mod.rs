@@ -116,6 +116,7 @@ impl ResultsReport {
                 loans,
             });
         }
+
         Ok(Self {
             source,
             from: required(time(results.from), "period")?,

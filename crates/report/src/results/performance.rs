@@ -107,11 +107,10 @@ impl Balance {
     /// The empty text is the sum of no balances.
     fn parse(text: &str) -> Option<Self> {
         let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
-        format!("{whole}{decimals:0<4}")
-            .parse()
-            .ok()
-            .filter(|_| decimals.len() <= 4)
-            .map(Self)
+        if decimals.len() > 4 {
+            return None;
+        }
+        format!("{whole}{decimals:0<4}").parse().ok().map(Self)
     }
 
     /// The nearest whole amount, for a reader.

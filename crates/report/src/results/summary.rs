@@ -44,10 +44,12 @@ impl Summary<'_> {
             ("unwarned", msg!(results_chart_none), unwarned.bad_rate()),
             ("own", msg!(results_chart_own), own.bad_rate()),
         ];
+
         let intervals = groups.iter().filter_map(|(_, _, share)| share.interval());
         let Some(scale) = intervals.map(|(_, high)| high).reduce(f64::max) else {
             return Vec::new();
         };
+
         let position = |rate: f64| format!("{:.1}%", 100.0 * rate / scale);
         let bar = |(class, label, share): (_, _, Share)| {
             let rate = share.count as f64 / share.of.max(1) as f64;

@@ -74,7 +74,7 @@ impl Transaction {
 
     /// Makes the tombstone that the running call has left for a loan keep it from being recorded again.
     pub(crate) fn bar_loan(&mut self, member: &str, id: &[u8]) {
-        if let Some(left) = self
+        if let Some(tombstone) = self
             .touched
             .deleted
             .remove(&(member.to_owned(), id.to_vec()))
@@ -83,7 +83,7 @@ impl Transaction {
                 member,
                 &Tombstone {
                     bars_loan: true,
-                    ..left
+                    ..tombstone
                 },
             );
         }

@@ -12,11 +12,11 @@ use crate::store::Pseudonym;
 use crate::transaction::Transaction;
 
 impl Call {
-    pub(super) fn follow_loan(&self, loan: &Loan, rows: &mut Transaction) {
+    pub(super) fn apply_loan(&self, loan: &Loan, rows: &mut Transaction) {
         let draft = loan.draft.as_ref().expect("the request was validated");
         let now = rows.now;
         if self.may_be_replay(loan, draft, rows) {
-            return show(draft, rows);
+            return return_tombstones(draft, rows);
         }
         let returned = self.returning_entry(loan, draft, rows);
         self.change(&loan.former_ids, rows, |entry| {
@@ -50,12 +50,12 @@ impl Call {
                     },
                 ));
             } else {
-                show(draft, rows);
+                return_tombstones(draft, rows);
             }
         }
         let mut current = None;
         for (mut subject, mut entry) in known {
-            if !follow(&mut entry, loan, is_shared, now) {
+            if !apply_loan_state(&mut entry, loan, is_shared, now) {
                 continue;
             }
             // An entry moves to a preferred identifier or a new pepper, unless that would shake off a dispute.
@@ -135,12 +135,13 @@ impl Call {
             .map(|(_, it)| it)
             .find(|entry| {
                 let is_same_person = entry.documents.iter().any(|it| home.documents.contains(it));
-                let mut left = draft
+                let mut tombstones = draft
                     .ids
                     .iter()
                     .filter_map(|id| rows.tombstone(self.member(), id));
                 let has_moved = loan.recorded.is_some()
-                    || left.any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
+                    || tombstones
+                        .any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
                 has_moved && !entry.senders.is_empty() && entry.is_true(rows.now)
             })?;
         let Draft {
@@ -172,22 +173,23 @@ impl Call {
             .filter(|_| loan.end() != WithdrawCause::DisputeUpheld);
         let Some(lost) = lost else { return false };
         let ids = [&draft.ids[..], &loan.former_ids[..]].concat();
-        let mut left = ids
+        let mut tombstones = ids
             .iter()
             .filter_map(|id| rows.tombstone(self.member(), id));
         let mut entries = self.find(&ids, rows);
         entries.any(|(_, it)| lost.may_have_applied(loan.as_of, it))
-            || left.any(|it| lost.may_have_deleted(loan.as_of, &it))
+            || tombstones.any(|it| lost.may_have_deleted(loan.as_of, &it))
     }
 
     /// Whether the tombstones of a loan without an entry let this state record it.
     fn may_record(&self, loan: &Loan, draft: &Draft, rows: &Transaction) -> bool {
-        let mut left = draft
+        let mut tombstones = draft
             .ids
             .iter()
             .filter_map(|id| rows.tombstone(self.member(), id));
         let lifts_bar = |since: i64| loan.is_correction && loan.as_of > since;
-        self.barred_since(draft, rows).is_none_or(lifts_bar) && !left.any(|it| it.refuses(loan))
+        self.barred_since(draft, rows).is_none_or(lifts_bar)
+            && !tombstones.any(|it| it.refuses(loan))
     }
 
     /// For a defaulted loan, the other pseudonyms that this member has checked together with its documents.
@@ -241,7 +243,7 @@ fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows:
 }
 
 /// Gives the node the tombstones of an ignored loan, which it needs to warn the sender.
-fn show(draft: &Draft, rows: &mut Transaction) {
+fn return_tombstones(draft: &Draft, rows: &mut Transaction) {
     rows.touched.shown.extend(
         draft
             .ids
@@ -251,7 +253,7 @@ fn show(draft: &Draft, rows: &mut Transaction) {
 }
 
 /// Applies a loan's state to its entry. Returns false if the entry has a later one.
-fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
+fn apply_loan_state(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
     let is_closed_by_call = entry.closed_at.is_some() && !entry.is_closed_by_report;
     let is_running = loan.end() == WithdrawCause::Unspecified;
     let is_older = loan.as_of < entry.as_of || (is_closed_by_call && loan.as_of == entry.as_of);

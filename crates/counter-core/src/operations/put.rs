@@ -125,7 +125,7 @@ impl Call {
                     rows,
                 );
             }
-            Some(Action::Loan(loan)) => self.follow_loan(loan, rows),
+            Some(Action::Loan(loan)) => self.apply_loan(loan, rows),
             Some(Action::Carry(it)) => self.carry(id, it, rows),
             Some(Action::Record(_)) | None => {}
         }
@@ -223,11 +223,11 @@ impl Call {
     }
 
     pub(super) fn barred_since(&self, draft: &Draft, rows: &Transaction) -> Option<i64> {
-        let left = draft
+        let tombstones = draft
             .ids
             .iter()
             .filter_map(|id| rows.tombstone(self.member(), id));
-        Tombstone::barred_since(left).filter(|_| self.find(&draft.ids, rows).next().is_none())
+        Tombstone::barred_since(tombstones).filter(|_| self.find(&draft.ids, rows).next().is_none())
     }
 
     pub(super) fn change(

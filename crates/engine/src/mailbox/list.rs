@@ -45,6 +45,7 @@ impl Mailbox {
     /// The open drafts at a node of the member `me`, sorted by proposer and hash.
     pub fn open_drafts(&self, me: MemberId, charters: &Charters, now: Time) -> Vec<OpenDraft> {
         let newest = charters.newest();
+
         let mut drafts = BTreeMap::new();
         for (node, offer) in self
             .offers
@@ -61,6 +62,7 @@ impl Mailbox {
                 (own.offered(), Some(own.signatures.clone())),
             );
         }
+
         let mut open = Vec::new();
         for ((proposer, _), (draft, signatures)) in drafts {
             if check_open(&draft.charter, charters, self.unreadable, now).is_ok() {
@@ -70,6 +72,7 @@ impl Mailbox {
                 });
             }
         }
+
         let signed = self.signed_by_group(&open, me, newest);
         for draft in &mut open {
             draft.signed_rivals.clone_from(&signed);
@@ -118,6 +121,7 @@ impl Mailbox {
                 .filter(|node| may_govern(*node, charters))
                 .filter_map(|node| Some((node, self.offers.get(&node)?.as_deref())))
                 .collect();
+
             let mut unconfirmed = offers
                 .iter()
                 .filter(|(node, _)| !is_connected(*node))
@@ -125,13 +129,16 @@ impl Mailbox {
                 .flat_map(|it| &it.drafts);
             let may_be_stale =
                 unconfirmed.any(|it| it.charter.previous == Some(charters.newest().id()));
-            if !offers.is_empty() && offers.iter().all(|(_, offer)| offer.is_none()) {
-                gaps.needing_files.push(member);
-            } else if may_be_stale
-                || !offers
+
+            let needs_files = !offers.is_empty() && offers.iter().all(|(_, offer)| offer.is_none());
+            let has_live_offer = || {
+                offers
                     .iter()
                     .any(|(node, offer)| offer.is_some() && is_connected(*node))
-            {
+            };
+            if needs_files {
+                gaps.needing_files.push(member);
+            } else if may_be_stale || !has_live_offer() {
                 gaps.unreachable.push(member);
             }
         }
@@ -151,6 +158,7 @@ impl Mailbox {
             mut signers,
         } = draft;
         signers.retain(|it| it.counts(previous, &charter));
+
         let votes = self
             .votes_for(proposer)
             .into_iter()
@@ -160,6 +168,7 @@ impl Mailbox {
             .chain(signers.iter().copied())
             .collect();
         let [before, own] = Signers::of_keys(previous, &charter, &with_votes);
+
         OpenDraft {
             proposer,
             expires_at: expires_at(&charter),

@@ -139,6 +139,7 @@ impl Mailbox {
                 })
             }
         };
+
         // A draft that is published again, as after a restore, regains its earlier votes.
         let mut votes = self.votes_for(feed.member);
         votes.extend(

@@ -123,6 +123,7 @@ pub(super) fn export_within(
     let snapshot = moment::snapshot(ledger, charters, subject, wanted)?;
     let evidence = evidence_of(ledger, subject)?;
     let evidence = evidence.ok_or(ExportError::NothingKnown)?;
+
     let mut selected = SelectedRecords::new();
     let mut concerned: BTreeMap<FeedId, (u64, u64)> = BTreeMap::new();
     for row in &evidence.statements {
@@ -139,8 +140,10 @@ pub(super) fn export_within(
         selection.statements.insert(row.position.index);
         selection.concerned = true;
         let (low, high) = concerned.entry(feed).or_insert((sequence, sequence));
-        (*low, *high) = (sequence.min(*low), sequence.max(*high));
+        *low = sequence.min(*low);
+        *high = sequence.max(*high);
     }
+
     for seen in countersign::select_seen(room, ledger, &snapshot, &concerned)? {
         let selection = selected
             .entry(seen.source)
@@ -158,6 +161,7 @@ pub(super) fn export_within(
     }
     show_ends(ledger, &snapshot, &concerned, &mut selected)?;
     show_windows(room, ledger, &snapshot, &mut selected)?;
+
     let mut feeds = Vec::with_capacity(selected.len());
     for (feed, selected) in &selected {
         feeds.push(feed_of(room, ledger, &snapshot, *feed, selected)?);
@@ -172,11 +176,13 @@ pub(super) fn export_within(
         claim: None,
         moment: Some(snapshot.moment),
     };
+
     let checked = check::check(&bundle, None)?;
     bundle.claim = Some(claim_of(&checked.decided, checked.taken.at));
     if let DecisionSelector::AsOf(_) = wanted {
         check_against_stored(ledger, subject, &bundle)?;
     }
+
     let bytes = file::seal(&bundle);
     if bytes.len() > room.bundle_bytes && room.seen_bytes > 0 {
         // The charters leave too little room to show finality, but the decision can still be proven.
@@ -186,6 +192,7 @@ pub(super) fn export_within(
         };
         return export_within(&smaller, ledger, charters, subject, wanted);
     }
+
     verify(&bytes, Some(charters.consortium()))?;
     Ok(bytes)
 }
@@ -259,6 +266,7 @@ fn show_windows(
             let start = header
                 .time
                 .minus(breaker::reach(&quota, allowance.as_ref()));
+
             let mut run = Vec::new();
             let mut bytes = 0;
             let mut whole = sequence == 1;
@@ -279,6 +287,7 @@ fn show_windows(
                     break;
                 }
             }
+
             if whole && bytes <= left {
                 left -= bytes;
                 for below in run {
@@ -306,6 +315,7 @@ fn feed_of(
     } else {
         BTreeMap::new()
     };
+
     let mut records = Vec::with_capacity(selected.len());
     let mut above = 0;
     for (sequence, selection) in selected.iter().rev() {
@@ -320,6 +330,7 @@ fn feed_of(
             // Its place cannot be proven, and it has no statements to include.
             continue;
         }
+
         let signature = if signed {
             record.signed().signature.0.to_vec()
         } else {
@@ -337,6 +348,7 @@ fn feed_of(
         });
     }
     records.reverse();
+
     Ok(proto::Feed {
         member: feed.member.to_string(),
         feed: feed.number.0,
@@ -387,11 +399,13 @@ fn statements_of(
     let body = &record.signed().body;
     let leaves: Vec<Digest> = body.iter().map(Entry::leaf).collect();
     let header = record.header();
+
     let mut statements = Vec::with_capacity(indices.len());
     for index in indices {
         let Some(Entry::Kept { salt, statement }) = body.get(*index as usize) else {
             continue;
         };
+
         let path = inclusion_proof(&leaves, u64::from(*index)).unwrap_or_default();
         let rules = snapshot.charters.rules_at(header.time);
         let disputes_before = match Statement::decode(statement, rules, header.time) {
@@ -400,6 +414,7 @@ fn statements_of(
             }
             _ => 0,
         };
+
         statements.push(proto::Statement {
             index: *index,
             salt: salt.to_vec(),

@@ -51,9 +51,11 @@ pub(super) fn check(
     if let Some(expected) = expected.filter(|expected| *expected != found) {
         return Err(VerifyError::OtherConsortium { found, expected });
     }
+
     let subject = SubjectTag::from_slice(&bundle.subject)
         .ok_or_else(|| VerifyError::at("subject", "expected a tag of 32 bytes"))?;
     let (taken, heads) = moment(bundle, &charters)?;
+
     let mut lines: BTreeMap<FeedId, FeedRecords<'_>> = BTreeMap::new();
     for feed in &bundle.feeds {
         let line = feeds::check_feed(feed, &found, &charters, &mut signatures)?;
@@ -66,17 +68,20 @@ pub(super) fn check(
         within(&line, &heads)?;
         lines.insert(line.feed, line);
     }
+
     let forks = forks(bundle, &charters, &mut signatures)?;
     let mut on_its_word = Vec::new();
     let (rows, seen) = statements(&lines, &charters, subject, &mut on_its_word)?;
     let finality = FinalityCheck::new(&charters, &lines, &forks, &heads, seen);
     finality.check(&rows, &mut on_its_word)?;
+
     let voids: Vec<(FeedId, u64)> = lines
         .values()
         .filter_map(|line| Some((line.feed, line.void_from?)))
         .collect();
     let decided = evaluate::decide(&charters, &rows, &voids, taken.at)
         .map_err(|error| VerifyError::at("statements", error))?;
+
     let statements = decided
         .checked
         .into_iter()
@@ -117,6 +122,7 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
     let first = versions
         .next()
         .ok_or_else(|| VerifyError::at("charters", "there is none"))?;
+
     let at = |version: usize| format!("charter version {version}");
     if !first.signatures.is_empty() {
         return Err(VerifyError::at(
@@ -129,6 +135,7 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
     if charter.id().0.as_slice() != bundle.consortium || charter.version != 1 {
         return Err(VerifyError::at(at(1), "it is not the consortium's first"));
     }
+
     let mut charters = Charters::first(charter);
     for (version, signed) in (2..).zip(versions) {
         let signed = signed_charter(signed)
@@ -179,14 +186,15 @@ fn moment(
         .moment
         .as_ref()
         .ok_or_else(|| wrong("it is missing"))?;
+
     let mut heads = Heads::new();
     for head in &moment.heads {
         let feed = feed_id(&head.member, head.feed).filter(|feed| charters.feed(*feed).is_some());
         let feed = feed.ok_or_else(|| wrong("a head of a feed that the charter does not name"))?;
-        let id = RecordId::from_slice(&head.id);
-        let id = id
-            .filter(|_| head.sequence > 0)
-            .ok_or_else(|| wrong("a head without a record"))?;
+        let id = match RecordId::from_slice(&head.id) {
+            Some(id) if head.sequence > 0 => id,
+            _ => return Err(wrong("a head without a record")),
+        };
         if heads
             .last_key_value()
             .is_some_and(|(last, _)| *last >= feed)
@@ -195,6 +203,7 @@ fn moment(
         }
         heads.insert(feed, (head.sequence, id));
     }
+
     let frontier = frontier_digest(
         heads
             .iter()
@@ -203,6 +212,7 @@ fn moment(
     if Digest::from_slice(&moment.frontier) != Some(frontier) {
         return Err(wrong("the frontier's digest does not match the heads"));
     }
+
     let at = Time::from_micros(moment.at).ok_or_else(|| wrong("a time out of range"))?;
     let known: u64 = heads
         .values()
@@ -213,6 +223,7 @@ fn moment(
             "the heads cover more records than the node had received",
         ));
     }
+
     let entry = deciding_entry(moment)?;
     Ok((
         DecisionMoment {
@@ -285,6 +296,7 @@ fn forks(
         if proof.encode() != *bytes {
             return Err(wrong(&"a proof is not canonically encoded"));
         }
+
         let feed = proof.feed().map_err(|error| wrong(&error))?;
         let named = charters
             .feed(feed)
@@ -293,6 +305,7 @@ fn forks(
             .verify(&charters.consortium(), &named.key)
             .map_err(|error| wrong(&error))?;
         *signatures += 2;
+
         let place = (feed, proof.sequence());
         if last.is_some_and(|last| last >= place) {
             return Err(wrong(&"proofs are out of order"));
@@ -330,6 +343,7 @@ fn statements(
             let header = &checked_record.header;
             let record = checked_record.record;
             let rules = charters.rules_at(header.time);
+
             let mut flags = 0;
             let mut others = 0;
             for statement in &record.statements {
@@ -341,6 +355,7 @@ fn statements(
                 } else {
                     others += 1;
                 }
+
                 if let Statement::Seen(heads) = decoded {
                     seen.push(SeenAt {
                         source: line.feed,
@@ -349,6 +364,7 @@ fn statements(
                     });
                     continue;
                 }
+
                 let about = match &decoded {
                     Statement::Flag(flag) => Some(flag.subject),
                     Statement::Cure(cure) => Some(cure.subject),
@@ -361,6 +377,7 @@ fn statements(
                 if about.is_some_and(|about| about != subject) {
                     return Err(VerifyError::at(place, "it is about somebody else"));
                 }
+
                 let id = statement_id(&checked_record.id, statement.index);
                 let position = interlock_record::Position {
                     time: header.time,
@@ -387,6 +404,7 @@ fn statements(
                     time: header.time,
                 });
             }
+
             // With a wrong count of flags, all statements of the record would be inert.
             if flags > header.flags || others > header.statements - header.flags {
                 let place = format!("{} #{sequence}", line.feed);

@@ -43,6 +43,7 @@ pub(super) fn select_seen(
     let mut named: BTreeSet<(FeedId, String)> = BTreeSet::new();
     let mut selected = Vec::new();
     let mut bytes = 0;
+
     loop {
         // A group counts for a feed if it has named the highest record concerned.
         let gain = |seen: &SelectedSeen| -> usize {
@@ -60,11 +61,14 @@ pub(super) fn select_seen(
             })
             .sum()
         };
+
         let best =
             (0..left.len()).max_by_key(|index| (gain(&left[*index]), std::cmp::Reverse(*index)));
         let Some(best) = best.filter(|best| gain(&left[*best]) > 0) else {
             break;
         };
+
+        // A statement that helps to settle a fork is included whatever its size.
         let settles_a_fork = gain(&left[best]) >= 1_000;
         let seen = left.remove(best);
         if !settles_a_fork && bytes + seen.bytes > room.seen_bytes {
@@ -73,6 +77,7 @@ pub(super) fn select_seen(
         if !settles_a_fork {
             bytes += seen.bytes;
         }
+
         for (feed, sequence) in &seen.names {
             if *sequence >= concerned[feed].1 && named.insert((*feed, seen.group.clone())) {
                 let missing = missing.entry(*feed).or_default();
@@ -81,6 +86,7 @@ pub(super) fn select_seen(
         }
         selected.push(seen);
     }
+
     let seen_of_other_branches = seen_of_other_branches(ledger, snapshot, concerned, &selected)?;
     selected.extend(seen_of_other_branches);
     Ok(selected)
@@ -114,6 +120,7 @@ fn seen_of_other_branches(
         if line.len() < needed(newest, *feed) {
             continue;
         }
+
         let mut groups: BTreeSet<&str> = BTreeSet::new();
         for (member, state) in witnesses(newest, *feed) {
             if groups.len() >= needed(newest, *feed) || groups.contains(&*state.group) {
@@ -154,6 +161,7 @@ fn seen_of_other_branch(
         if !had || on_line(ledger, feed, mark.sequence, id)? {
             continue;
         }
+
         let Some(row) = record_at(ledger, source, sequence)? else {
             continue;
         };
@@ -172,8 +180,11 @@ fn seen_of_other_branch(
         else {
             continue;
         };
+
         // Include this node's record with the same sequence number, to show that the two differ.
-        let place = Some((feed, mark.sequence)).filter(|(feed, at)| snapshot.had(*feed, *at));
+        let place = snapshot
+            .had(feed, mark.sequence)
+            .then_some((feed, mark.sequence));
         let names = place.into_iter().collect();
         let group = group.to_owned();
         return Ok(Some(SelectedSeen {
@@ -219,6 +230,7 @@ fn candidates(
         if came_later {
             places.extend(recent_records(room, ledger, snapshot, member)?);
         }
+
         // Of a member's statements that count for the same feeds, only the first is needed.
         let mut covered: BTreeSet<Vec<FeedId>> = BTreeSet::new();
         for (source, sequence) in places {
@@ -230,6 +242,7 @@ fn candidates(
             };
             let record = row.verified()?;
             let group = &state.group;
+
             for (index, names, bytes) in seen_in(ledger, snapshot, &record, concerned, group)? {
                 let counted = names
                     .iter()
@@ -263,6 +276,7 @@ fn recent_records(
     let every = default_seen_every(snapshot.charters.newest().active().count());
     let minutes = (every.micros() / SEEN_EVERY.micros()).unsigned_abs();
     let earliest_micros = snapshot.moment.at - 2 * every.micros();
+
     let mut records = Vec::new();
     for (&feed, &(head, _)) in snapshot
         .heads
@@ -273,10 +287,8 @@ fn recent_records(
             let sequence = head - depth;
             if depth >= room.seen_lookback {
                 let index = row::<IndexRow>(ledger, &index_key(feed, sequence))?;
-                if index
-                    .and_then(|index| index.time)
-                    .is_none_or(|time| time < earliest_micros)
-                {
+                let time = index.and_then(|index| index.time);
+                if time.is_none_or(|time| time < earliest_micros) {
                     break;
                 }
             }
@@ -307,6 +319,7 @@ fn seen_in(
         let Ok(Statement::Seen(seen)) = decoded else {
             continue;
         };
+
         let mut names = Vec::new();
         for head in seen.heads {
             let named = concerned
@@ -320,6 +333,7 @@ fn seen_in(
                 names.push((head.feed, head.sequence));
             }
         }
+
         if !names.is_empty() {
             let statement = record.signed().body[index as usize]
                 .statement()

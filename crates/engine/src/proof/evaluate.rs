@@ -45,6 +45,7 @@ pub(super) fn decide(
     let mut statements: Vec<StatementRow> = rows.iter().map(|row| row.stored.clone()).collect();
     statements.sort_by_key(|row| row.position);
     statements.dedup_by_key(|row| row.position);
+
     let mut draft = Draft::new(&ledger);
     for (feed, from) in voids {
         let head = FeedHead::empty().to_bytes();
@@ -58,6 +59,7 @@ pub(super) fn decide(
     }
     let changes = draft.into_changes();
     ledger.commit(&changes);
+
     let mut checked = check_eligibility(&ledger, charters, &statements)?;
     let disputes = rows.iter().filter(|row| row.is_dispute);
     let before: BTreeMap<StatementId, u64> = disputes
@@ -70,6 +72,7 @@ pub(super) fn decide(
             *ineligible = Some(Ineligible::TooManyDisputes);
         }
     }
+
     let eligible = checked
         .iter()
         .filter(|(_, ineligible)| ineligible.is_none());

@@ -57,12 +57,14 @@ pub(super) fn check_feed<'a>(
     let Some(named) = charters.feed(id) else {
         return Err(VerifyError::at(id, "the charter names no such feed"));
     };
+
     let mut records: BTreeMap<u64, CheckedRecord<'a>> = BTreeMap::new();
     for record in &feed.records {
         let checked_record = checked_record(record, id, consortium, &named.key)?;
         *signatures += u32::from(checked_record.signed);
         let sequence = checked_record.header.sequence;
         let place = format!("{id} #{sequence}");
+
         if checked_record.header.charter_version > charters.newest().version {
             return Err(VerifyError::at(
                 place,
@@ -82,6 +84,7 @@ pub(super) fn check_feed<'a>(
         }
         records.insert(sequence, checked_record);
     }
+
     link(id, &mut records)?;
     let void_from = (feed.void_from > 0).then_some(feed.void_from);
     Ok(FeedRecords {
@@ -107,12 +110,14 @@ fn checked_record<'a>(
         Header::decode(&record.header)
     };
     let header = header.map_err(|error| refuse(&error))?;
+
     if header.feed != feed || header.consortium != *consortium {
         return Err(refuse(&"a header of another feed or consortium"));
     }
     if !signed && !record.statements.is_empty() {
         return Err(refuse(&"statements of a record without its signature"));
     }
+
     let checked_record = CheckedRecord {
         id: record_id(&record.header),
         header,
@@ -164,6 +169,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             "its last record must be signed, without a Merkle path",
         ));
     }
+
     let last = *last;
     let root = anchor.header.feed_root;
     let mut next: Option<(u64, Option<RecordId>, bool)> = None;
@@ -179,6 +185,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             }
             linked |= next_linked;
         }
+
         if !checked_record.record.feed_path.is_empty() {
             let leaf = leaf_hash(checked_record.id.as_bytes());
             let path = digests(&checked_record.record.feed_path);
@@ -189,6 +196,7 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             }
             linked = true;
         }
+
         if !linked && !checked_record.signed {
             return Err(VerifyError::at(
                 place,

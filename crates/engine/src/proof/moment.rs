@@ -82,6 +82,7 @@ fn at_entry(
     let row = row
         .filter(|row| row.subject == subject.0 && row.is_whole())
         .ok_or(ExportError::NoSuchEntry { entry })?;
+
     let JournalEntry {
         recorded_at, event, ..
     } = JournalEntry::from_row(entry, &row)?;
@@ -97,6 +98,7 @@ fn at_entry(
     if decided.arrivals == 0 {
         return Err(ExportError::NotNoted { entry });
     }
+
     let past = journaled_state(ledger, charters, entry)?;
     let charters = chain_up_to(charters, past.charter.unwrap_or(1))?;
     let moment = proto::Moment {
@@ -118,6 +120,7 @@ fn at_entry(
         voids: past.void_feeds().collect(),
     }
     .with_frontier();
+
     // The same step computed both. They differ if this node has switched a feed to another branch
     // since.
     if Digest::from_slice(&snapshot.moment.frontier) != Some(decided.frontier) {
@@ -175,6 +178,7 @@ fn heads_at(
         };
         let head = interlock_record::FeedHead::from_bytes(&HeadRow::decode(&value)?.head);
         let head = head.map_or(0, |head| head.sequence);
+
         // The records up to `arrived` had arrived, those from `later` on had not.
         let mut arrived = 0;
         let mut later = head + 1;
@@ -187,11 +191,13 @@ fn heads_at(
             };
             match index(ledger, feed, middle)? {
                 Some((arrival, middle_id)) if arrival <= arrivals => {
-                    (arrived, id) = (middle, Some(middle_id));
+                    arrived = middle;
+                    id = Some(middle_id);
                 }
                 _ => later = middle,
             }
         }
+
         if let Some(id) = id {
             heads.insert(feed, (arrived, id));
         }
@@ -228,6 +234,7 @@ fn journaled_state(
     if charters.known().count() == 1 && !forked && voids(ledger)?.is_empty() {
         return Ok(JournaledStateRow::default());
     }
+
     let mut state = JournaledStateRow::default();
     let mut through = 0;
     while through < entry {
@@ -237,9 +244,11 @@ fn journaled_state(
         // After the rows, since the writer may have trimmed while they were read.
         let floor: Option<JournalFloorRow> = row(ledger, MetaKey::JournalFloor.bytes())?;
         if let Some(floor) = floor.filter(|floor| floor.through > through) {
-            (state, through) = (floor.state, floor.through);
+            state = floor.state;
+            through = floor.through;
             continue;
         }
+
         if rows.is_empty() {
             break;
         }
@@ -254,6 +263,7 @@ fn journaled_state(
             through = number;
         }
     }
+
     check_retained(ledger, entry)?;
     Ok(state)
 }

@@ -92,6 +92,7 @@ pub fn recompute(
     let Some(feed) = feeds.into_iter().next() else {
         return Ok(Recomputed::default());
     };
+
     let replica = Replica::reader(&*fresh, Charters::first(first), feed)?;
     let damaged = Recomputed::default();
     let mut recomputation = Recomputation {
@@ -103,6 +104,7 @@ pub fn recompute(
         damaged,
     };
     recomputation.begin()?;
+
     let mut result = Recomputed::default();
     for _ in 0..MAX_ROUNDS {
         recomputation.catch_up()?;
@@ -169,6 +171,7 @@ impl Recomputation<'_> {
                 .with("charter", &charter)
                 .map_err(|it| corrupt_charter(&it))?;
         }
+
         let consortium = self.replica.charters().consortium();
         for (_, value) in self.ledger.all(Column::Forks)? {
             let proof = interlock_record::ForkProof::decode(&ForkRow::decode(&value)?.proof);
@@ -216,6 +219,7 @@ impl Recomputation<'_> {
             };
             from.clone_from(last);
             from.push(0);
+
             let mut inputs = Vec::with_capacity(rows.len());
             for (key, value) in &rows {
                 let arrival = number_of_key(key).unwrap_or(0);
@@ -236,6 +240,7 @@ impl Recomputation<'_> {
                 }
                 self.read_through = self.read_through.max(arrival);
             }
+
             self.step(inputs)?;
         }
     }
@@ -366,7 +371,8 @@ fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, Led
 fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow, LedgerError> {
     let row = decision_of(ledger, subject)?;
     let mut scope = row.and_then(|row| row.consortium).unwrap_or_default();
-    (scope.journaled_measure, scope.journaled_through) = (0, 0);
+    scope.journaled_measure = 0;
+    scope.journaled_through = 0;
     for step in &mut scope.transitions {
         step.number = 0;
     }

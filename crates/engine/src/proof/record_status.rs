@@ -41,6 +41,7 @@ pub(super) fn check_hold_and_day(
     let header = &placement.header;
     let record = placement.record;
     let place = format!("{} #{sequence}", line.feed);
+
     let mut window = Window::new();
     let mut day = 0;
     let mut window_whole = sequence == 1;
@@ -61,6 +62,7 @@ pub(super) fn check_hold_and_day(
         }
         day_whole |= !same_day || first;
     }
+
     let held = match quota {
         None => Some(false),
         Some((quota, _)) if at_most(sequence) <= quota.flags => Some(false),
@@ -82,6 +84,7 @@ pub(super) fn check_hold_and_day(
             if record.held { "held" } else { "not held" }
         )),
     }
+
     let most = charters.limits_at(header.time).statements_a_day;
     if record.day_before > at_most(sequence - 1) || (day_whole && record.day_before != day) {
         return Err(VerifyError::at(
@@ -126,6 +129,7 @@ impl<'a> FinalityCheck<'a> {
             named,
             against,
         };
+
         for SeenAt {
             source,
             sequence,
@@ -138,6 +142,7 @@ impl<'a> FinalityCheck<'a> {
             let Some(group) = charters.newest().group_of(source.member) else {
                 continue;
             };
+
             for head in seen.heads {
                 if charters.newest().group_of(head.feed.member) == Some(group) {
                     continue;
@@ -145,6 +150,7 @@ impl<'a> FinalityCheck<'a> {
                 let Some(line) = lines.get(&head.feed) else {
                     continue;
                 };
+
                 let beyond = heads
                     .get(&head.feed)
                     .is_none_or(|(last, _)| head.sequence > *last);
@@ -246,6 +252,7 @@ impl<'a> FinalityCheck<'a> {
         let ended = self.charters.feed(feed).and_then(|named| named.last);
         let none = ForkPoints::default();
         let places = self.forks.get(&feed).unwrap_or(&none);
+
         if let Some(from) = line.void_from {
             if ended.is_none() && places.lowest_above(from - 1) != Some(from) {
                 return Err(VerifyError::at(
@@ -267,6 +274,7 @@ impl<'a> FinalityCheck<'a> {
             });
         }
         let Some(top) = top else { return Ok(()) };
+
         if let Some(last) = ended {
             let counts = rows
                 .iter()
@@ -290,6 +298,7 @@ impl<'a> FinalityCheck<'a> {
             }
             return Ok(());
         }
+
         let counted = top.min(line.void_from.map_or(u64::MAX, |from| from - 1));
         for place in places.up_to(counted) {
             if !self.is_final(feed, place) {
@@ -299,12 +308,13 @@ impl<'a> FinalityCheck<'a> {
                     "the feed forked there, and it is not shown that this branch is final",
                 ));
             }
+
             let of_line = |row: &&BundleRow| row.feed == feed && row.sequence >= place;
-            if !rows
+            let are_all_linked = rows
                 .iter()
                 .filter(of_line)
-                .all(|row| line.records[&row.sequence].linked)
-            {
+                .all(|row| line.records[&row.sequence].linked);
+            if !are_all_linked {
                 return Err(VerifyError::at(
                     feed,
                     "it forked, and a record's branch is not shown",

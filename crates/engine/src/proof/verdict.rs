@@ -179,6 +179,7 @@ pub struct Verdict {
 pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, VerifyError> {
     let bundle = file::open(bytes)?;
     let checked = check::check(&bundle, expected)?;
+
     let decided = &checked.decided;
     let Some(claim) = &bundle.claim else {
         return Err(VerifyError::at("claim", "it is missing"));
@@ -190,6 +191,7 @@ pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, V
         ));
     }
     checked.check_entry()?;
+
     let newest = checked.charters.newest();
     Ok(Verdict {
         consortium: checked.charters.consortium(),

@@ -83,15 +83,17 @@ impl Brake {
             at,
             local,
         } = newly;
-        let (Some(BrakeSettings { customers, within }), Some(customer)) =
-            (settings, local.customers.first())
-        else {
+        let Some(BrakeSettings { customers, within }) = settings else {
+            return Ok(false);
+        };
+        let Some(customer) = local.customers.first() else {
             return Ok(false);
         };
         let is_newly = from < LEAST_BRAKED && to.measure >= LEAST_BRAKED;
         if !is_newly || newly.is_chosen() || self.lets_through(within, at) {
             return Ok(false);
         }
+
         let key = customer_key(&customer.reference);
         let Some(known) = work.draft.row::<CustomerRow>(&key)? else {
             return Ok(false);
@@ -102,10 +104,12 @@ impl Brake {
         if counted_at.is_some_and(|counted| counted > begin && counted <= work.now) {
             return Ok(false);
         }
+
         let count: u64 = self.window.range(begin..=at).map(|(_, count)| count).sum();
         if count >= u64::from(customers) {
             return Ok(true);
         }
+
         work.draft.put(
             key,
             &CustomerRow {
@@ -199,30 +203,35 @@ impl Brake {
     /// Does to a subject what a person answered while it waited.
     pub(super) fn answer(&self, scope: &ScopeRow, local: &mut LocalRow, work: &Work<'_>) {
         let now = work.now;
-        if scope
+        let announced = scope
             .announced(now)
-            .max(scope.announced(work.trusted.unwrap_or(now)))
-            < LEAST_BRAKED
-        {
-            (local.braked, local.while_braked) = (None, 0);
+            .max(scope.announced(work.trusted.unwrap_or(now)));
+        if announced < LEAST_BRAKED {
+            local.braked = None;
+            local.while_braked = 0;
         }
+
         let Some(answer) = &self.row.answer else {
             return;
         };
         if local.braked.is_none_or(|since| since > answer.at) {
             return;
         }
+
         // Someone whose measure was refused did not wait, so the answer is not about them.
         let is_refused = local.refusal.as_ref().is_some_and(|it| !it.ended);
         if answer.lets_through && !is_refused {
-            (local.braked, local.while_braked) = (None, 0);
+            local.braked = None;
+            local.while_braked = 0;
             return;
         }
+
         // Whatever is announced later still waits for a person.
         local.braked = Some(now.micros().max(answer.at + 1));
         if answer.lets_through {
             return;
         }
+
         let refused = scope.latest(now).filter(|latest| latest.at <= answer.at);
         local.refusal = refused.map(|latest| ActRow {
             measure: latest.to,

@@ -183,8 +183,10 @@ impl Known {
             let timeline = timeline(setting, evidence);
             return scope_row(&timeline, ids, setting.policies);
         };
+
         let mut scope = without_entry_numbers(earlier);
-        (scope.journaled_measure, scope.journaled_through) = (0, 0);
+        scope.journaled_measure = 0;
+        scope.journaled_through = 0;
         scope.transitions.retain(|step| step.at <= through.micros());
         scope.effective.retain(|step| step.at <= through.micros());
         let later = timeline_after(setting, &self.evidence_in(index), (through, by_flags));
@@ -260,6 +262,7 @@ impl Known {
                 .checkpoint
                 .map(|last| Checkpoint { statements, ..last });
         }
+
         let mut over: Vec<Ids<bool>> = Vec::with_capacity(settings.len());
         let mut by_flags = Vec::with_capacity(settings.len());
         for (index, setting) in settings.iter().enumerate() {
@@ -272,6 +275,7 @@ impl Known {
                 through,
             ));
         }
+
         let needed = Needed::after(through, &self.evidence, &over);
         let ids = &self.evidence.ids;
         let over = over.iter().map(|over| {
@@ -281,6 +285,7 @@ impl Known {
             over.filter(|id| needed.targets.contains(id)).collect()
         });
         let over = over.collect();
+
         let mut statements = self.evidence.statements;
         statements.retain(|placed| needed.has(placed));
         Some(Checkpoint {
@@ -322,6 +327,7 @@ impl Needed {
             records: BTreeSet::new(),
             receipts: BTreeSet::new(),
         };
+
         // Of each disputed case, the latest flag is shown to people.
         let disputed = evidence
             .disputes
@@ -330,6 +336,7 @@ impl Needed {
         let mut disputed: BTreeSet<(MemberId, Reason, &Option<String>)> = disputed
             .map(|flag| (flag.position.member, flag.reason, &flag.case))
             .collect();
+
         // A cure touches only flags from before it.
         let mut first: Option<Position> = None;
         for (index, (flag, id)) in evidence.flags.iter().zip(&ids.flags).enumerate().rev() {
@@ -355,11 +362,13 @@ impl Needed {
                 needed.records.insert((feed, position.sequence));
             }
         }
+
         for (index, id) in ids.activities.iter().enumerate() {
             if over.iter().any(|over| !over.activities[index]) {
                 needed.targets.insert(*id);
             }
         }
+
         let mut receipts = BTreeMap::new();
         for placed in statements
             .iter()

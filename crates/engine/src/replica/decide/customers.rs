@@ -59,6 +59,7 @@ impl Decisions {
         if touched.is_empty() {
             return Ok(());
         }
+
         let now = work.now;
         let policies = self.own_policies(charters);
         let mode = self.settings.mode;
@@ -74,6 +75,7 @@ impl Decisions {
             }
             Mode::Simulated => Measure::None,
         };
+
         for reference in touched {
             let profile = Profile::read(
                 &work.draft,
@@ -91,6 +93,7 @@ impl Decisions {
             let Some(row) = profile.customers.get(&reference) else {
                 continue;
             };
+
             let by_tags = profile
                 .tags
                 .iter()
@@ -110,6 +113,7 @@ impl Decisions {
                     },
                 );
             }
+
             if from != to {
                 let event = LocalEvent::CustomerApplied {
                     subject,
@@ -121,6 +125,7 @@ impl Decisions {
                 work.events.push(JournalEvent::Local(event));
             }
         }
+
         work.write_events();
         Ok(())
     }
@@ -140,6 +145,7 @@ impl Decisions {
         if before.map_or(Measure::None, |it| measure(it.measure)) == to {
             return before;
         }
+
         // A new customer's limit leaves no trace under a shared tag.
         let is_capped = |rows| {
             let local = profile.local(rows, &self.settings);
@@ -161,6 +167,7 @@ impl Decisions {
                 .since(&self.settings, policies, work.now)
                 .unwrap_or(work.now)
         };
+
         let at = before.map_or(start.micros(), |it| it.at.max(start.micros()));
         Some(EffectiveRow {
             at,

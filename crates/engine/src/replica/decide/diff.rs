@@ -30,6 +30,7 @@ impl DecisionDiff {
         let base = events.len();
         let now = self.horizon(old, &new);
         let number = |events: &Vec<JournalEvent>| first + (events.len() - base) as u64;
+
         let journaled: Vec<&TransitionRow> = old
             .transitions
             .iter()
@@ -45,6 +46,7 @@ impl DecisionDiff {
             new.transitions[same].number = journaled[same].number;
             same += 1;
         }
+
         if let Some(wrong) = journaled.get(same) {
             let last = journaled
                 .last()
@@ -64,6 +66,7 @@ impl DecisionDiff {
                 });
             }
         }
+
         for step in &mut new.transitions[same..past] {
             step.number = number(events);
             let decided = self.decided(
@@ -75,6 +78,7 @@ impl DecisionDiff {
             );
             events.push(JournalEvent::Announced(decided));
         }
+
         self.append_effective(own, old, &new, now, events);
         new.journaled_measure = u32::from(new.in_force(now).number());
         new.journaled_through = now.micros();
@@ -119,6 +123,7 @@ impl DecisionDiff {
     ) {
         let mut last = measure(old.journaled_measure);
         let fresh = old.transitions.is_empty() && old.effective.is_empty();
+
         let due = new
             .effective
             .iter()
@@ -130,6 +135,7 @@ impl DecisionDiff {
                 last = to;
             }
         }
+
         let now_is = new.in_force(now);
         if now_is != last {
             let since = new

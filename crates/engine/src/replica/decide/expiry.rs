@@ -32,8 +32,11 @@ pub(super) fn end_acts(
         if act.at > now.plus(MAX_SET_BACK).micros() {
             act.at = now.micros();
         }
+
         let end = act.ends_at().filter(|end| *end <= now);
-        if let Some(at) = end.filter(|_| !act.ended) {
+        if !act.ended
+            && let Some(at) = end
+        {
             let expired = LocalEvent::Expired {
                 kind,
                 subject,
@@ -43,16 +46,20 @@ pub(super) fn end_acts(
             work.events.push(JournalEvent::Local(expired));
             last = last.max(Some(at));
         }
+
         act.ended = end.is_some();
         if end.is_some_and(|end| end <= work.horizon()) {
             *slot = None;
         }
     }
+
     local.displaced.retain(|act| act.is_live(work.horizon()));
     local.rank_overrides(now);
+
     if local.confirmations.is_empty() && local.refusal.is_none() {
         return last;
     }
+
     // A confirmation or refusal ends with the measure that it answers.
     let whole = local.clone();
     let ground = ApplyInputs {
@@ -68,6 +75,7 @@ pub(super) fn end_acts(
                 .trusted
                 .is_some_and(|trusted| holds(act, trusted.max(taken_at)))
     };
+
     let confirmed = |act: &ActRow, at| ground.confirmation(act.measure(), at).is_some();
     local.confirmations.retain_mut(|act| keep(act, &confirmed));
     local

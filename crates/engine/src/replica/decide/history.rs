@@ -55,6 +55,7 @@ pub(super) fn divide(
         .filter_map(|scope| scope.earlier.as_ref())
         .flat_map(|it| &it.rows);
     let mut next = rows.max().map_or(0, |last| last + 1);
+
     let mut moved: Vec<(u32, Option<EarlierRow>, ScopeRow)> = Vec::new();
     for scope in [&mut decided.consortium, &mut decided.own]
         .into_iter()
@@ -78,11 +79,13 @@ pub(super) fn divide(
                 next += 1;
                 next - 1
             };
+
             let earlier = scope.earlier.get_or_insert_default();
             earlier.rows.push(number);
             earlier.at_least = at_least;
         }
     }
+
     if moved.is_empty() {
         Ok(())
     } else {

@@ -138,11 +138,12 @@ impl Decisions {
 
         let from = crate::ledger::rows::measure(old.applied);
         let at_once = work.changes_now.contains(&subject);
-        work.adjusted
-            .extend((at_once && !local.customers.is_empty()).then_some(subject));
+        if at_once && !local.customers.is_empty() {
+            work.adjusted.insert(subject);
+        }
         let mut combined = self.combined((scope, &policies), &local, now);
         let last = combined.last_change.into_iter().chain(ended).max();
-        let at = last.filter(|_| !at_once).unwrap_or(now);
+        let at = if at_once { now } else { last.unwrap_or(now) };
         let newly = Newly {
             from,
             to: combined.applied,
@@ -279,6 +280,7 @@ impl Decisions {
     ) -> Result<LocalEvidence, LedgerError> {
         let own = self.own_policies(charters);
         let members = charters.member_ids();
+
         // A dispute from a clock that is slightly ahead arrives before its own time, and no timer
         // would check for it later.
         let latest = known
@@ -286,6 +288,7 @@ impl Decisions {
             .last()
             .map_or(now, |placed| placed.position.time);
         let as_of = latest.max(now);
+
         let disputes = Disputes::new(charters.policies(), &known.evidence);
         let rows = disputes
             .all()
@@ -312,6 +315,7 @@ impl Decisions {
         let rows: Vec<DisputeRow> = rows
             .chain(self.open_disputes_of_activities(subject, known, as_of, charters))
             .collect();
+
         if local.is_none() && rows.is_empty() {
             // No dispute was open, and none is.
             return Ok(LocalEvidence::default());
@@ -320,6 +324,7 @@ impl Decisions {
             disputes: Some((as_of, rows)),
             ..LocalEvidence::default()
         };
+
         let local = local.filter(|it| !it.simulated_flags.is_empty() || it.simulated.is_some());
         let Some(local) = local else { return Ok(found) };
         let mut simulated = Vec::new();
@@ -327,11 +332,12 @@ impl Decisions {
             let row = StatementRow::from_bytes(Column::Local, row)?;
             let placed = row.placed()?;
             // The flag no longer counts if its reason is no longer simulated.
-            if matches!(&placed.statement, Statement::Flag(flag) if self.settings.simulates(flag.reason))
-            {
+            let is_simulated = matches!(&placed.statement, Statement::Flag(flag) if self.settings.simulates(flag.reason));
+            if is_simulated {
                 simulated.push(placed);
             }
         }
+
         let scope = (!simulated.is_empty()).then(|| {
             let mut statements: Vec<PositionedStatement> = known.statements.clone();
             statements.extend(simulated);
@@ -393,6 +399,7 @@ impl Decisions {
         if open == local.disputes {
             return;
         }
+
         let old = std::mem::replace(&mut local.disputes, open);
         for row in &old {
             if let Some(key) = self.key_of(subject, row) {
@@ -403,6 +410,7 @@ impl Decisions {
                     .extend(dispute_closed(subject, row, as_of, work.now));
             }
         }
+
         for row in &local.disputes {
             if let Some(key) = self.key_of(subject, row) {
                 work.draft.put(key, row);

@@ -41,6 +41,7 @@ impl Mistakes {
                 is_erased: false,
             });
         };
+
         kept.extend(known.statements.iter().map(|it| (it.position, it.clone())));
         let statements: Vec<_> = kept.into_values().collect();
         statements.iter().any(admits_mistake).then(|| {
@@ -75,14 +76,19 @@ impl Mistakes {
             policies,
             now,
         };
+
         let changes: Vec<_> = new.applied_changes().collect();
         let mut wrongful = Vec::new();
         for (index, (before, after)) in changes.iter().zip(changes.iter().skip(1)).enumerate() {
             let from = measure(before.measure);
             let is_eased = from >= MILDEST_RESTRICTION && from > measure(after.measure);
-            let Some(journaled_at) = Time::from_micros(after.at).filter(|_| is_eased) else {
+            if !is_eased {
+                continue;
+            }
+            let Some(journaled_at) = Time::from_micros(after.at) else {
                 continue;
             };
+
             // A correction that arrives with its erasure is missing from the time of the entry.
             let is_new = new.applied != old.applied && index + 2 == changes.len();
             let is_hidden = self.is_erased && is_new && scope.announced(now) < from;
@@ -90,12 +96,17 @@ impl Mistakes {
                 .rfind(|at| is_hidden && *at <= now)
                 .unwrap_or(journaled_at);
             if at >= now.minus(REMEDY_WINDOW)
-                && let Verdict::Wrongful(it) =
+                && let Verdict::Wrongful(found) =
                     judge.verdict(from, enforced_since(new, from, at), at)
             {
-                wrongful.push(WrongfulMeasure { journaled_at, ..it }.to_row());
+                let found = WrongfulMeasure {
+                    journaled_at,
+                    ..found
+                };
+                wrongful.push(found.to_row());
             }
         }
+
         if !wrongful.is_empty() && first < work.next_entry() {
             work.wrongful.insert(first, wrongful);
         }

@@ -167,11 +167,13 @@ impl Decisions {
             self.checkpoints.clear();
         }
         self.checkpoints.keep_for(charters.newest().id());
+
         let touched = std::mem::take(&mut work.touched);
         let grown = std::mem::take(&mut work.grown);
         if touched.is_empty() && grown.is_empty() {
             return Ok(());
         }
+
         let members = charters.member_ids();
         let own_policies = self.own_policies(charters);
         let own_too = own_may_differ(charters) || self.settings.overlay.is_some();
@@ -193,6 +195,7 @@ impl Decisions {
         } else {
             &settings[..1]
         };
+
         let all = touched
             .iter()
             .chain(grown.keys())
@@ -201,14 +204,18 @@ impl Decisions {
         let all: Vec<SubjectTag> = in_order(all).collect();
         Stored::prefetch(&all, &mut work.draft)?;
         for subject in all {
-            let added = grown.get(&subject).filter(|_| !touched.contains(&subject));
-            let added = added.map(Vec::as_slice);
+            let added = if touched.contains(&subject) {
+                None
+            } else {
+                grown.get(&subject).map(Vec::as_slice)
+            };
             let mut eligibility = Eligibility::new(&work.draft, charters);
             eligibility.voids = voids;
             let known = self
                 .checkpoints
                 .known(subject, added, &mut eligibility, &work.draft)?;
             voids = eligibility.voids;
+
             let stored = Stored::read(subject, &work.draft)?;
             let decided = stored.decision.as_ref();
             let blank = ScopeRow::default();
@@ -219,6 +226,7 @@ impl Decisions {
             let consortium = known.decide(0, &settings[0], earlier);
             let own = settings.get(1).map(|own| known.decide(1, own, earlier_own));
             let own = own.filter(|own| *own != consortium);
+
             let local = self.evaluate_local(
                 subject,
                 &known.evidence,
@@ -240,10 +248,12 @@ impl Decisions {
             };
             let protection = protection(own_context, &known.evidence.evidence);
             let protection: Vec<i64> = protection.into_iter().map(Time::micros).collect();
+
             let settled_before = known.settled_before(settings);
             if !work.revisits {
                 self.checkpoints.keep(subject, known, settings, work.now);
             }
+
             let nothing = consortium.is_empty() && own.is_none() && protection.is_empty();
             if nothing && local.is_empty() && stored.decision.is_none() && stored.local.is_none() {
                 // Nothing was decided before, and nothing is now.
@@ -264,6 +274,7 @@ impl Decisions {
                 work,
             )?;
         }
+
         work.write_decided();
         Ok(())
     }
@@ -312,6 +323,7 @@ impl Decisions {
         } = evaluated;
         let key = subject.as_bytes().to_vec();
         work.note_affected([subject]);
+
         let known = stored.decision.is_some();
         let mut old = stored.decision.unwrap_or_default();
         history::align(subject, &mut old, (&mut consortium, &mut own), work)?;
@@ -324,6 +336,7 @@ impl Decisions {
                 old.take_past_of(&consortium, work.now);
             }
         }
+
         let arrivals = work.counters.arrivals;
         let diff = DecisionDiff {
             subject,
@@ -341,7 +354,9 @@ impl Decisions {
         let consortium = diff.append(false, &old_consortium, consortium, first, &mut work.events);
         let next = work.next_entry();
         let own = new_own.map(|own| diff.append(true, old_own, own, next, &mut work.events));
-        let own = own.filter(|_| differs);
+        // An own decision that is the consortium's again has its changes journaled, but is not stored.
+        let own = if differs { own } else { None };
+
         let scope = own.as_ref().unwrap_or(&consortium);
         let local = self.decide_local(
             subject,
@@ -350,6 +365,7 @@ impl Decisions {
             charters,
             work,
         )?;
+
         let due = [Some(&consortium), own.as_ref()]
             .into_iter()
             .flatten()
@@ -365,6 +381,7 @@ impl Decisions {
                 work.timers.push((due, subject));
             }
         }
+
         self.counts.update(&old_consortium, &consortium);
         let mut decided = DecisionRow {
             consortium: Some(consortium),
@@ -378,12 +395,14 @@ impl Decisions {
         if let Some(mistakes) = mistakes {
             mistakes.journal((&old, &decided), first, charters.policies(), work);
         }
+
         if decided.is_blank() || is_forgotten(&decided, subject, &work.draft)? {
             if known {
                 work.draft.remove(Column::Decisions, key);
             }
             return Ok(());
         }
+
         if let Some(before) = settled_before {
             history::divide(subject, before, &mut decided, work)?;
         }
@@ -446,6 +465,7 @@ impl ScopeRow {
                         .collect(),
                 }
             }));
+
         // What was announced long before `after` says nothing of what is in force after it.
         let longest = policies
             .all()
@@ -460,6 +480,7 @@ impl ScopeRow {
         let steps = self.transitions[first..].iter();
         let steps = steps.filter_map(|step| Some((Time::from_micros(step.at)?, measure(step.to))));
         let steps: Vec<(Time, Measure)> = steps.collect();
+
         let changes = effective_changes(&steps, policies, after).into_iter();
         self.effective
             .extend(changes.map(|(at, measure)| EffectiveRow {

@@ -25,6 +25,7 @@ impl Decisions {
         if due.is_empty() || mutated(Mutant::TimersLost) {
             return Ok(());
         }
+
         due.sort_unstable();
         let subjects: Vec<_> = due.iter().map(|(_, subject)| *subject).collect();
         Stored::prefetch(&subjects, &mut work.draft)?;
@@ -43,6 +44,7 @@ impl Decisions {
                 )?;
             }
         }
+
         work.write_decided();
         Ok(())
     }
@@ -62,6 +64,7 @@ impl Decisions {
         } else {
             1
         };
+
         let mut due = Vec::new();
         let mut wanted = limit.div_ceil(per_row);
         loop {
@@ -78,6 +81,7 @@ impl Decisions {
                     return Ok(due);
                 }
             }
+
             if is_last_page {
                 self.fired_through = work.now;
                 return Ok(due);

@@ -46,6 +46,7 @@ pub fn voided_records(
                 *statements.entry(statement.kind()).or_default() += 1;
             }
         }
+
         if !statements.is_empty() {
             records.push(VoidedRecord {
                 sequence,

@@ -54,6 +54,7 @@ pub fn voided_effect(
     };
     let is_voided =
         |at: Position| (at.member, at.feed) == (feed.member, feed.number) && at.sequence > last;
+
     let (subjects, is_partial) = subjects_after(reader, feed, last)?;
     let mut effect = VoidedEffect {
         is_partial,
@@ -64,6 +65,7 @@ pub fn voided_effect(
         let Some(rows) = evidence_of(reader.ledger, tag)? else {
             continue;
         };
+
         let mut with = Vec::new();
         let mut without = Vec::new();
         for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
@@ -78,6 +80,7 @@ pub fn voided_effect(
                 Some(_) => {}
             }
         }
+
         let with = history(reader, tag, with);
         let without = history(reader, tag, without);
         effect.add_repayments(&with, &without);
@@ -86,6 +89,7 @@ pub fn voided_effect(
         };
         measures.insert(tag, (announced(&with), announced(&without)));
     }
+
     Ok(VoidedEffect {
         rises: rises(reader, &measures)?,
         ..effect
@@ -103,6 +107,7 @@ fn rises(
         now,
         ..
     } = reader;
+
     let mut rises = MeasureMoves::default();
     let mut references = BTreeSet::new();
     for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
@@ -114,6 +119,7 @@ fn rises(
         }
         references.extend(customers.into_iter().map(|it| it.reference));
     }
+
     for reference in &references {
         let account = Account::read(ledger, reference, charters.at(now).pepper_epoch)?;
         let mut from = Measure::None;
@@ -122,8 +128,10 @@ fn rises(
             let scope = rows.decision.as_ref().and_then(|it| it.consortium.as_ref());
             let stored = scope.map_or(Measure::None, |it| it.announced(now));
             let (old, new) = measures.get(&rows.tag).copied().unwrap_or((stored, stored));
-            (from, to) = (from.max(old), to.max(new));
+            from = from.max(old);
+            to = to.max(new);
         }
+
         if to > from {
             rises.add_holder((from, to), &account);
         }
@@ -194,11 +202,13 @@ fn subjects_after(
     let mut limits = LIMITS;
     let mut sequence = last.saturating_add(1);
     let mut is_partial = false;
+
     while let Some(row) = record_at(ledger, feed, sequence)? {
         if limits.are_reached() || subjects.len() >= LIMITS.subjects {
             is_partial = true;
             break;
         }
+
         let record = row.verified()?;
         for (index, _, statement) in record.statements(charters.rules_at(record.header().time)) {
             limits.statements = limits.statements.saturating_sub(1);
@@ -221,6 +231,7 @@ fn subjects_after(
         }
         sequence += 1;
     }
+
     subjects.append(&mut flagged);
     Ok((subjects, is_partial))
 }

@@ -114,6 +114,7 @@ impl Judge<'_> {
         let Some(decided_at) = decided_at else {
             return Verdict::Undecided;
         };
+
         // If the two times differ, the flag that kept the measure in force may have been erased.
         let no_mistake = if decided_at == at {
             Verdict::Justified
@@ -124,6 +125,7 @@ impl Judge<'_> {
         else {
             return no_mistake;
         };
+
         let (corrected_at, cause) = match (found.cause, found.flag) {
             (EndCause::Disputed | EndCause::Recalled, Some(flag)) => {
                 let Some(taken_back) = self.taken_back(flag) else {
@@ -136,6 +138,7 @@ impl Judge<'_> {
         if !is_wrongful(cause) {
             return no_mistake;
         }
+
         let since = since.or(found.since.filter(|since| *since < at));
         let ending = Ending {
             cause,

@@ -115,6 +115,7 @@ impl AnnouncedComparison {
         let Some(from) = self.next.take() else {
             return Ok(None);
         };
+
         let mut rows = ledger.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?;
         if let Some(changed) = changed {
             rows.extend(changed.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?);
@@ -133,6 +134,7 @@ impl AnnouncedComparison {
             .chain(next_checked)
             .min();
         keys.retain(|key| self.next.as_ref().is_none_or(|next| key < next));
+
         let [without, with] = &self.evaluators;
         let mut page = Vec::new();
         let backdated = [without, with].map(|side| {
@@ -141,6 +143,7 @@ impl AnnouncedComparison {
         });
         let replays = backdated[0].at(self.at) != backdated[1].at(self.at)
             && !Feature::Counter.is_used_by(ledger)?;
+
         // Longer keys are further rows of the same subject.
         for tag in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
             self.subjects += 1;
@@ -153,6 +156,7 @@ impl AnnouncedComparison {
                 without.announced(&old, self.at),
                 with.announced(new, self.at),
             ];
+
             if replays && !old.activities.is_empty() {
                 for at in recent_checks(ledger, tag, self.at)? {
                     let before = without.activity_measure(&backdated[0], &old, at);
@@ -161,12 +165,14 @@ impl AnnouncedComparison {
                     self.borrowers.milder_checks += u64::from(after < before);
                 }
             }
+
             if let Some(check) = checks.get(tag.0.as_slice()) {
                 match self.with_check(pair, check) {
                     Some(raised) => pair = raised,
                     None => self.borrowers.unjudged += 1,
                 }
             }
+
             if pair.iter().any(|it| it.measure > Measure::None) {
                 self.borrowers.add(pair, &tag);
                 page.push((tag, pair));

@@ -67,6 +67,7 @@ impl<'a> CustomerComparison<'a> {
                 });
             };
             from = [last.as_slice(), &[0]].concat();
+
             let customers = rows.iter().map(|(_, value)| CustomerRow::decode(value));
             let customers = customers.collect::<Result<Vec<_>, _>>()?;
             let tags: Vec<_> = customers.iter().flat_map(CustomerRow::subjects).collect();
@@ -74,6 +75,7 @@ impl<'a> CustomerComparison<'a> {
             for forecast in &mut forecasts {
                 decided.extend(forecast.follow(&tags, budget)?);
             }
+
             for ((key, _), customer) in rows.iter().zip(&customers) {
                 if customer.subjects().any(|tag| decided.contains(&tag)) {
                     references.extend(reference_of_key(key).map(str::to_owned));
@@ -152,13 +154,14 @@ fn read_account<'r>(
     let settings = forecast.settings();
     let policies = &evaluator.policies;
     let account = Account::read(ledger, reference, evaluator.charters.at(at).pepper_epoch)?;
+
     let [mut applied, mut released, mut proposed, mut entered] = [Measure::None; 4];
-    for rows in account
-        .profile
-        .tags
-        .iter()
-        .filter(|_| settings.mode == Mode::Real)
-    {
+    let tags = if settings.mode == Mode::Real {
+        &account.profile.tags[..]
+    } else {
+        &[]
+    };
+    for rows in tags {
         let scope = rows.scope();
         let mut local = account.profile.local(rows, settings);
         let of_tag = ApplyInputs {
@@ -174,6 +177,7 @@ fn read_account<'r>(
             let evidence = evaluator.evidence(ledger, rows.tag)?;
             entered = entered.max(evaluator.entered(&evidence, at).min(of_tag.measure));
         }
+
         // A release leaves out those whose measure was refused.
         if local.braked.is_some() && local.refusal.as_ref().is_none_or(|it| it.ended) {
             local.to_mut().braked = None;
@@ -186,6 +190,7 @@ fn read_account<'r>(
         released = released.max(unbraked.apply(at).measure);
         proposed = proposed.max(unbraked.proposal(at).map_or(Measure::None, |it| it.measure));
     }
+
     Ok((
         account,
         AccountMeasures {

@@ -35,6 +35,7 @@ impl<'a> ForecastReplica<'a> {
         replica
             .decisions
             .set_settings(node.ledger, node.settings.clone())?;
+
         let charters = changed.as_ref().unwrap_or(node.charters);
         let evaluator = ScheduleEvaluator::new(
             charters.clone().into(),
@@ -48,6 +49,7 @@ impl<'a> ForecastReplica<'a> {
             now: node.now,
             evaluator,
         };
+
         forecast.step(budget, |replica, work| {
             replica.decisions.note_settings(work)?;
             if let Some(charters) = changed {

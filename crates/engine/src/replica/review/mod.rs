@@ -124,22 +124,27 @@ impl ReviewedNode<'_> {
             .effective_from
             .map_or(self.now, |from| from.max(self.now));
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
+
         let without = ForecastReplica::start(self, None, budget)?;
         let with = ForecastReplica::start(self, Some(changed), budget)?;
         let accounts = with.replica.customers().total();
         let mut caveats = self.caveats(&with)?;
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
+
         let today = if_effective_today
             .as_ref()
             .map_or(0, |it| it.borrowers.unjudged);
         let unjudged = borrowers.unjudged.max(today);
-        caveats.extend((unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)));
+        if unjudged > 0 {
+            caveats.push(ReviewCaveat::UnjudgedApplicants(unjudged));
+        }
         caveats.extend(
             if_effective_today
                 .as_ref()
                 .map_or(&borrowers, |it| &it.borrowers)
                 .changed_checks(),
         );
+
         let mut customers = CustomerComparison::new([without, with], budget)?;
         Ok(CharterReview {
             accounts,
@@ -214,6 +219,7 @@ impl ReviewedNode<'_> {
     fn caveats(&self, with: &ForecastReplica<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
         let previous = self.charters.newest();
         let draft = with.replica.charters().newest();
+
         // Records that were signed under a conflicting version wait outside the ledger.
         let mut lacks_records = !draft.resolves.is_empty();
         for (feed, last) in draft.retired_since(previous) {
@@ -221,10 +227,12 @@ impl ReviewedNode<'_> {
                 lacks_records |= !on_line(&with.ledger, feed, last, id)?;
             }
         }
+
         let uses_counter = self.settings.uses_counter
             || self.charters.counter_at(self.now).is_some()
             || Feature::Counter.is_used_by(self.ledger)?;
         let names_counter = draft.counter.is_some() && draft.counter != previous.counter;
+
         let caveats = [
             (
                 ReviewCaveat::NoCustomers,

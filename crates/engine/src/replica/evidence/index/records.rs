@@ -64,6 +64,7 @@ pub(crate) fn recalled_subjects(
                 found.next = Some(key);
                 return Ok(found);
             }
+
             let record = record_of_index(ledger, &value)?.verified()?;
             let header = record.header();
             let feed = header.feed;
@@ -77,6 +78,7 @@ pub(crate) fn recalled_subjects(
                 next = index_key(feed, first_since(from, feed, header.sequence, ledger)?);
                 continue 'rows;
             }
+
             let before = found.subjects.len();
             for (index, _, decoded) in record.statements(charters.rules_at(time)) {
                 if let Ok(Statement::Flag(flag)) = decoded
@@ -86,6 +88,7 @@ pub(crate) fn recalled_subjects(
                     found.subjects.insert(flag.subject);
                 }
             }
+
             let new = found.subjects.len() - before;
             limits.subjects = limits.subjects.saturating_sub(new);
             limits.statements = limits.statements.saturating_sub(header.statements.into());

@@ -62,6 +62,7 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
     else {
         return Ok(None);
     };
+
     let (kind, subject) = if let Some(statement) = entry.statement() {
         of_content(statement, position, &value)
     } else {
@@ -70,16 +71,15 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
             number: position.feed,
         };
         let hole = hole_key(feed, position.sequence, position.index);
-        let missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
-        (
-            if missing {
-                TargetKind::Missing
-            } else {
-                TargetKind::Destroyed
-            },
-            None,
-        )
+        let is_missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
+        let kind = if is_missing {
+            TargetKind::Missing
+        } else {
+            TargetKind::Destroyed
+        };
+        (kind, None)
     };
+
     Ok(Some(Target {
         key,
         position,
@@ -144,6 +144,7 @@ pub(crate) fn known_statement(
         else {
             continue;
         };
+
         // Another statement may have an id with the same prefix.
         if found == id {
             return Ok(Some(KnownStatement {

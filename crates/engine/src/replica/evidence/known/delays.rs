@@ -157,6 +157,7 @@ impl EvidenceReader<'_> {
         if recall.to.is_none_or(|to| to > at) {
             return Ok((Vec::new(), None));
         }
+
         let (delays, next) = self.recalled_delays(recall, from)?;
         let mut withdrawals = Vec::new();
         let is_left =
@@ -169,11 +170,11 @@ impl EvidenceReader<'_> {
             let Some(tag) = subject_of(self.ledger, statement)? else {
                 continue;
             };
-            if self
+            let is_needed = self
                 .tag(tag)?
                 .flags()
-                .any(|it| it.placed.id == statement && is_left(&it))
-            {
+                .any(|it| it.placed.id == statement && is_left(&it));
+            if is_needed {
                 withdrawals.push(late_withdrawal(statement, recall));
             }
         }

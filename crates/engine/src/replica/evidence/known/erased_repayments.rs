@@ -39,6 +39,7 @@ pub(crate) fn keep_repayment(
             _ => None,
         });
     let Some(signed) = signed else { return Ok(()) };
+
     let repaid_at = history
         .repayment(Reason::Overdue, Some(signed))
         .map(|it| it.position.time);

@@ -247,6 +247,7 @@ impl History<'_> {
                     .get(&cure.kind)
                     .is_some_and(|it| it.reasons.contains(&reason))
         };
+
         let repayments = self
             .own_statements()
             .filter(|placed| match &placed.statement {
@@ -322,6 +323,7 @@ impl<'a> TagHistory<'a> {
             {
                 *case = self.signed_case(case);
             }
+
             let member = self.reader.member;
             let feed = FeedNumber(u32::MAX);
             let position = Position {
@@ -338,6 +340,7 @@ impl<'a> TagHistory<'a> {
                 held: false,
             });
         }
+
         let (evidence, ids) = assemble(&placed);
         Self::new(
             self.reader,
@@ -414,7 +417,10 @@ impl<'a> KnownFlag<'a> {
     /// When it was withdrawn, if only as over and not as untrue. Such a flag is still history.
     pub(crate) fn closed_at(&self) -> Option<Time> {
         let flag = &self.on.known.evidence.flags[self.index];
-        flag.withdrawn_at.filter(|_| flag.retracted_at.is_none())
+        if flag.retracted_at.is_some() {
+            return None;
+        }
+        flag.withdrawn_at
     }
 
     /// Whether a later recall by its issuer names it.

@@ -81,28 +81,29 @@ impl History<'_> {
         let Statement::Activity(activity) = &placed.statement else {
             return Ok(false);
         };
+
         let at = placed.position;
         let claims = scope.claims(placed.position)?;
         // A record whose signature was lost and recovered has no claim.
-        let is_written =
-            scope.import.records.iter().any(|it| {
-                (it.feed, it.sequence, it.is_repeated) == (at.feed.0, at.sequence, false)
-            });
-        if claims.is_kept
-            || !(is_written || claims.is_own)
-            || self
-                .withdrawals(id)
+        let is_written = scope.import.records.iter().any(|record| {
+            (record.feed, record.sequence, record.is_repeated) == (at.feed.0, at.sequence, false)
+        });
+        let is_from_import = is_written || claims.is_own;
+        let is_withdrawn_as_error = || {
+            self.withdrawals(id)
                 .any(|(_, cause)| cause == WithdrawCause::Error)
-        {
+        };
+        if claims.is_kept || !is_from_import || is_withdrawn_as_error() {
             return Ok(false);
         }
-        let number = own_case_number(self.reader.ledger, id)?
-            .filter(|_| activity.kind == ActivityKind::Granted);
-        let loan = number
-            .map(|it| self.reader.loan_row(&it))
-            .transpose()?
-            .flatten()
-            .unwrap_or_default();
+
+        let loan = match own_case_number(self.reader.ledger, id)? {
+            Some(number) if activity.kind == ActivityKind::Granted => {
+                self.reader.loan_row(&number)?
+            }
+            _ => None,
+        };
+        let loan = loan.unwrap_or_default();
         let is_reported = loan.grant.is_some()
             && loan
                 .borrower()

@@ -65,6 +65,7 @@ pub(super) fn keep_cases(
     if cases.is_empty() {
         return Ok(());
     }
+
     let header = record.header();
     let index = work
         .draft
@@ -72,14 +73,18 @@ pub(super) fn keep_cases(
     let Some(IndexRow { arrival, .. }) = index else {
         return Ok(());
     };
+
     for ((index, entry), id) in (0..).zip(&record.signed().body).zip(ids) {
         let Entry::Kept { salt, statement } = entry else {
             continue;
         };
-        let is_activity = Statement::is_activity_bytes(statement);
-        let Some(case) = is_activity.then(|| cases.get(salt)).flatten() else {
+        if !Statement::is_activity_bytes(statement) {
+            continue;
+        }
+        let Some(case) = cases.get(salt) else {
             continue;
         };
+
         let key = target_key(*id, arrival, index);
         if work.draft.get(Column::Targets, &key)?.is_some() {
             work.draft.put_bytes(Column::Targets, key, case.clone());
@@ -114,6 +119,7 @@ pub(super) fn keep_known_cases(
             }) = &drafts[*index].statement
         {
             keep_known_case(*id, case, work)?;
+
             let tags = drafts[*index]
                 .borrower
                 .iter()
@@ -124,7 +130,9 @@ pub(super) fn keep_known_cases(
                 .own_statements()
                 .find(|it| it.id == *id)
                 .map(|it| it.position);
-            position.map_or(Ok(()), |at| note_repeated(at, work))?;
+            if let Some(position) = position {
+                note_repeated(position, work)?;
+            }
         }
     }
     Ok(())
@@ -169,12 +177,14 @@ pub fn own_case_number(
     let Some((salt, statement)) = known.kept() else {
         return Ok(None);
     };
+
     match Statement::reread(statement) {
         Some(Statement::Activity(activity)) => Ok(activity_number(&known, &salt, &activity)),
         Some(Statement::Flag(flag)) => {
             let Some(signed) = &flag.case_ref else {
                 return Ok(None);
             };
+
             let local = row::<LocalRow>(ledger, flag.subject.as_bytes())?.unwrap_or_default();
             let mut case = flag_case_number(&known, &local);
             if case.is_none() && may_have_number(ledger, &local, signed)? {

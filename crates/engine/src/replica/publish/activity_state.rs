@@ -58,6 +58,7 @@ impl EvidenceReader<'_> {
             ActivityChange::Record(it) => (Some(it.kind), it.case_ref.clone().unwrap_or_default()),
             ActivityChange::Close(kind, case, _) => (*kind, case.clone()),
         };
+
         let mut own = Vec::new();
         for on in &history.tags {
             let same = activities_of_case(&on.known, self.member, (on.tag, &case));
@@ -66,6 +67,7 @@ impl EvidenceReader<'_> {
                 .filter(|it| kind.is_none_or(|kind| kind == it.kind));
             own.extend(same.map(|it| (on.tag, it)));
         }
+
         let (state, id) = match change {
             ActivityChange::Record(activity) => match recorded(activity, &history) {
                 Some(id) if own.iter().any(|(_, it)| it.id == id && it.is_withdrawn) => {
@@ -77,10 +79,10 @@ impl EvidenceReader<'_> {
                         .iter()
                         .rfind(|(_, it)| it.is_withdrawn)
                         .map(|it| it.1.id);
-                    (
-                        withdrawn.map_or(ActivityState::Unknown, |_| ActivityState::Withdrawn),
-                        withdrawn,
-                    )
+                    match withdrawn {
+                        Some(id) => (ActivityState::Withdrawn, Some(id)),
+                        None => (ActivityState::Unknown, None),
+                    }
                 }
             },
             ActivityChange::Close(..) => {
@@ -94,6 +96,7 @@ impl EvidenceReader<'_> {
                 }
             }
         };
+
         let placed = history.own_statements().find(|it| Some(it.id) == id);
         let is_history = own
             .iter()

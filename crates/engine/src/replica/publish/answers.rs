@@ -49,11 +49,13 @@ impl AnswerCount {
             .keys()
             .filter_map(|it| charter.group_of(*it))
             .collect();
+
         let (current, silent_members): (Vec<MemberId>, Vec<MemberId>) = charter
             .active()
             .map(|(member, _)| member)
             .filter(|member| *member != own && charter.has_active_feed(*member))
             .partition(|member| answers.get(member).is_some_and(|it| *it <= charter.version));
+
         // One member acknowledges a record for its whole group, so all of them must answer.
         let mut complete: BTreeSet<&str> = current
             .iter()
@@ -66,6 +68,7 @@ impl AnswerCount {
             .len()
             .div_ceil(2)
             .saturating_sub(others.intersection(&complete).count());
+
         Self {
             answered: others.intersection(&heard).count(),
             needed: (charter.quorum.saturating_sub(1) as usize).min(others.len()),

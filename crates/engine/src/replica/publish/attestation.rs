@@ -41,12 +41,14 @@ impl Publisher {
         } else {
             1
         };
+
         let mut subjects = BTreeSet::new();
         for (index, SaltedDraft { statement, .. }) in (0..).zip(statements).take(most) {
             let subject = match target(statement) {
                 Some(target) => subject_of(&work.draft, target)?,
                 None => statement.subject(),
             };
+
             // Which of a subject's flags a recall restores is not known yet.
             let is_restored =
                 subject.is_some() && matches!(statements[0].statement, Statement::Recall(_));
@@ -80,11 +82,13 @@ impl Publisher {
                 subject,
                 detail,
             } = attestation;
+
             let published = work.published.get(&number).and_then(|it| it.as_ref().ok());
             let written = published.filter(|it| it.repeated == Repeated::No);
             let Some(&id) = written.and_then(|it| it.statements.get(index as usize)) else {
                 continue;
             };
+
             let outcome = written.and_then(|it| it.outcomes.get(index as usize));
             if act == "RECALL" {
                 recall = Some(number);
@@ -97,6 +101,7 @@ impl Publisher {
                     continue;
                 }
             }
+
             let facts = AuditFacts {
                 statement: id.0.to_vec(),
                 ..AuditFacts::default()

@@ -72,6 +72,7 @@ pub(crate) fn seal_cases(
             }
             _ => continue,
         };
+
         let Some(case) = flag.case_ref.take() else {
             continue;
         };
@@ -82,15 +83,18 @@ pub(crate) fn seal_cases(
         } else {
             case_digest(feeds.own.member, flag.subject, &case)
         };
+
         let key = flag.subject.0.to_vec();
         flag.case_ref = Some(digest.clone());
         if !replace(bytes, &Statement::Flag(flag)) {
             continue;
         }
+
         if work.draft.is_batched() {
             sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
             continue;
         }
+
         let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
         local.cases.retain(|known| known.digest != digest);
         local.cases.push(CaseRow {
@@ -196,7 +200,8 @@ pub(crate) fn seal_notices(
         ..
     } in drafts
     {
-        let (Some(notice), Statement::Flag(flag)) = (notice, statement) else {
+        let Some(notice) = notice else { continue };
+        let Statement::Flag(flag) = statement else {
             continue;
         };
         if !written.iter().any(|(other, _)| other == salt) {

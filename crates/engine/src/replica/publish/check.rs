@@ -47,8 +47,13 @@ impl Publisher {
                 return Ok(Err(PublishRefused::KeyReused));
             }
             PriorRequest::Done(row) => {
-                if !is_request_voided(&row, feeds.own.member, feeds.charters.newest(), &work.draft)?
-                {
+                let is_voided = is_request_voided(
+                    &row,
+                    feeds.own.member,
+                    feeds.charters.newest(),
+                    &work.draft,
+                )?;
+                if !is_voided {
                     return Ok(Ok(CheckedRequest::Repeated(Published::earlier(
                         &row, work.now,
                     ))));
@@ -56,6 +61,7 @@ impl Publisher {
             }
             PriorRequest::KeyReused => return Ok(Err(PublishRefused::KeyReused)),
         }
+
         if let Some(why) = self.not_signing(feeds, work.now) {
             return Ok(Err(PublishRefused::NotSigning(why.to_string())));
         }
@@ -63,6 +69,7 @@ impl Publisher {
         if drafts.is_empty() && request.is_none() {
             return Ok(Err(SealError::StatementCount { got: 0 }.into()));
         }
+
         let activities = drafts
             .iter()
             .filter(|it| matches!(it.statement, Statement::Activity(_)));
@@ -73,6 +80,7 @@ impl Publisher {
         if activities > 0 && !feeds.has_room_for_activities(work.now, activities) {
             return Ok(Err(PublishRefused::TooManyActivities));
         }
+
         let ahead = feeds
             .charters
             .newest()
@@ -131,11 +139,13 @@ fn check_meaning(
             "a trustee only withdraws, recalls and resolves"
         });
     }
+
     let needs = statement.since_rules();
     let has = feeds.charters.rules_at(work.now);
     if needs > has {
         return Ok(Err(PublishRefused::NeedsRules { index, needs, has }));
     }
+
     let observed_at = match statement {
         Statement::Flag(flag) => Some(flag.observed_at),
         Statement::Activity(activity) => Some(activity.observed_at),
@@ -145,6 +155,7 @@ fn check_meaning(
         let ahead = observed_at.since(work.now);
         return Ok(Err(PublishRefused::ObservedLater { index, ahead }));
     }
+
     if let Statement::Release(release) = statement {
         return check_release(index, release, feeds, work);
     }
@@ -169,6 +180,7 @@ fn check_meaning(
         Statement::Resolve(resolve) => (resolve.flag, true),
         _ => return Ok(Ok(())),
     };
+
     let target = target(&work.draft, target_id)?;
     let Some((target, subject)) = target.and_then(|it| it.subject.map(|tag| (it, tag))) else {
         return Ok(Err(PublishRefused::UnknownTarget {
@@ -179,6 +191,7 @@ fn check_meaning(
     if disputed && target.kind == TargetKind::Cure {
         return not_entitled("expected a flag, this is a cure");
     }
+
     let issuer = target.position.member;
     let own = issuer == feeds.own.member;
     let own_group =
@@ -236,6 +249,7 @@ fn check_dispute(
     if !matches!(statement, Statement::Dispute(_) | Statement::Resolve(_)) {
         return Ok(Ok(()));
     }
+
     let known = subject_evidence(&work.draft, &feeds.charters, subject)?;
     if let Some(place) = known.ids.activities.iter().position(|id| *id == flag) {
         let dispute = dispute_of(feeds.charters.policies(), &known.evidence.activities[place]);
@@ -254,12 +268,14 @@ fn check_dispute(
             why: why.to_owned(),
         }));
     }
+
     let Some(index_of_flag) = known.ids.flags.iter().position(|id| *id == flag) else {
         return Ok(Ok(()));
     };
     let disputed = &known.evidence.flags[index_of_flag];
     let policies = feeds.charters.policies();
     let disputes = Disputes::new(policies, &known.evidence);
+
     // The new record follows this feed's earlier ones, which can be dated slightly ahead of the clock.
     let mut positions = known.statements.iter().map(|placed| placed.position);
     let last = positions.rfind(|it| (it.member, it.feed) == (feeds.own.member, feeds.own.number));
@@ -267,6 +283,7 @@ fn check_dispute(
     let is_open = disputes.open_for(disputed, at).is_some();
     let refused = |why| Ok(Err(PublishRefused::NoSuchDispute { index, why }));
     let mut state = disputes.blocking(policies, disputed, at);
+
     // A rejection also holds for the identifier's tags under other peppers.
     let identifier = borrower
         .iter()
@@ -281,6 +298,7 @@ fn check_dispute(
             state = there;
         }
     }
+
     match (statement, state) {
         _ if is_open => Ok(Ok(())),
         (Statement::Dispute(_), DisputeState::Resting { until }) => refused(format!(

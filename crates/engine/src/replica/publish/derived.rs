@@ -54,6 +54,7 @@ impl Publisher {
                 self.disputes.insert(dispute.flag, dispute);
             }
         }
+
         let is_backing_off = self
             .disputes_failed_at
             .is_some_and(|at| (at..at.plus(COPY_BACK_OFF)).contains(&work.now));
@@ -61,6 +62,7 @@ impl Publisher {
         {
             return Ok(());
         }
+
         while let Some((flag, dispute)) = self.disputes.pop_first() {
             self.retry_pending(feeds, work)?;
             let Some(seed) = &mut self.seed else {
@@ -70,10 +72,9 @@ impl Publisher {
             let drafts: Vec<_> = copies
                 .map(|copy| SaltedDraft::new(seed.bytes(), copy))
                 .collect();
-            if self
-                .sign_derived(&drafts, Vec::new(), feeds, work)?
-                .is_err()
-            {
+
+            let signed = self.sign_derived(&drafts, Vec::new(), feeds, work)?;
+            if signed.is_err() {
                 self.disputes.insert(flag, dispute);
                 self.disputes_failed_at = Some(work.now);
                 break;
@@ -103,14 +104,17 @@ impl Publisher {
             Ok(statements) => statements,
             Err(refused) => return Ok(Err(refused)),
         };
+
         let mut pack = Pack::default();
         pack.atomic = atomic;
         pack.cases = seal_cases(&mut statements, true, feeds, work)?;
         seal_notices(drafts, &statements, work)?;
+
         let records = (feeds.heads.sequence(feeds.own) + 1..)
             .zip(split_into_bodies(statements.clone(), &pack.atomic));
         let sequences =
             records.flat_map(|(sequence, body)| std::iter::repeat_n(sequence, body.len()));
+
         let number = self.next_number();
         pack.push(
             number,

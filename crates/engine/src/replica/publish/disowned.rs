@@ -27,6 +27,7 @@ impl<'a> EvidenceReader<'a> {
         let Some(number) = own_case_number(self.ledger, id)? else {
             return Ok(Vec::new());
         };
+
         match self.statement(id)? {
             Some(Statement::Activity(loan)) if loan.kind == ActivityKind::Granted => {
                 let history = self.loan_history(loan.subject, &number)?;
@@ -37,15 +38,13 @@ impl<'a> EvidenceReader<'a> {
             // Whoever disputes a flag on a phone, card or device may not be the borrower.
             Some(Statement::Flag(flag)) if flag.id_type.is_document() => {
                 let history = self.loan_history(flag.subject, &number)?;
-                let is_denied = |it: &KnownFlag<'_>| {
-                    it.open_dispute()
-                        .is_some_and(|dispute| it.is_denied_by(&dispute))
+                let is_denied = |known: &KnownFlag<'_>| {
+                    known
+                        .open_dispute()
+                        .is_some_and(|dispute| known.is_denied_by(&dispute))
                 };
-                if history
-                    .own_flags(|it| it.placed.id == id)
-                    .iter()
-                    .any(is_denied)
-                {
+                let answered = history.own_flags(|it| it.placed.id == id);
+                if answered.iter().any(is_denied) {
                     return Ok(withdrawals(&history, &number, Some(flag.reason)));
                 }
             }

@@ -188,6 +188,7 @@ fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerErro
         .collect();
     // A copy can have the same time as another member's dispute that it repeats.
     parts.sort_by_key(|it| (it.dispute.since(), it.is_by_issuer(), it.position()));
+
     let mut groups: Vec<Vec<Part<'a>>> = Vec::new();
     for part in parts {
         let mut open = groups
@@ -199,6 +200,7 @@ fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerErro
             Some(_) if part.named.is_own() => own_case_number(reader.ledger, part.named.placed.id)?,
             _ => None,
         };
+
         let mut found = None;
         for group in open {
             let original = &group[0];
@@ -215,6 +217,7 @@ fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerErro
                 break;
             }
         }
+
         match found {
             Some(group) => group.push(part),
             None => groups.push(vec![part]),

@@ -37,10 +37,10 @@ impl FanOut {
         let mut fan_out = Self::default();
         match &draft.statement {
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
-                let loan = flag
-                    .case_ref
-                    .as_deref()
-                    .filter(|_| flag.reason == Reason::Overdue);
+                let loan = match flag.reason {
+                    Reason::Overdue => flag.case_ref.as_deref(),
+                    _ => None,
+                };
                 let documents = reader.loan_documents(loan, draft.tags())?;
                 if draft.has_several_tags() || !documents.is_empty() {
                     let history = reader.history(draft.tags().chain(documents))?;
@@ -60,6 +60,7 @@ impl FanOut {
                 } else {
                     fan_out.cure_other_documents(cure, &history)?;
                 }
+
                 let shared = reader.shared_tags(cure, &draft.borrower)?;
                 let others = history.tags.iter().filter(|on| on.tag != cure.subject);
                 for other in others.filter(|on| on.flags().any(|it| it.is_covered_by(cure))) {
@@ -79,6 +80,7 @@ impl FanOut {
                         fan_out
                             .links
                             .extend(here.map(|here| [here, signed(other, case_ref.as_deref())]));
+
                         let copy = Cure {
                             subject: other.tag,
                             kind: cure.kind,
@@ -226,12 +228,13 @@ pub(super) fn copies_of_dispute(
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
     let own = target(reader.ledger, dispute.flag)?.filter(|it| it.position.member == reader.member);
-    let Some(tag) = own
-        .and_then(|it| it.subject)
-        .filter(|_| reader.policy().own_disputes())
-    else {
+    let Some(tag) = own.and_then(|it| it.subject) else {
         return Ok(Vec::new());
     };
+    if !reader.policy().own_disputes() {
+        return Ok(Vec::new());
+    }
+
     let is_open = |it: KnownFlag<'_>| {
         it.placed.id == dispute.flag && matches!(it.dispute(), DisputeState::Open { .. })
     };
@@ -277,6 +280,7 @@ fn on_linked_tags(
     };
     let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
     let mut links = local.case_links;
+
     // A withdrawal names one flag, but a dispute is about the loan under all its identifiers.
     let is_withdrawal = matches!(statement, Statement::Withdraw(_));
     if !is_withdrawal && let Some(number) = own_case_number(reader.ledger, target)? {
@@ -287,6 +291,7 @@ fn on_linked_tags(
                 .history([tag])?
                 .siblings(&number, |id| id != target)?,
         );
+
         // The case may also have been flagged separately, under any identifier known to go with this one.
         let mut related: Vec<_> = borrower
             .iter()
@@ -299,12 +304,14 @@ fn on_linked_tags(
         let related = reader.history(related.into_iter().filter(|other| *other != tag))?;
         let separate = related.own_flags(|it| it.has_case(Some(&number)));
         siblings.extend(separate.iter().map(|it| it.flag.clone()));
+
         links.extend(siblings.into_iter().map(|flag| CaseLinkRow {
             case: case.clone(),
             other: flag.subject.0.to_vec(),
             other_case: flag.case_ref,
         }));
     }
+
     let linked = links
         .iter()
         .filter_map(|link| SubjectTag::from_slice(&link.other));
@@ -316,10 +323,12 @@ fn on_linked_tags(
     if others.tags.is_empty() {
         return Ok(Vec::new());
     }
+
     let here = reader.tag(tag)?;
     let Some(target) = here.known.statements.iter().find(|it| it.id == target) else {
         return Ok(Vec::new());
     };
+
     let is_linked = |case: &Option<String>, other: SubjectTag, other_case: &Option<String>| {
         links
             .iter()
@@ -327,23 +336,29 @@ fn on_linked_tags(
     };
     Ok(match (&target.statement, statement) {
         (Statement::Cure(cure), Statement::Withdraw(withdraw)) => {
-            let copies = others.own_statements().filter(|it| {
-                it.position.time == target.position.time
-                    && matches!(&it.statement, Statement::Cure(copy) if copy.kind == cure.kind
+            let copies = others.own_statements().filter(|placed| {
+                placed.position.time == target.position.time
+                    && matches!(&placed.statement, Statement::Cure(copy) if copy.kind == cure.kind
                         && is_linked(&cure.case_ref, copy.subject, &copy.case_ref))
             });
             copies.map(|it| withdrawal(it.id, withdraw.cause)).collect()
         }
         (Statement::Flag(flag), statement) => {
             let binds_all_cases = !is_withdrawal && !reader.policy().has_case_disputes();
-            let is_copy = |it: &KnownFlag<'_>| {
-                let is_same_type = it.flag.id_type == flag.id_type;
-                let is_caseless = flag.case_ref.is_none() && it.flag.case_ref.is_none();
-                (it.placed.position.member, it.flag.reason) == (target.position.member, flag.reason)
-                    && ((is_same_type && (binds_all_cases || is_caseless))
-                        || ((is_same_type || !(is_withdrawal || is_caseless))
-                            && is_linked(&flag.case_ref, it.on.tag, &it.flag.case_ref)))
+            let is_copy = |other: &KnownFlag<'_>| {
+                let is_same_issuer_and_reason = other.placed.position.member
+                    == target.position.member
+                    && other.flag.reason == flag.reason;
+                let is_same_type = other.flag.id_type == flag.id_type;
+                let is_caseless = flag.case_ref.is_none() && other.flag.case_ref.is_none();
+                let needs_no_link = is_same_type && (binds_all_cases || is_caseless);
+                let may_follow_link = is_same_type || !(is_withdrawal || is_caseless);
+                is_same_issuer_and_reason
+                    && (needs_no_link
+                        || (may_follow_link
+                            && is_linked(&flag.case_ref, other.on.tag, &other.flag.case_ref)))
             };
+
             let copies = others
                 .tags
                 .iter()
@@ -370,7 +385,11 @@ fn on_copies(
     match statement {
         Statement::Withdraw(withdraw) => {
             // The copies that were closed together with the target are as untrue as it is.
-            let closed_at = closed_at.filter(|_| retracts(withdraw.cause));
+            let closed_at = if retracts(withdraw.cause) {
+                closed_at
+            } else {
+                None
+            };
             let closed = copies
                 .iter()
                 .filter(|it| closed_at.is_some() && it.closed_at() == closed_at);
@@ -385,22 +404,22 @@ fn on_copies(
             let copy = live
                 .find(|it| it.dispute() == DisputeState::Quiet)
                 .into_iter();
-            copy.map(|it| {
+            copy.map(|known| {
                 Statement::Dispute(Dispute {
-                    flag: it.placed.id,
+                    flag: known.placed.id,
                     ..*dispute
                 })
             })
             .collect()
         }
         Statement::Resolve(Resolve { outcome, .. }) => {
-            match copies
+            let disputed = copies
                 .iter()
-                .rfind(|it| matches!(it.dispute(), DisputeState::Open { .. }))
-            {
-                Some(it) => {
+                .rfind(|it| matches!(it.dispute(), DisputeState::Open { .. }));
+            match disputed {
+                Some(known) => {
                     vec![Statement::Resolve(Resolve {
-                        flag: it.placed.id,
+                        flag: known.placed.id,
                         outcome: *outcome,
                     })]
                 }

@@ -80,8 +80,11 @@ impl<'a> UndoScope<'a> {
     /// A repeat stands in for this import only if it cannot have added loans of its own.
     fn own_imports(&mut self) -> Result<Vec<u64>, LedgerError> {
         if self.own.is_none() {
-            let resent = resent_repeats(self.import, self.ledger)?.into_iter();
-            let resent = resent.filter(|_| is_complete(self.import)).map(|it| it.id);
+            let mut resent = resent_repeats(self.import, self.ledger)?;
+            if !is_complete(self.import) {
+                resent.clear();
+            }
+            let resent = resent.into_iter().map(|it| it.id);
             self.own = Some(resent.chain([self.import.id]).collect());
         }
         Ok(self.own.clone().unwrap_or_default())

@@ -170,6 +170,7 @@ impl Publisher {
         if let Some(head) = self.key_use.other() {
             return Some(NotSigning::KeyInUse(head));
         }
+
         let own = feeds.heads.sequence(feeds.own);
         let awaited = self.gate.awaited().map(|awaited| awaited.problem(own));
         let claimed = || {
@@ -202,6 +203,7 @@ impl Publisher {
             self.retry_pending(feeds, work)?;
             prefetch(&requests, work)?;
         }
+
         let mut pack = Pack::default();
         // The window of a quota may be long: it is looked at once.
         let mut quota_left = None;
@@ -213,12 +215,13 @@ impl Publisher {
         {
             // A retry may follow its first attempt in the same step: write that one first, so that
             // the retry finds its result.
-            if request
+            let is_retry = request
                 .as_ref()
-                .is_some_and(|request| pack.has_key_of(request))
-            {
+                .is_some_and(|request| pack.has_key_of(request));
+            if is_retry {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
+
             // The same application may come twice at once.
             let activities = activities::identities(&drafts);
             // The checks must see what earlier requests of this step say about the same borrower.
@@ -226,6 +229,7 @@ impl Publisher {
             if pack.affects(&tags) || !pack.activities.is_disjoint(&activities) {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
+
             trustee::replace_repayments(&mut drafts, reader(feeds, work))?;
             routing::route(&mut drafts, reader(feeds, work))?;
             match self.check(&drafts, request.as_ref(), feeds, work)? {
@@ -242,21 +246,25 @@ impl Publisher {
                             continue;
                         }
                     };
+
                     keep_known_cases(&drafts, &part.skipped, feeds, work)?;
                     if part.statements.is_empty() {
                         let result = Ok(skip::answer(&part.skipped, request, work)?);
                         work.published.insert(number, result);
                         continue;
                     }
+
                     part.fan_out(&drafts, feeds, work)?;
                     let cases = seal_cases(&mut part.statements, false, feeds, work)?;
                     seal_notices(&drafts, &part.statements, work)?;
+
                     // A record is held as a whole: what fits into the quota does not share one with what does not.
                     let is_held = part.flags > *left;
                     let is_apart = part.flags > 0 && pack.flag_count > 0 && is_held != pack.is_held;
                     if is_apart || !pack.has_room_for(&part.statements) {
                         self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
                     }
+
                     let own = (feeds.own, work.now);
                     match feeds
                         .own_flags

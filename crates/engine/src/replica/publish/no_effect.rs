@@ -35,6 +35,7 @@ pub(crate) fn without_effect(
     });
     let recalls: Vec<_> = recalls.collect();
     let has_cases = reader.policy().has_cases();
+
     // Of flags with one identity, the last one counts; where cases are told apart, of each case the one
     // that was observed last.
     let mut order: Vec<_> = drafts.iter().enumerate().collect();
@@ -42,13 +43,18 @@ pub(crate) fn without_effect(
         Statement::Flag(flag) if has_cases && flag.case_ref.is_some() => flag.observed_at,
         _ => OBSERVED_WHEN_SIGNED,
     });
+
     let mut last: BTreeMap<(SubjectTag, Reason, Option<&str>), usize> = BTreeMap::new();
     let mut activities: BTreeMap<ActivityIdentity, usize> = BTreeMap::new();
     for (index, draft) in order.into_iter().rev() {
         let found = match &draft.statement {
             // An echo replaces nothing.
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
-                let case = flag.case_ref.as_deref().filter(|_| has_cases);
+                let case = if has_cases {
+                    flag.case_ref.as_deref()
+                } else {
+                    None
+                };
                 let identity = (flag.subject, flag.reason, case);
                 if let Some(other) = last.get(&identity) {
                     Some((AnswerTarget::Other(*other), NoEffect::Repeated, None))
@@ -86,12 +92,14 @@ pub(crate) fn without_effect(
             Statement::Withdraw(withdraw) => withdrawn_in_vain(withdraw, reader)?,
             _ => None,
         };
+
         skipped.extend(found.map(|(about, why, stands)| SkippedStatement {
             index,
             about,
             outcome: StatementOutcome::NoEffect { why, stands },
         }));
     }
+
     skipped.sort_by_key(|it| it.index);
     Ok(skipped)
 }
@@ -137,14 +145,15 @@ fn flag_in_vain(
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
     }
+
     let mut history = reader.history(draft.tags())?;
     let is_new = draft.terms.is_new;
     let case = flag.case_ref.as_deref();
     let replaced = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live());
-    if let Some(live) = replaced
+    let live = replaced
         .iter()
-        .rfind(|it| !recalls.iter().any(|by| it.is_recalled_by(by)))
-    {
+        .rfind(|it| !recalls.iter().any(|by| it.is_recalled_by(by)));
+    if let Some(live) = live {
         let is_over = has_expired
             || reader
                 .policy()
@@ -166,11 +175,13 @@ fn flag_in_vain(
             )));
         }
     }
+
     // The consortium's rules settle an upheld dispute: whoever says that it is new gives a later time.
     let upheld = upheld_later(flag, &history);
     if upheld.is_some() || is_new {
         return Ok(upheld);
     }
+
     if case.is_some() {
         // A cure that found no flag is only under the document that it named.
         let epoch = reader.charters.at(reader.now).pepper_epoch;
@@ -204,17 +215,25 @@ fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
 
 fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerError> {
     let case = flag.case_ref.as_deref();
-    let loan = case.filter(|_| flag.reason == Reason::Overdue);
+    let loan = if flag.reason == Reason::Overdue {
+        case
+    } else {
+        None
+    };
     let row = loan.map_or(Ok(None), |number| history.reader.loan_row(number))?;
+
     // A loan report dates its cure, and needs none if the loan was never flagged.
     let is_reported = row
         .as_ref()
         .and_then(LoanRow::payment)
         .is_some_and(|state| state.status().is_paid() && state.as_of >= flag.observed_at.micros());
-    let repaid = history.repayment(flag.reason, case).filter(|it| {
-        let is_derived = row.as_ref().is_some_and(|row| row.has_derived(it.id));
-        is_reported || (it.position.time >= flag.observed_at && !is_derived)
+    let repaid = history.repayment(flag.reason, case).filter(|repayment| {
+        let is_derived = row
+            .as_ref()
+            .is_some_and(|row| row.has_derived(repayment.id));
+        is_reported || (repayment.position.time >= flag.observed_at && !is_derived)
     });
+
     let Some(repaid) = repaid else {
         let is_erased =
             loan.map_or(Ok(None), |it| history.erased_repayment(it))? >= Some(flag.observed_at);
@@ -224,6 +243,7 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
             None,
         )));
     };
+
     let earlier = history.own_flags(|it| {
         it.flag.reason == flag.reason && it.has_case(case) && it.placed.position < repaid.position
     });

@@ -63,6 +63,7 @@ pub fn preview_recall(
 ) -> Result<RecallPreview, LedgerError> {
     let at = Position::last(member, now);
     let mut limits = LIMITS;
+
     // The search reads the records first, and then the reports whose flags had to wait.
     let (
         RecalledSubjects {
@@ -78,6 +79,7 @@ pub fn preview_recall(
             DELAYS,
         )
     };
+
     if next.is_none() {
         let reader = EvidenceReader {
             ledger,
@@ -91,6 +93,7 @@ pub fn preview_recall(
         }
         next = rest;
     }
+
     let mut preview = RecallPreview {
         next,
         ..RecallPreview::default()
@@ -188,12 +191,14 @@ impl RecallPreview {
             member: at.member,
             now: at.time,
         };
+
         let mut added: Vec<_> = parts.iter().cloned().map(Statement::Recall).collect();
         let standings = explain(&setting, &known.evidence, at.time).flags;
         let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, at.time)
             .iter()
             .map(|it| it.position)
             .collect();
+
         // This member's flags, by reason and case, with what the recall does to each.
         let mut own: BTreeMap<_, Vec<(StatementId, bool)>> = BTreeMap::new();
         let flags = known
@@ -207,30 +212,38 @@ impl RecallPreview {
             if placed.position.member != at.member {
                 continue;
             }
+
             let time = placed.position.time;
             let version = flag.rule_version.as_deref();
             let is_late = recall.to.is_some_and(|to| to <= time)
                 && reader
                     .delay(placed.id)?
                     .is_some_and(|it| it.matches(recall));
-            added.extend(is_late.then_some(late_withdrawal(placed.id, recall)));
+            if is_late {
+                added.push(late_withdrawal(placed.id, recall));
+            }
             let recalled = is_late
                 || parts
                     .iter()
                     .any(|it| recalls(it, time, flag.reason, version));
+
             // A flag and its renewals count once.
             let is_renewed = account.standing == FlagStatus::Replaced
                 && flag.expires_at != Some(flag.observed_at);
             let is_history = history.contains(&placed.position) && !is_renewed;
             self.flags += u64::from(recalled && (!account.standing.has_ended() || is_history));
-            let case = flag
-                .case_ref
-                .as_deref()
-                .filter(|_| policies.at(at.time).has_cases());
+
+            let has_cases = policies.at(at.time).has_cases();
+            let case = if has_cases {
+                flag.case_ref.as_deref()
+            } else {
+                None
+            };
             own.entry((flag.reason, case))
                 .or_default()
                 .push((placed.id, recalled));
         }
+
         let mut is_affected = false;
         for flags in own.values() {
             is_affected |= self.add_case(reader, recall, subject, flags)?;
@@ -385,6 +398,7 @@ fn with_true_easing(
     if is_overwritten || reader.has_recalled(easing)? {
         return Ok(None);
     }
+
     let Some(number) = own_case_number(reader.ledger, id)? else {
         return Ok(None);
     };

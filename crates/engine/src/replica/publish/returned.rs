@@ -51,7 +51,8 @@ impl Returned {
                 let same_case = is_case(known, member, drafted.case_ref.as_deref())
                     && draft.tags().any(|tag| tag == known.subject);
                 let mut known = known.clone();
-                (known.subject, known.observed_at) = (drafted.subject, drafted.observed_at);
+                known.subject = drafted.subject;
+                known.observed_at = drafted.observed_at;
                 known.case_ref.clone_from(&drafted.case_ref);
                 same_case && known == *drafted
             }
@@ -94,7 +95,8 @@ impl ReturnedRecords {
             latest_from,
         };
         work.draft.put(MetaKey::Returned.bytes().to_vec(), &range);
-        (self.range, self.statements) = (Some(range), None);
+        self.range = Some(range);
+        self.statements = None;
     }
 
     /// Answers the requests that were executed before the loss, and returns the others.
@@ -107,6 +109,7 @@ impl ReturnedRecords {
         let Some(range) = self.range else {
             return Ok(requests);
         };
+
         let mut others = Vec::with_capacity(requests.len());
         for asked in requests {
             let is_new = matches!(
@@ -117,6 +120,7 @@ impl ReturnedRecords {
                 others.push(asked);
                 continue;
             }
+
             if self.statements.is_none() {
                 self.statements = Some(read_statements(range, feeds, work)?);
             }
@@ -179,6 +183,7 @@ fn read_statements(
             let Ok(statement) = Statement::decode(statement, NEWEST_RULES, time) else {
                 continue;
             };
+
             let id = statement_id(&record.id(), index);
             let returned = Returned {
                 id,
@@ -189,6 +194,7 @@ fn read_statements(
             statements.entry(mark(salt)).or_default().push(returned);
             count += 1;
         }
+
         if count >= MAX_SEARCHED {
             break;
         }

@@ -33,6 +33,7 @@ fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), 
     let Some(identifier) = identifier.filter(|it| it.all.len() > 1).cloned() else {
         return Ok(());
     };
+
     let history = reader.history(identifier.all.iter().copied())?;
     match &mut draft.statement {
         Statement::Flag(flag) => flag.subject = history.tag_for_flag(&identifier, flag),
@@ -83,10 +84,11 @@ impl History<'_> {
             .activities
             .iter()
             .filter(|rule| rule.kind == kind);
-        let within = rules
-            .map(|rule| rule.within)
-            .max()
-            .filter(|_| self.follows_evidence());
+        let within = if self.follows_evidence() {
+            rules.map(|rule| rule.within).max()
+        } else {
+            None
+        };
         // Ended loans count too: a bounced payment reopens them.
         let is_recent = |on: &TagHistory<'_>| {
             let mut activities = on.known.evidence.activities.iter();

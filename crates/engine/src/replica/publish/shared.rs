@@ -52,23 +52,25 @@ impl EvidenceReader<'_> {
         let Statement::Cure(cure @ Cure { case_ref: None, .. }) = statement else {
             return Ok(None);
         };
+
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
-        let is_lowered_now = |it: &KnownFlag<'_>| {
-            let first = it.on.known.evidence.cures.iter().find(|other| {
+        let is_lowered_now = |candidate: &KnownFlag<'_>| {
+            let first = candidate.on.known.evidence.cures.iter().find(|other| {
                 (other.kind, other.position.member) == (cure.kind, self.member)
-                    && other.position > it.placed.position
+                    && other.position > candidate.placed.position
                     && other.withdrawn_at.is_none()
-                    && (other.case.is_none() || other.case == it.flag.case_ref)
+                    && (other.case.is_none() || other.case == candidate.flag.case_ref)
             });
-            it.is_covered_by(cure) && first.is_some_and(|it| it.position.time == at)
+            candidate.is_covered_by(cure) && first.is_some_and(|it| it.position.time == at)
         };
+
         let on_documents = history.own_flags(|it| it.flag.id_type.is_document());
         let mut cases = BTreeSet::new();
         let mut is_found = false;
         let flags = history.tags.iter().flat_map(TagHistory::flags);
-        for it in flags.filter(|it| !it.flag.id_type.is_document() && is_lowered_now(it)) {
-            let case = if it.is_own() {
-                own_case_number(self.ledger, it.placed.id)?
+        for known in flags.filter(|it| !it.flag.id_type.is_document() && is_lowered_now(it)) {
+            let case = if known.is_own() {
+                own_case_number(self.ledger, known.placed.id)?
             } else {
                 None
             };

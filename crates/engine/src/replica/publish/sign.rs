@@ -124,7 +124,8 @@ impl Publisher {
         let context = std::mem::replace(&mut work.draft.audit_context, context);
         self.sign_batch(batch, Some(record), feeds, work)?;
         self.audit_attestations(work)?;
-        (self.attestations, work.draft.audit_context) = (current, context);
+        self.attestations = current;
+        work.draft.audit_context = context;
         Ok(())
     }
 
@@ -161,6 +162,7 @@ impl Publisher {
                     return Ok(());
                 }
             };
+
             match self.sign(record, &batch, &work.draft.audit_context) {
                 Ok(record) => {
                     // The signer has recorded this one: the next must follow it.
@@ -177,6 +179,7 @@ impl Publisher {
                         &PublishRefused::SignerFailed(why.clone()),
                         work,
                     );
+
                     may_be_signed |= why.may_have_signed();
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
@@ -256,6 +259,7 @@ fn accept_signed(
         let next = head.next(record).expect("it was sealed on this very head");
         let cases = flag_cases(record, &batch.cases);
         let Acceptance { held, day_before } = feeds.accept_record(record, next, cases, work)?;
+
         let ids: Vec<_> = (0..record.header().statements)
             .map(|index| statement_id(&record.id(), index))
             .collect();
@@ -265,6 +269,7 @@ fn accept_signed(
             sequence,
             id: record.id(),
         });
+
         let limits = feeds.charters.limits_at(record.header().time);
         for (index, id) in (0..).zip(ids) {
             let is_activity = Statement::is_activity_bytes(content(record, index));
@@ -282,9 +287,11 @@ fn accept_signed(
             };
             places.push(((id, outcome), record.header()));
         }
+
         work.effects
             .push(Effect::Push(Arc::new(record.signed().encode())));
     }
+
     let mut places = places.into_iter();
     for caller in batch.callers {
         let own: Vec<_> = places.by_ref().take(caller.statements).collect();
@@ -293,6 +300,7 @@ fn accept_signed(
         };
         let time = last.time;
         let sequence = last.sequence;
+
         let written = own.into_iter().map(|(written, _)| written).collect();
         let (statements, outcomes) = merged(written, &caller.skipped);
         let unknown = IdempotencyKey::unknown(caller.request.as_ref());
@@ -305,9 +313,12 @@ fn accept_signed(
             sequence,
             repeated,
         };
-        let request = caller
-            .request
-            .filter(|_| !mutated(Mutant::RequestForgotten));
+
+        let request = if mutated(Mutant::RequestForgotten) {
+            None
+        } else {
+            caller.request
+        };
         remember(request, &published, &mut work.draft);
         work.published.insert(caller.number, Ok(published));
     }

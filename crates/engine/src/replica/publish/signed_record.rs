@@ -85,6 +85,7 @@ fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Plac
         .forks
         .lowest_fork(feeds.own)
         .is_some_and(|fork| fork <= sequence);
+
     if sequence <= own {
         let explained = forked || on_line(ledger, feeds.own, sequence, id)?;
         return Ok(if explained {
@@ -93,6 +94,7 @@ fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Plac
             Place::Replaced
         });
     }
+
     // This node may have left the branch on which it signed the record.
     let left_branch = forked
         && match feeds

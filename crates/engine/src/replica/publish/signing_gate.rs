@@ -101,13 +101,16 @@ impl SigningGate {
             SigningPrecondition::Careful { last_signed: None }
                 | SigningPrecondition::Unconfirmed { .. }
         ) && !mutated(Mutant::OthersNotAsked);
+
         let (last_signed, forced) = match start {
             SigningPrecondition::Unconfirmed { head } => (Some(head), None),
+            SigningPrecondition::Careful { .. } | SigningPrecondition::Resumed { .. }
+                if mutated(Mutant::LastSignedForgotten) =>
+            {
+                (None, None)
+            }
             SigningPrecondition::Careful { last_signed }
-            | SigningPrecondition::Resumed { last_signed } => (
-                last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)),
-                None,
-            ),
+            | SigningPrecondition::Resumed { last_signed } => (last_signed, None),
             SigningPrecondition::Forced {
                 reason,
                 last_signed,
@@ -118,6 +121,7 @@ impl SigningGate {
             None => None,
         };
         Awaited::check(&mut awaited, feeds, ledger)?;
+
         let gate = Self {
             feed: feeds.own,
             last_signed: awaited,
@@ -130,6 +134,7 @@ impl SigningGate {
             waited_micros: 0,
             forced,
         };
+
         if gate.forced.is_none() {
             return Ok(gate);
         }
@@ -321,6 +326,7 @@ impl SigningGate {
             more_groups,
             wait_seconds,
         });
+
         if self.awaits_quorum() {
             let groups = self.tally.silent_groups.clone();
             // It is worth mentioning only if it needs fewer answers than the quorum does.
@@ -332,6 +338,7 @@ impl SigningGate {
                 fallback,
             });
         }
+
         self.awaits_all_members(feeds)
             .then(|| NotSigning::AwaitingAllMembers {
                 members: self.tally.silent_members.clone(),

@@ -41,6 +41,7 @@ impl Publisher {
                 work.published.insert(number, result);
                 continue;
             }
+
             let simulated = |draft: &SaltedDraft| match &draft.statement {
                 Statement::Flag(flag) => settings.simulates(flag.reason),
                 _ => false,
@@ -77,11 +78,13 @@ impl Publisher {
             Ok(CheckedRequest::Repeated(published)) => return Ok(Ok(published)),
             Err(refused) => return Ok(Err(refused)),
         };
+
         let mut ids = Vec::with_capacity(drafts.len());
         for (draft, (salt, bytes)) in drafts.iter().zip(salted) {
             let Statement::Flag(flag) = &draft.statement else {
                 continue;
             };
+
             let id = simulated_id(&salt, &bytes);
             let key = flag.subject.0.to_vec();
             let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
@@ -104,6 +107,7 @@ impl Publisher {
             if kept.len() > MAX_SIMULATED_FLAGS {
                 kept.remove(0);
             }
+
             work.draft.put(key, &local);
             work.draft
                 .put_subject(Column::Simulated, id.0.to_vec(), flag.subject);

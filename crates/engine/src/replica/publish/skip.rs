@@ -52,6 +52,7 @@ impl WrittenPart {
     ) -> Result<Result<Self, PublishRefused>, LedgerError> {
         let mut skipped = without_effect(drafts, reader(feeds, work))?;
         let is_flag = |index: usize| matches!(drafts[index].statement, Statement::Flag(_));
+
         if drafts.iter().any(|draft| draft.terms.within_quota) {
             let is_written = |index: &usize| skipped.iter().all(|it| it.index != *index);
             let flags = (0..drafts.len())
@@ -62,6 +63,7 @@ impl WrittenPart {
                 .unwrap_or(usize::MAX)
                 .min(fitting.len());
             let over = fitting.split_off(fits);
+
             let pending = room.pending + fits as u64;
             let room_for = |flags: u64| feeds.room_at(work.now, (pending, flags));
             if over.len() == drafts.len() {
@@ -78,6 +80,7 @@ impl WrittenPart {
             }));
             skipped.sort_by_key(|it| it.index);
         }
+
         let mut places = skipped.iter().map(|it| it.index).peekable();
         let mut part = Self {
             statements: Vec::new(),
@@ -106,9 +109,13 @@ impl WrittenPart {
                 .skipped
                 .binary_search_by_key(&index, |it| it.index)
                 .is_err();
-            let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else {
+            if !is_written {
+                continue;
+            }
+            let Some(mut seed) = draft.seed.clone() else {
                 continue;
             };
+
             let fan_out = FanOut::of(draft, reader(feeds, work))?;
             fan_out.store(work)?;
             for statement in fan_out.statements {
@@ -142,9 +149,11 @@ pub(crate) fn answer(
         if let Some(target) = target(&work.draft, *id)?
             && target.position.sequence > sequence
         {
-            (time, sequence) = (target.position.time, target.position.sequence);
+            time = target.position.time;
+            sequence = target.position.sequence;
         }
     }
+
     let unknown = IdempotencyKey::unknown(request.as_ref());
     let repeated = Repeated::No;
     let published = Published {
@@ -185,6 +194,7 @@ pub(crate) fn merged(
         statements.push(id);
         outcomes.push(outcome);
     }
+
     for SkippedStatement { index, about, .. } in skipped {
         if let AnswerTarget::Other(other) = about {
             statements[*index] = statements[*other];

@@ -70,6 +70,7 @@ pub(super) fn replace_repayments(
     if !reader.is_trustee() {
         return Ok(());
     }
+
     let mut further = Vec::new();
     for draft in drafts
         .iter_mut()
@@ -82,6 +83,7 @@ pub(super) fn replace_repayments(
             continue;
         };
         draft.statement = first;
+
         // The copies are made here, and a draft without a seed gets no more.
         let mut seed = draft.seed.take();
         for statement in withdrawals {

@@ -132,6 +132,7 @@ impl SigningBatch {
             salt: salt.to_vec(),
             sealed: sealed.clone(),
         };
+
         let kept = StoredBatch {
             callers: self
                 .callers
@@ -250,6 +251,7 @@ impl Publisher {
             cases,
             context,
         } = StoredBatch::decode(kept).ok()?;
+
         let consortium = feeds.charters.consortium();
         let key = self.signer.public();
         let mut records: Vec<VerifiedRecord> = Vec::with_capacity(sealed.len());
@@ -258,6 +260,7 @@ impl Publisher {
             head = head.next(&record).ok()?;
             records.push(record);
         }
+
         let SignedRecord { header, body, .. } = SignedRecord::decode(&record).ok()?;
         let record = UnsignedRecord::from_parts(header, body).ok()?;
         let next = record.header();
@@ -266,6 +269,7 @@ impl Publisher {
             return None;
         }
         let rest = rest.into_iter().map(read_body).collect::<Option<_>>()?;
+
         let mut callers_of_batch = Vec::new();
         let mut attestations = Vec::new();
         // These callers are gone: use numbers that no new request gets.
@@ -292,6 +296,7 @@ impl Publisher {
                     .collect(),
             });
         }
+
         let cases = cases
             .into_iter()
             .filter_map(|it| Some((it.salt.try_into().ok()?, it.sealed)));

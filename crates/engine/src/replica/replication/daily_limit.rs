@@ -51,6 +51,7 @@ impl FlagsToday {
         if self.is_unlimited || is_restore {
             return Ok(Ok(()));
         }
+
         let mut requested = PendingFlags::new();
         for (index, draft) in drafts.iter().enumerate() {
             let Statement::Flag(flag) = &draft.statement else {
@@ -64,6 +65,7 @@ impl FlagsToday {
             }
             *more += 1;
         }
+
         for (subject, more) in requested {
             *pending.entry(subject).or_default() += more;
         }
@@ -78,7 +80,8 @@ impl FlagsToday {
     ) -> Result<u64, LedgerError> {
         let day = day_of(now);
         if day != self.day {
-            (self.day, self.counts) = (day, BTreeMap::new());
+            self.day = day;
+            self.counts = BTreeMap::new();
         }
         if let Some(count) = self.counts.get(&subject) {
             return Ok(*count);

@@ -60,7 +60,9 @@ impl Loss {
             ..LossRow::default()
         });
         if !loss.degrades {
-            (loss.degrades, loss.is_store_intact, loss.journaled) = (true, false, false);
+            loss.degrades = true;
+            loss.is_store_intact = false;
+            loss.journaled = false;
         }
         self.journal(work);
     }
@@ -81,6 +83,7 @@ impl Loss {
             let Some(first) = records.first() else {
                 continue;
             };
+
             let since = Some(first.time.micros());
             let until = heads.get(feed).and_then(|head| head.time).map(Time::micros);
             let intact = LossRow {
@@ -90,13 +93,16 @@ impl Loss {
                 ..LossRow::default()
             };
             let loss = self.0.get_or_insert(intact);
+
             // An earlier loss's unknown start or end stays unknown.
             loss.since = loss.since.min(since);
             loss.committed_at = loss.committed_at.and(loss.committed_at.max(until));
             loss.records += records.len() as u64;
             loss.voided_records += records.len() as u64;
-            (loss.found_at, loss.journaled) = (work.now.micros(), false);
+            loss.found_at = work.now.micros();
+            loss.journaled = false;
         }
+
         self.journal(work);
         Ok(())
     }

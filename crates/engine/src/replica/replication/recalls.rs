@@ -94,14 +94,14 @@ pub(crate) fn run_recall(
     let Statement::Recall(recall) = row.placed()?.statement else {
         return Ok(None);
     };
+
     let found = recalled_subjects((&recall, row.position), from, limits, charters, &work.draft)?;
     for subject in found.subjects {
         add_evidence(subject, &row, work)?;
         work.touched.insert(subject);
-        for flag in evidence_of(&work.draft, subject)?
-            .unwrap_or_default()
-            .statements
-        {
+
+        let evidence = evidence_of(&work.draft, subject)?.unwrap_or_default();
+        for flag in evidence.statements {
             let is_own = flag.position.member == row.position.member;
             if is_own && work.draft.row::<ErasureRow>(flag.id.as_bytes())?.is_some() {
                 // What was wrong may be erased at once.

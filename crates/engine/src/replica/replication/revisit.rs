@@ -230,6 +230,7 @@ fn revisit_statement(
         }
         Statement::Seen(_) => Vec::new(),
     };
+
     for subject in subjects {
         work.revisit(subject);
     }

@@ -83,6 +83,7 @@ impl Feeds {
             // Storing the proof resolved the fork.
             return Ok(());
         }
+
         let mut outcome =
             self.forks
                 .resolve(feed, branches, (&self.charters, head), &work.draft)?;
@@ -93,6 +94,7 @@ impl Feeds {
             self.gossip.request_pull_check();
         }
         self.forks.wanted.set(feed, outcome.missing);
+
         if let Some(head) = outcome.switch_to
             && self.switch_branch(feed, head, work)?
         {
@@ -141,6 +143,7 @@ impl Feeds {
         {
             return Ok(());
         }
+
         let mut late = false;
         for head in &seen.heads {
             if self.charters.feed(head.feed).is_none() || head.feed.member == source.member {
@@ -158,6 +161,7 @@ impl Feeds {
                 self.update_finality(head.feed, work)?;
             }
         }
+
         // The statement arrived late, as missing content: which heads are the feed's latest depends
         // on the order, so read them all again.
         if late {
@@ -224,12 +228,14 @@ impl Feeds {
         if !self.forks.wanted.wants_any(feed) || links.parent(feed, place).is_some() {
             return Ok(());
         }
+
         // A member that forked its feed can sign any number of such records, but it cannot make
         // other members name them.
         let is_wanted = self.forks.wanted.wants(feed, place);
         if !is_wanted && links.count(feed) >= MAX_BRANCH_RECORDS {
             return Ok(());
         }
+
         self.forks.links.insert(place, header, feed);
         work.counters.arrivals += 1;
         let arrival = work.counters.arrivals;
@@ -242,6 +248,7 @@ impl Feeds {
         work.draft.put(number_key(arrival), &row);
         work.draft
             .put(branch_key(feed, place.0, place.1), &BranchRow { arrival });
+
         // Any other record only leads to one that has not arrived yet.
         if is_wanted {
             self.update_finality(feed, work)
@@ -305,6 +312,7 @@ impl Feeds {
         let Some((branch_start, _)) = steps.last().copied() else {
             return Ok(false);
         };
+
         let base = head_at(&work.draft, feed, branch_start - 1)?;
         let mut records = Vec::with_capacity(steps.len());
         let mut head = base.clone();
@@ -323,6 +331,7 @@ impl Feeds {
             head = next;
             records.push(record);
         }
+
         let old = self.heads.sequence(feed);
         self.forks.switching = Some(feed);
         self.leave_range(feed, branch_start, old, work)?;
@@ -335,6 +344,7 @@ impl Feeds {
                 sequence: branch_start,
             });
         }
+
         for record in &records {
             let head = self
                 .heads
@@ -343,6 +353,7 @@ impl Feeds {
                 .expect("the whole chain was checked above");
             self.accept_record(record, head, Vec::new(), work)?;
         }
+
         self.gossip.announce_by(work.now);
         self.forks.switching = None;
         self.gossip.restart_searches(feed, work)?;
@@ -369,6 +380,7 @@ impl Feeds {
             };
             let record = row.verified()?;
             self.retract_statements(index.arrival, &record, work)?;
+
             work.draft.remove(Column::Index, key);
             let branch = BranchRow {
                 arrival: index.arrival,

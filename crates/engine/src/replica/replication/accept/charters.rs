@@ -120,11 +120,10 @@ impl Feeds {
         if named.known != own.known && named.version <= own.version {
             // With the same version in force, it may lack a rival of that one or of the next.
             let next = own.version.min(named.version.saturating_add(1));
-            let branch = self
-                .charters
-                .last_branching()
-                .filter(|_| !self.is_only_behind(named));
-            let version = branch.map_or(next, |branch| branch.min(next));
+            let version = match self.charters.last_branching() {
+                Some(branch) if !self.is_only_behind(named) => branch.min(next),
+                _ => next,
+            };
             work.effects
                 .push(Effect::OfferCharters { to: peer, version });
         }
@@ -144,6 +143,7 @@ impl Feeds {
                     // This node is behind, not the peer at fault.
                     continue;
                 }
+
                 self.gossip.count_refusal(from);
                 let code = error.code();
                 let detail = error.to_string();

@@ -21,6 +21,7 @@ impl Feeds {
                 set_back: false,
             };
         }
+
         let is_connected = self.gossip.is_connected();
         let was_set = self.clock.note_clock(clock, is_connected);
         if was_set || ticks {
@@ -36,6 +37,7 @@ impl Feeds {
             // Peers answer with what their clocks show.
             self.gossip.announce_by(self.clock.status.time(clock));
         }
+
         let check = &mut self.clock;
         let now = check.status.time(clock);
         let set_back = now.plus(MAX_SET_BACK) < check.reached;
@@ -90,6 +92,7 @@ impl Feeds {
             .filter(|group| Some(*group) != own_group);
         let other_groups = others.count();
         self.clock.other_groups = other_groups;
+
         let untimed = self
             .clock
             .untimed
@@ -97,6 +100,7 @@ impl Feeds {
             .filter_map(|peer| charter.group_of(*peer));
         let untimed: BTreeSet<_> = untimed.filter(|group| Some(*group) != own_group).collect();
         self.clock.untimed_groups = untimed.len();
+
         let mut compared: BTreeMap<&str, ClockSample> = BTreeMap::new();
         for (member, samples) in &self.clock.peers {
             let group = charter
@@ -110,6 +114,7 @@ impl Feeds {
             }
         }
         let compared = compared.into_values().collect();
+
         // Once it is found wrong, it has to be as good as the charter asks for.
         let margin = if self.clock.status.state.is_wrong() {
             Span::ZERO
@@ -118,6 +123,7 @@ impl Feeds {
         };
         let limit = charter.limits.max_clock_skew.micros() + margin.micros();
         let limit = Span::from_micros(limit).unwrap_or(Span::MAX);
+
         let needed = ClockEvidence::needed(other_groups);
         ClockEvidence {
             clock,

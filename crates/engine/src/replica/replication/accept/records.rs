@@ -43,6 +43,7 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         self.gossip.note_alive(from, work.now);
+
         let mut new = 0;
         let mut stale = 0;
         for record in records {
@@ -66,6 +67,7 @@ impl Feeds {
                 }
             }
         }
+
         if new + stale > 0 {
             work.effects.push(Effect::RatePeer {
                 peer: from,
@@ -90,6 +92,7 @@ impl Feeds {
             // follow itself.
             self.gossip.raise_claim(from, feed, sequence, record.id());
         }
+
         match self.heads.state(feed).next(&record) {
             Ok(_) if self.must_defer(&record, work.now) => self.defer(from, record, work),
             Ok(head) => {
@@ -117,18 +120,19 @@ impl Feeds {
                 Ok(RecordOutcome::Deferred)
             }
             Err(error) => {
-                if matches!(error, ChainError::Gap { .. }) {
+                let is_gap = matches!(error, ChainError::Gap { .. });
+                if is_gap {
                     // The sender has the records that are missing before it.
                     self.gossip.note_ahead(from, feed, work.now);
                 }
+
                 let other_branch =
                     matches!(error, ChainError::WrongPrevious | ChainError::WrongFeedRoot);
-                if self.forks.wanted.wants_any(feed)
-                    && (other_branch || matches!(error, ChainError::Gap { .. }))
-                {
+                if self.forks.wanted.wants_any(feed) && (other_branch || is_gap) {
                     self.store_branch_record(&record, work)?;
                     return Ok(RecordOutcome::Deferred);
                 }
+
                 if other_branch {
                     // The sender follows another branch: its record at this node's head differs.
                     self.gossip
@@ -260,6 +264,7 @@ impl Feeds {
                 .unwrap_or_default()
                 .cases;
         }
+
         let held = self.volumes.hold(&self.charters, record);
         if held {
             super::held::note_held(header, work);
@@ -268,6 +273,7 @@ impl Feeds {
                 sequence: header.sequence,
             });
         }
+
         work.counters.arrivals += 1;
         work.counters.statements += u64::from(header.statements);
         let arrival = work.counters.arrivals;
@@ -285,6 +291,7 @@ impl Feeds {
             cases,
         };
         work.draft.put(number_key(arrival), &row);
+
         let id = record.id().0.to_vec();
         let index = IndexRow {
             arrival,
@@ -293,6 +300,7 @@ impl Feeds {
             flags: header.flags,
         };
         work.draft.put(index_key(feed, header.sequence), &index);
+
         self.heads.set(feed, head);
         self.put_head(feed, work);
         self.gossip.head_moved(feed, work.now);
@@ -300,6 +308,7 @@ impl Feeds {
             .head_history
             .head_reached(feed, header.sequence, work.now);
         self.gossip.note_late(header, work);
+
         self.note_holes(arrival, record, work);
         self.note_unmoved(record, work)?;
         let all: Vec<u32> = (0..header.statements).collect();
@@ -312,6 +321,7 @@ impl Feeds {
             &all,
             work,
         )?;
+
         if self.forks.was_awaited(feed, header.sequence) {
             self.update_finality(feed, work)?;
         }
@@ -336,6 +346,7 @@ impl Feeds {
             self.gossip.note_same_record(from, feed, sequence);
             return self.fill_holes(record, from, work);
         }
+
         let Some(row) = record_at(&work.draft, feed, sequence)? else {
             return Ok(());
         };
@@ -344,6 +355,7 @@ impl Feeds {
         let point = ForkPoint::proven_by(&proof);
         self.gossip
             .note_other_branch(from, feed, sequence, point, work.now);
+
         // Once the feed is known to be forked, only a proof of the exact place of another fork is
         // news.
         if point == ForkPoint::Here || self.forks.lowest_fork(feed).is_none() {
@@ -403,6 +415,7 @@ impl Feeds {
         if holes.is_empty() {
             return Ok(());
         }
+
         let indexes = holes.iter().filter_map(|key| Some(hole_of_key(key)?.2));
         let (filled, lacking): (Vec<u32>, Vec<u32>) = indexes.partition(|index| {
             matches!(
@@ -410,6 +423,7 @@ impl Feeds {
                 Some(Entry::Kept { .. })
             )
         });
+
         if !lacking.is_empty()
             && self
                 .content
@@ -420,6 +434,7 @@ impl Feeds {
         if filled.is_empty() {
             return Ok(());
         }
+
         self.content.delivered(from, work.now);
         let Some(mut row) = record_at(&work.draft, feed, sequence)? else {
             return Ok(());
@@ -434,6 +449,7 @@ impl Feeds {
         let Some(arrival) = replace_log_row(feed, sequence, &row, work)? else {
             return Ok(());
         };
+
         // As if they arrived only now: statements that refer to them are waiting.
         self.apply_statements(
             &LoggedRecord {

@@ -25,10 +25,12 @@ impl Feeds {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let rules = self.charters.rules_at(record.header().time);
+
         self.content.forget_feed(feed);
         for key in holes_of(feed, sequence, &work.draft)? {
             close_hole(key, work);
         }
+
         for (index, id, decoded) in record.statements(rules) {
             work.draft
                 .remove(Column::Targets, target_key(id, arrival, index));

@@ -64,11 +64,13 @@ impl Feeds {
         let charters = self.charters.clone();
         let rules = charters.rules_at(record.header().time);
         let member = charters.newest().members.get(&feed.member);
+
         // A member with one feed cannot recall a flag before it raises it. With several feeds, the recall
         // may arrive first; and the flag's content may have been missing until now.
         let several_feeds = member.is_some_and(|member| member.feeds.len() > 1)
             && !mutated(Mutant::LateFlagNotRecalled);
         let after_recalls = several_feeds || sequence < self.heads.sequence(feed);
+
         let mut urgency = Urgency::Never;
         let statements = record.statements(rules);
         let statements: Vec<_> = statements
@@ -79,6 +81,7 @@ impl Feeds {
             .filter_map(|(.., it)| it.as_ref().ok()?.subject());
         work.draft
             .prefetch(Column::Evidence, &subjects.collect::<Vec<_>>())?;
+
         // An id depends on its record's hash, so no statement of this record changes these rows.
         let ids: Vec<&[u8]> = statements
             .iter()
@@ -86,6 +89,7 @@ impl Feeds {
             .collect();
         let awaited = work.draft.get_many(Column::Awaited, &ids)?;
         let erasures = work.draft.get_many(Column::Erasures, &ids)?;
+
         for ((index, id, decoded), (awaited, erasure)) in statements
             .into_iter()
             .zip(awaited.into_iter().zip(erasures))
@@ -105,6 +109,7 @@ impl Feeds {
                     continue;
                 }
             };
+
             let position = record.position(index);
             let bytes = record.signed().body[index as usize]
                 .statement()
@@ -132,6 +137,7 @@ impl Feeds {
                 }
                 _ => apply_statement(&statement, &accepted, &charters, work)?,
             };
+
             if feed == self.own
                 && let Statement::Flag(flag) = &statement
             {
@@ -144,6 +150,7 @@ impl Feeds {
                 update_erased(id, &charters, work)?;
                 self.erasures.request_check();
             }
+
             let kind = statement.kind();
             urgency = urgency.max(Urgency::of(&statement));
             if matches!(statement, Statement::Activity(_)) {
@@ -160,6 +167,7 @@ impl Feeds {
                 place,
             });
         }
+
         if feed.member != self.own.member {
             self.forks.schedule.note(feed, urgency, work.now);
         }
@@ -196,6 +204,7 @@ fn apply_statement(
     match statement {
         Statement::Flag(flag) => {
             add_target(flag.subject, accepted, work)?;
+
             let version = flag.rule_version.as_deref();
             let recalls = if accepted.after_recalls {
                 later_recalls(accepted, work)?
@@ -214,6 +223,7 @@ fn apply_statement(
                     add_evidence(flag.subject, &row, work)?;
                 }
             }
+
             if accepted.row.held {
                 let from = index_key(accepted.feed, accepted.position.sequence);
                 let to = index_key(accepted.feed, accepted.position.sequence + 1);
@@ -240,11 +250,10 @@ fn apply_statement(
         }
         Statement::Withdraw(withdraw) => {
             let named = add_reference(withdraw.statement, accepted, work)?;
-            if work
+            let erasure = work
                 .draft
-                .row::<ErasureRow>(withdraw.statement.as_bytes())?
-                .is_some()
-            {
+                .row::<ErasureRow>(withdraw.statement.as_bytes())?;
+            if erasure.is_some() {
                 // What was wrong may be erased at once.
                 update_erased(withdraw.statement, charters, work)?;
             }
@@ -315,6 +324,7 @@ fn add_target(
     let Some(awaited) = accepted.awaited else {
         return Ok(());
     };
+
     work.draft.remove(Column::Awaited, accepted.id.0.to_vec());
     for row in AwaitedRow::decode(awaited)?.by {
         // A dispute that waited for it now has a subject.
@@ -360,7 +370,10 @@ fn add_reference(
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
 ) -> Result<Named, LedgerError> {
-    work.contested.extend(work.uses_counter.then_some(named));
+    if work.uses_counter {
+        work.contested.insert(named);
+    }
+
     let target = target(&work.draft, named)?;
     match target.as_ref().map(|target| (target.kind, target.subject)) {
         Some((TargetKind::Flag | TargetKind::Cure, Some(subject))) => {

@@ -113,9 +113,10 @@ impl Volumes {
         feed: FeedId,
         now: Time,
     ) -> Option<QuotaUse> {
-        let (quota, allowance) = charters
-            .quota_at(feed, now)
-            .filter(|_| !self.ignores_quota)?;
+        if self.ignores_quota {
+            return None;
+        }
+        let (quota, allowance) = charters.quota_at(feed, now)?;
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
         let used = crate::breaker::used((quota, allowance), window, now);
@@ -149,9 +150,11 @@ impl Volumes {
         let Some(keep) = charters.longest_reach(feed) else {
             return false;
         };
-        let quota = charters
-            .quota_at(feed, header.time)
-            .filter(|_| !self.ignores_quota);
+        let quota = if self.ignores_quota {
+            None
+        } else {
+            charters.quota_at(feed, header.time)
+        };
         let window = self.windows.entry(feed).or_default();
         let flags = u64::from(header.flags);
         let Some(quota) = quota else {

@@ -145,17 +145,20 @@ impl ContentSearch {
         if self.count == 0 {
             return Ok(());
         }
+
         let now = work.now;
         let interval = self
             .interval
             .filter(|(at, _)| !has_passed(*at, CONTENT_PULL_INTERVAL, now));
         let (began, mut pages) = interval.unwrap_or((now, 0));
+
         let mut peers: Vec<MemberId> = gossip.connected().collect();
         if mutated(Mutant::OnlyOnePeerAsked) {
             peers.truncate(1);
         }
         let served = peers.partition_point(|peer| Some(*peer) <= self.last_served);
         peers.rotate_left(served);
+
         for peer in peers {
             let scan = self.scans.entry(peer).or_default();
             if !scan.wants_page(self.generation, gossip.can_pull(peer, now), now)
@@ -169,9 +172,11 @@ impl ContentSearch {
             let Some(scan) = self.scans.get_mut(&peer) else {
                 continue;
             };
+
             self.tickets += 1;
             let ticket = self.tickets;
-            (pages, self.last_served) = (pages + 1, Some(peer));
+            pages += 1;
+            self.last_served = Some(peer);
             if let Some(ranges) = scan.next_page(ticket, &end, heads, work)? {
                 gossip.content_pull_began(peer);
                 work.effects.push(Effect::PullContent {
@@ -181,6 +186,7 @@ impl ContentSearch {
                 });
             }
         }
+
         self.interval = Some((began, pages));
         Ok(())
     }
@@ -239,22 +245,24 @@ impl ContentSearch {
     }
 
     pub(crate) fn progress(&self, gossip: &Gossip, now: Time) -> ContentProgress {
-        let peers = gossip
-            .connected()
-            .take_while(|_| self.count > 0)
-            .map(|member| {
-                let scan = self.scans.get(&member);
-                let answered = scan.map_or(0, |it| it.answered);
-                PeerProgress {
-                    member,
-                    answered,
-                    is_stalled: scan.is_some_and(|it| it.is_stalled(now)),
-                }
-            });
+        let progress_of = |member| {
+            let scan = self.scans.get(&member);
+            let answered = scan.map_or(0, |it| it.answered);
+            PeerProgress {
+                member,
+                answered,
+                is_stalled: scan.is_some_and(|it| it.is_stalled(now)),
+            }
+        };
+        let peers = if self.count > 0 {
+            gossip.connected().map(progress_of).collect()
+        } else {
+            Vec::new()
+        };
         ContentProgress {
             missing: self.count,
             generation: self.generation,
-            peers: peers.collect(),
+            peers,
         }
     }
 }

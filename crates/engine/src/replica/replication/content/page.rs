@@ -35,12 +35,11 @@ impl Page {
             let Some((feed, sequence, index)) = hole_of_key(&key) else {
                 continue;
             };
-            if skipped
-                .and_then(|it| it.get(&feed))
-                .is_some_and(|through| sequence <= *through)
-            {
+            let through = skipped.and_then(|it| it.get(&feed));
+            if through.is_some_and(|through| sequence <= *through) {
                 continue;
             }
+
             let is_full =
                 ranges.len() >= work.limits.pull_ranges && !mutated(Mutant::RangesWithoutLimit);
             match ranges.last_mut() {
@@ -65,6 +64,7 @@ impl Page {
                 }
             }
         }
+
         let requested = ranges.into_iter().map(|(range, statements)| {
             let last = work
                 .draft
@@ -96,6 +96,7 @@ fn read_rows(
             Ok(Vec::new())
         }
     };
+
     let mut from = from.to_vec();
     // What is skipped can be most of a feed, so it is not even read.
     while let Some(skipped) = skipped
@@ -105,14 +106,18 @@ fn read_rows(
     {
         from = index_key(feed, through + 1);
     }
+
     let mut rows = read(&from, end, work.limits.pull_statements)?;
-    let last = rows
-        .last()
-        .filter(|_| rows.len() == work.limits.pull_statements);
+    if rows.len() != work.limits.pull_statements {
+        return Ok((rows, end.to_vec()));
+    }
+    let last = rows.last();
     let Some((key, (feed, sequence, _))) = last.and_then(|(key, _)| Some((key, hole_of_key(key)?)))
     else {
         return Ok((rows, end.to_vec()));
     };
+
+    // A page must not end within a record, because the next page starts at the next record.
     let after = index_key(feed, sequence + 1);
     rows.extend(read(&[&key[..], &[0]].concat(), &after, usize::MAX)?);
     Ok((rows, after))

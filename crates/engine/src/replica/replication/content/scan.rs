@@ -117,7 +117,10 @@ impl PeerScan {
 
     /// The keys of the page that other peers leave to this one for now.
     pub(super) fn claimed_page(&self, now: Time) -> Option<(&[u8], &[u8])> {
-        let request = self.request.as_ref().filter(|_| !self.has_failed)?;
+        if self.has_failed {
+            return None;
+        }
+        let request = self.request.as_ref()?;
         let (first, after) = &request.keys;
         (!has_passed(request.asked_at, request.turn, now)).then_some((first, after))
     }
@@ -133,6 +136,7 @@ impl PeerScan {
         let Some(pass) = &mut self.pass else {
             return Ok(None);
         };
+
         let skipped = (!pass.is_full).then_some(&self.answered_through);
         let Page { ranges, mut after } =
             Page::read((&pass.next, end), skipped, self.can_confirm, work)?;
@@ -153,6 +157,7 @@ impl PeerScan {
             self.advance(after, work.now);
             return Ok(None);
         }
+
         let statements = ranges
             .iter()
             .flat_map(|it| &it.missing)
@@ -162,6 +167,7 @@ impl PeerScan {
         let turn = Span::from_micros(turn)
             .unwrap_or(Span::MAX)
             .clamp(*TURN.start(), *TURN.end());
+
         let spans = ranges
             .iter()
             .map(|it| (it.range.feed, it.range.first..=it.range.last));
@@ -180,14 +186,16 @@ impl PeerScan {
 
     /// A pull over the previous connection may never end, and the peer may now run another release.
     pub(super) fn reconnected(&mut self) {
-        (self.request, self.can_confirm) = (None, false);
+        self.request = None;
+        self.can_confirm = false;
     }
 
     /// A long answer is not overdue while content arrives.
     pub(super) fn delivered(&mut self, now: Time) {
         let is_excused = |pass: &Pass| !has_passed(pass.began_at, EXCUSED_FOR, now);
         if self.request.is_some() && self.pass.as_ref().is_some_and(is_excused) {
-            (self.waiting_since, self.has_failed) = (Some(now), false);
+            self.waiting_since = Some(now);
+            self.has_failed = false;
         }
     }
 
@@ -238,8 +246,10 @@ impl PeerScan {
         }
         let (least, most) = FULL_PASS_AFTER.into_inner();
         if pass.is_full {
-            let again = self.full_pass.filter(|_| self.answered == pass.generation);
-            let pause = again.map_or(least, |(_, pause)| times(pause, 2).min(most));
+            let pause = match self.full_pass {
+                Some((_, pause)) if self.answered == pass.generation => times(pause, 2).min(most),
+                _ => least,
+            };
             self.full_pass = Some((now, pause.max(times(PAUSE_PER_PAGE, pass.pages))));
         }
         self.answered = pass.generation;
@@ -251,10 +261,13 @@ impl PeerScan {
         self.confirmed_through.remove(&feed);
         self.answered_through.remove(&feed);
         if let Some(pass) = &mut self.pass {
-            (pass.next, pass.unconfirmed, pass.head) = (Vec::new(), None, None);
+            pass.next = Vec::new();
+            pass.unconfirmed = None;
+            pass.head = None;
         }
         if let Some(request) = &mut self.request {
-            (request.keys, request.ranges) = Default::default();
+            request.keys = (Vec::new(), Vec::new());
+            request.ranges = Vec::new();
         }
     }
 

@@ -55,6 +55,7 @@ impl ContentSearch {
         let confirmations = self.confirmations(feed, charters);
         let from = index_key(feed, *sequences.start());
         let to = index_key(feed, sequences.end() + 1);
+
         let mut has_closed = false;
         let mut current = None;
         for (key, value) in work.draft.range(Column::Holes, &from, &to, usize::MAX)? {
@@ -65,6 +66,7 @@ impl ContentSearch {
             if !witnesses.are_majority() {
                 continue;
             }
+
             if current.is_none_or(|(of, _)| of != sequence) {
                 current = id_and_time(feed, sequence, &work.draft)?.map(|it| (sequence, it));
             }
@@ -98,6 +100,7 @@ impl ContentSearch {
             .group_of(from)
             .filter(|it| confirmations.0.contains_key(it));
         let Some(group) = group else { return Ok(false) };
+
         let mut has_closed = false;
         for &index in indexes {
             let hole = Hole {
@@ -110,8 +113,11 @@ impl ContentSearch {
             let Some(mut row) = work.draft.row::<MissingContentRow>(&key)? else {
                 continue;
             };
+
             let is_new = !row.missed_by.iter().any(|known| known == group);
-            row.missed_by.extend(is_new.then(|| group.to_owned()));
+            if is_new {
+                row.missed_by.push(group.to_owned());
+            }
             if hole.close_if_destroyed(confirmations.witnesses(sequence, &row), charters, work)? {
                 has_closed = true;
             } else if is_new && hole.may_be_destroyed(charters, work)? {

@@ -125,7 +125,8 @@ impl StoredChecks {
     pub(super) fn expire(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let now = work.horizon();
         if !self.is_expiring() && self.day.replace(day_of(now)) != Some(day_of(now)) {
-            (self.next_tag, self.next_summary) = (Some(Vec::new()), Some(LOAN_CHECKS.to_vec()));
+            self.next_tag = Some(Vec::new());
+            self.next_summary = Some(LOAN_CHECKS.to_vec());
             self.deleted.retain(|_, at| now < at.plus(DELETED_KEPT));
         }
         self.expire_summaries(work)?;
@@ -184,20 +185,22 @@ pub(crate) fn forget_checks(
         let mut summaries = LoanCheckRow::under(&work.draft, &subject.0)?;
         rows.retain(|it| it.summary.at <= until.micros());
         summaries.retain(|it| it.check.summary.at <= until.micros());
+
         for row in rows.iter().filter(|it| it.is_drawdown()) {
             let is_named = CheckRow::loan_id(&row.subject, &row.case_ref) == *id;
             if is_named && !is_reported(&row.case_ref, *subject, work)? {
                 destroy(row.key(), work);
             }
         }
+
         let mut all = rows.iter().chain(summaries.iter().map(|it| &it.check));
         let Some(named) = all.find(|it| it.application == id.0) else {
             continue;
         };
         work.rematch.insert(&subject.0);
         let unrecorded = CheckRow::unrecorded_id(&named.case_ref);
-        let is_deleted = |it: &CheckRow| {
-            it.application == id.0 || (!named.is_drawdown() && it.application == unrecorded.0)
+        let is_deleted = |row: &CheckRow| {
+            row.application == id.0 || (!named.is_drawdown() && row.application == unrecorded.0)
         };
         for row in rows.iter().filter(|it| is_deleted(it)) {
             destroy(row.key(), work);

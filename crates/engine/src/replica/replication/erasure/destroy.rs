@@ -32,6 +32,7 @@ pub(super) fn destroy(
     let position = target.position;
     let sequence = position.sequence;
     let index = work.draft.row::<IndexRow>(&index_key(feed, sequence))?;
+
     // The record's log row, and any earlier rows of it, from before this node switched branches.
     let mut arrival = index.map_or(0, |index| index.arrival);
     while let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? {
@@ -44,6 +45,7 @@ pub(super) fn destroy(
                 salt: *salt,
             });
         }
+
         record.erase(position.index);
         if let Some(case) = row.cases.get_mut(position.index as usize) {
             case.clear();
@@ -51,6 +53,7 @@ pub(super) fn destroy(
         row.record = record.signed().encode();
         work.draft.put(number_key(arrival), &row);
         purge(Column::Log, &number_key(arrival), work);
+
         let place = LogPlace {
             arrival,
             index: position.index,
@@ -60,6 +63,7 @@ pub(super) fn destroy(
         }
         arrival = row.earlier;
     }
+
     if !matches!(target.kind, TargetKind::Flag | TargetKind::Cure) {
         // It may be a dispute, whose target row has the subject.
         purge(Column::Targets, &target.key, work);
@@ -68,6 +72,7 @@ pub(super) fn destroy(
         remove_existing(Column::DisputeDays, dispute_day_key(position), work)?;
     }
     close_any_hole(hole_key(feed, sequence, position.index), work)?;
+
     if let Some(subject) = target.subject {
         purge(Column::Evidence, subject.as_bytes(), work);
         work.draft.remove_evidence(subject, (position, id))?;
@@ -76,6 +81,7 @@ pub(super) fn destroy(
             work.touched.insert(subject);
         }
     }
+
     // Statements that refer to it need not wait any more. It may itself have waited, under another id.
     remove_existing(Column::Awaited, id.0.to_vec(), work)?;
     purge(Column::Awaited, &[], work);
@@ -104,6 +110,7 @@ fn remove_journaled_subject(
     if (1..=journal_floor(&work.draft)?.through).contains(&from) {
         return Ok(None);
     }
+
     let stops_early = is_hole && from > 0;
     let mut from = from;
     let mut wanted = *ROWS_AT_ONCE.start();
@@ -126,6 +133,7 @@ fn remove_journaled_subject(
             work.draft.put(key.clone(), &entry);
             return Ok(Some(key.clone()));
         }
+
         match rows.last().and_then(|(key, _)| number_of_key(key)) {
             Some(last) if rows.len() == wanted => from = last + 1,
             _ => return Ok(None),

@@ -143,6 +143,7 @@ fn witnesses_needed(
     let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else {
         return Ok(None);
     };
+
     let references = work
         .draft
         .row::<AwaitedRow>(id.as_bytes())?
@@ -162,6 +163,7 @@ fn witnesses_needed(
             _ => {}
         }
     }
+
     Ok(is_erased.then_some(if is_withdrawn {
         Quorum::Majority
     } else {

@@ -50,10 +50,12 @@ impl LoanExpiry {
                 .started_at
                 .is_some_and(|at| at <= now)
                 .then_some(changed);
-            (self.started_at, self.next_key) = (Some(now), Some(LOANS.to_vec()));
+            self.started_at = Some(now);
+            self.next_key = Some(LOANS.to_vec());
             self.unpacks = true;
         }
         self.unpacks &= !work.packs_loans;
+
         let Some(from) = self.next_key.take() else {
             return Ok(());
         };
@@ -68,13 +70,12 @@ impl LoanExpiry {
                 self.expired.push(key.clone());
                 continue;
             }
-            if self
-                .changed_before
-                .as_ref()
-                .is_none_or(|it| it.concerns(&row))
+
+            let changed_before = self.changed_before.as_ref();
+            let may_have_changed = changed_before.is_none_or(|it| it.concerns(&row))
                 || self.changed.concerns(&row)
-                || work.rematch.concerns(&row)
-            {
+                || work.rematch.concerns(&row);
+            if may_have_changed {
                 link_check(key, &row, work)?;
             }
             if row.drop_expired_states(retention, now) || unpacks {
@@ -83,6 +84,7 @@ impl LoanExpiry {
                 work.draft.put(key.clone(), &row);
             }
         }
+
         self.next_key = rows
             .get(MAX_ROWS_PER_STEP - 1)
             .map(|(key, _)| [key, &[0][..]].concat());
@@ -98,6 +100,7 @@ impl LoanExpiry {
                 }
             }
         }
+
         if self.next_key.is_none() && self.unpacks {
             work.draft.remove_feature(Feature::PackedLoans)?;
         }

@@ -157,11 +157,13 @@ impl Erasures {
             self.next_checked = None;
             return Ok(());
         }
+
         self.check_due |= forks.take_height_rose();
         let restart = || std::mem::take(&mut self.check_due).then_some(StatementId([0; 32]));
         let Some(from) = self.next_checked.take().or_else(restart) else {
             return Ok(());
         };
+
         let ids = self
             .pending
             .ids()
@@ -171,6 +173,7 @@ impl Erasures {
         let is_alone = charters.newest().groups().len() <= 1;
         let is_final =
             |(feed, sequence): (FeedId, u64)| is_alone || forks.final_height(feed) >= sequence;
+
         let mut targets = 0;
         for (checked, id) in ids.copied().collect::<Vec<_>>().into_iter().enumerate() {
             if checked == MAX_CHECKED_PER_STEP || targets == MAX_ERASED_A_STEP {
@@ -183,14 +186,16 @@ impl Erasures {
                 self.pending.remove(id, work);
                 continue;
             };
+
             // This much is known without reading the target's record.
-            if !erasure
+            let has_final_erase = erasure
                 .erases
                 .iter()
-                .any(|row| is_final((row.feed_id(), row.position.sequence)))
-            {
+                .any(|row| is_final((row.feed_id(), row.position.sequence)));
+            if !has_final_erase {
                 continue;
             }
+
             targets += 1;
             let Some(target) = target(&work.draft, id)? else {
                 continue;
@@ -215,17 +220,19 @@ fn entitled_erases(
     charters: &Charters,
     work: &Work<'_>,
 ) -> Result<Vec<(FeedId, u64)>, LedgerError> {
-    let mut eligibility = Eligibility::new(&work.draft, charters);
-    let mut groups: BTreeMap<&str, (FeedId, u64)> = BTreeMap::new();
-    let mut quorum = usize::MAX;
     if target.kind == TargetKind::Activity {
         return Ok(Vec::new());
     }
+
+    let mut eligibility = Eligibility::new(&work.draft, charters);
+    let mut groups: BTreeMap<&str, (FeedId, u64)> = BTreeMap::new();
+    let mut quorum = usize::MAX;
     for row in &erasure.erases {
         let (placed, ineligible) = eligibility.check(row)?;
         if ineligible.is_some() {
             continue;
         }
+
         let place = (row.feed_id(), row.position.sequence);
         let at = placed.position.time;
         let by = placed.position.member;
@@ -236,6 +243,7 @@ fn entitled_erases(
         {
             return Ok(vec![place]);
         }
+
         let charter = charters.newest();
         let active = charter.active().find(|(id, _)| *id == by);
         if let Some((_, member)) = active {
@@ -243,6 +251,7 @@ fn entitled_erases(
         }
         quorum = charter.quorum as usize;
     }
+
     Ok(if groups.len() >= quorum {
         groups.into_values().collect()
     } else {
@@ -258,10 +267,12 @@ fn was_wrong(
     charters: &Charters,
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
-    let Some(subject) = target.subject.filter(|_| charters.rules_at(at.time) >= 2) else {
+    let subject = match target.subject {
+        Some(subject) if charters.rules_at(at.time) >= 2 => subject,
         // The other groups have confirmed that its content is gone (`holes`).
-        return Ok(target.kind == TargetKind::Destroyed);
+        _ => return Ok(target.kind == TargetKind::Destroyed),
     };
+
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let known = evidence_of(&work.draft, subject)?
         .unwrap_or_default()
@@ -271,6 +282,7 @@ fn was_wrong(
         .find(|row| row.id == id)
         .map(StatementRow::placed)
         .transpose()?;
+
     let own = known
         .iter()
         .filter(|row| row.position.member == target.position.member);
@@ -280,10 +292,10 @@ fn was_wrong(
         };
         let is_wrong = match (&placed.statement, flag.as_ref().map(|flag| &flag.statement)) {
             (Statement::Withdraw(it), _) => it.statement == id && it.cause == WithdrawCause::Error,
-            (Statement::Recall(it), Some(Statement::Flag(flag))) => {
+            (Statement::Recall(recall), Some(Statement::Flag(flag))) => {
                 let version = flag.rule_version.as_deref();
-                it.cause == WithdrawCause::Error
-                    && recalls(it, target.position.time, flag.reason, version)
+                recall.cause == WithdrawCause::Error
+                    && recalls(recall, target.position.time, flag.reason, version)
             }
             _ => false,
         };
@@ -309,6 +321,7 @@ pub(crate) fn update_erased(
     let Some(subject) = target.subject else {
         return Ok(());
     };
+
     let erased = !entitled_erases((id, &target), &erasure, charters, work)?.is_empty();
     if erased && work.member == Some(target.position.member) {
         let mut is_error = false;
@@ -326,10 +339,11 @@ pub(crate) fn update_erased(
         )?;
         DelayedReport::remove_of(id, &mut work.draft)?;
     }
-    if work
+
+    let has_changed = work
         .draft
-        .set_erased(subject, (target.position, id), erased)?
-    {
+        .set_erased(subject, (target.position, id), erased)?;
+    if has_changed {
         work.touched.insert(subject);
         if erased {
             keep_statements(subject, Some(target.position), charters, work)?;

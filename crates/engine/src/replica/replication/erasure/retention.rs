@@ -107,6 +107,7 @@ impl RetentionRound {
                 next_key,
             });
         }
+
         let room = room(&limits, used_today(ledger, own, now)?, now);
         let room = usize::try_from(room).unwrap_or(usize::MAX);
         Ok(Self {
@@ -137,6 +138,7 @@ impl RetentionRound {
         };
         let from = scan.scanned();
         let checked_under = scan.charter;
+
         let mut part = Part {
             check: RetentionCheck {
                 ledger,
@@ -161,9 +163,11 @@ impl RetentionRound {
             added,
             ..
         } = part;
+
         let FeedScan { feed, charter, .. } = scan;
         let has_moved = (from, checked_under) != (scan.scanned(), charter);
-        let through = scan.through.filter(|_| has_moved || !removed.is_empty());
+        let is_changed = has_moved || !removed.is_empty();
+        let through = if is_changed { scan.through } else { None };
         let mark = through.map(|through| RetentionMark {
             feed,
             from,
@@ -172,6 +176,7 @@ impl RetentionRound {
             removed,
             added,
         });
+
         if goes_on {
             self.feeds.push(scan);
         }
@@ -212,6 +217,7 @@ impl Part<'_> {
         } else {
             end_of_prefix(&retained_prefix(scan.feed))
         };
+
         let mut record: Option<VerifiedRecord> = None;
         let rows = ledger.range(Column::Retention, from, &end, most.saturating_add(1))?;
         for (checked, (key, _)) in rows.into_iter().enumerate() {
@@ -219,14 +225,15 @@ impl Part<'_> {
                 scan.next_key = Some(key);
                 return Ok(());
             }
+
             // An entry beyond the mark is from another branch, or from before a roll-back.
             let place = place_of_retained(&key).filter(|(sequence, _)| *sequence <= scan.scanned());
             let mut next = None;
             if let Some((sequence, index)) = place {
-                if record
+                let is_loaded = record
                     .as_ref()
-                    .is_none_or(|it| it.header().sequence != sequence)
-                {
+                    .is_some_and(|it| it.header().sequence == sequence);
+                if !is_loaded {
                     record = read(ledger, scan.feed, sequence)?;
                 }
                 if let Some(record) = &record {
@@ -238,6 +245,7 @@ impl Part<'_> {
                 self.added.extend(next);
             }
         }
+
         scan.charter = version;
         Ok(())
     }

@@ -38,6 +38,7 @@ pub fn flags_revived_by(
     if is_intended || known.ids.flags.iter().all(|id| *id == erased.id) {
         return Ok(Vec::new());
     }
+
     let mut removed = BTreeSet::from([erased.id]);
     // Every voter asks for the revived flags first, so these reach their quorum first.
     if erased.position.member != member {
@@ -47,12 +48,14 @@ pub fn flags_revived_by(
             }
         }
     }
+
     // A record can be dated slightly ahead of the clock.
     let at = known
         .statements
         .last()
         .map_or(now, |last| last.position.time.max(now));
     let before = flag_accounts(charters, &known.statements, at);
+
     let mut statements = known.statements;
     let mut revived = BTreeSet::new();
     // Erasing a revived flag may revive the one before it.
@@ -65,6 +68,7 @@ pub fn flags_revived_by(
             .collect();
         revived.extend(removed.iter().copied());
     }
+
     Ok(known
         .ids
         .flags

@@ -60,6 +60,7 @@ impl FeedBranches {
             needed,
             ..
         } = named;
+
         let mut branches = Self::default();
         let mut off_line = BTreeSet::new();
         let mut steps: BTreeMap<RecordRef, VisitedRecord> = BTreeMap::new();
@@ -67,6 +68,7 @@ impl FeedBranches {
             off_line.extend(groups.iter().cloned());
             steps.insert(place, VisitedRecord::new(place, groups));
         }
+
         // From the highest sequence number down, so that a record is visited after all that follow
         // it.
         while let Some((place, mut step)) = steps.pop_last() {
@@ -74,6 +76,7 @@ impl FeedBranches {
                 branches.missing.insert(place);
                 continue;
             };
+
             let is_final = step.groups.len() >= needed;
             if is_final {
                 step.head.0 = Final::Yes;
@@ -86,6 +89,7 @@ impl FeedBranches {
                 below.head = below.head.max(step.head);
                 continue;
             }
+
             branches.branch_starts.insert(place);
             if is_final {
                 let head = branches.final_branches.entry(place.0).or_insert(place);
@@ -96,6 +100,7 @@ impl FeedBranches {
                 line.name(&group, parent.0);
             }
         }
+
         branches.height = line.final_height(needed);
         off_line.extend(line.above(branches.height).map(str::to_owned));
         if off_line.len() < needed {

@@ -99,14 +99,16 @@ fn read_named_heads(
     if rows.is_empty() {
         return Ok(named);
     }
+
     for (member, state) in witnesses(newest, feed) {
         let Some(seen) = rows.get(&seen_key(feed, member)) else {
             continue;
         };
         let seen = SeenRow::decode(seen)?;
-        for mark in seen.heads.iter().filter(|mark| {
+        let counted = seen.heads.iter().filter(|mark| {
             forks.is_seen_counted(charters, seen_source(member, mark), mark.source_sequence)
-        }) {
+        });
+        for mark in counted {
             let Some(id) = RecordId::from_slice(&mark.id) else {
                 continue;
             };
@@ -236,6 +238,7 @@ impl Forks {
             self.finality.line_cache.remove(&feed);
             named.insert(feed);
         }
+
         let end = last_counted(charters, source, self.lowest_fork(source));
         let last = heads.sequence(source);
         for sequence in 1..=last.min(end) {
@@ -278,6 +281,7 @@ impl Forks {
         if row.heads.iter().any(known) {
             return Ok(SeenOrder::InOrder);
         }
+
         let late = row
             .heads
             .iter()
@@ -293,6 +297,7 @@ impl Forks {
             + 1;
         let named_on_line = is_on_line(head, heads, work)?;
         let all_on_line = !late && self.is_line_cached(head.feed, source.member);
+
         let mut kept = Vec::with_capacity(row.heads.len() + 1);
         for old in row.heads {
             // Heads named in the member's other feeds stay: one of these feeds may turn out to be
@@ -312,6 +317,7 @@ impl Forks {
                 kept.push(old);
             }
         }
+
         kept.push(SeenMark {
             sequence: head.sequence,
             id: head.id.0.to_vec(),

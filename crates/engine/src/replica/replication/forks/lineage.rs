@@ -103,7 +103,8 @@ impl BranchReader {
             self.next += 1;
             if row.is_none() {
                 // None of the later ones is here either.
-                (self.last, self.off_line) = (0, Vec::new());
+                self.last = 0;
+                self.off_line = Vec::new();
             }
             return Ok(row);
         }

@@ -196,12 +196,13 @@ impl Forks {
             missing,
             ..
         } = branches;
+
         let places = self.fork_points.get(&feed);
         let mut outcome = ForkOutcome::default();
         if let Some(places) = places {
-            outcome.void_from = places
-                .lowest_above(height)
-                .filter(|_| !mutated(Mutant::OneBranchVoid));
+            if !mutated(Mutant::OneBranchVoid) {
+                outcome.void_from = places.lowest_above(height);
+            }
             outcome.missing = missing;
         }
         if let Some((branch_start, head)) = final_branches.first_key_value() {
@@ -209,6 +210,7 @@ impl Forks {
             outcome.void_from = lower.or(Some(*branch_start));
             outcome.switch_to = (*branch_start > height).then_some(*head);
         }
+
         // If the charter ends the feed with a certain record, that record's branch is the right
         // one.
         let Some(last) = charters.feed(feed).and_then(|feed| feed.last) else {
@@ -224,6 +226,7 @@ impl Forks {
             // The record will arrive in the usual way.
             return Ok(ForkOutcome::default());
         }
+
         match self.links.lineage(draft, feed, (last.sequence, id))? {
             Lineage::Known(steps) => {
                 outcome.void_from = steps.last().map(|(branch_start, _)| *branch_start);

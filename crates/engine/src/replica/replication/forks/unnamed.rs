@@ -28,12 +28,14 @@ pub(crate) fn unnamed_feeds(
             .map(|mark| mark.sequence)
             .max()
             .unwrap_or(0);
+
         for sequence in named.saturating_add(1)..=head.sequence {
             let Some(record) = record_at(ledger, *feed, sequence)? else {
                 break;
             };
             let record = record.verified()?;
             let time = record.header().time;
+
             // Records with nothing but `Seen` statements are not named, or naming would never end.
             let needs_naming = |statement| matches!(statement, Ok(statement) if !matches!(statement, Statement::Seen(_)));
             if head.sequence - named > MAX_RECORDS_READ

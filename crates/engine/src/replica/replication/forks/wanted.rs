@@ -76,16 +76,17 @@ impl WantedRecords {
     ) -> Option<(RecordRef, MemberId)> {
         let records = self.0.get_mut(&feed)?;
         for history in records.values_mut() {
-            if !all.is_empty()
+            let has_asked_all = !all.is_empty()
                 && all
                     .iter()
-                    .all(|member| history.asked_this_round.contains(member))
-            {
+                    .all(|member| history.asked_this_round.contains(member));
+            if has_asked_all {
                 history.asked_this_round.clear();
                 history.rounds = history.rounds.saturating_add(1);
                 history.retry_at = Some(now.plus(backoff(history.rounds, MAX_WANTED_BACKOFF)));
             }
         }
+
         let (place, history, member) = records
             .iter_mut()
             .filter_map(|(place, history)| {
@@ -97,13 +98,16 @@ impl WantedRecords {
                         .copied()
                 };
                 let rested = !backing_off(history.retry_at, now, MAX_WANTED_BACKOFF);
-                let next = among(&history.asked_before)
-                    .or_else(|| among(&history.asked_this_round).filter(|_| rested));
+                let mut next = among(&history.asked_before);
+                if next.is_none() && rested {
+                    next = among(&history.asked_this_round);
+                }
                 next.map(|next| (*place, history, next))
             })
             .min_by_key(|(place, history, _)| {
                 (history.rounds, history.asked_this_round.len(), *place)
             })?;
+
         history.asked_this_round.insert(member);
         history.asked_before.insert(member);
         Some((place, member))

@@ -92,7 +92,9 @@ impl Gossip {
             let before = *divergence;
             divergence.narrow(sequence, point, now);
             let news = *divergence != before;
-            self.next_pull_check = self.next_pull_check.filter(|_| !news);
+            if news {
+                self.next_pull_check = None;
+            }
             self.note_news(peer, news);
         }
     }

@@ -34,6 +34,7 @@ impl Gossip {
             state.pulling.clear();
             state.fetching_content = false;
         }
+
         work.effects.push(Effect::Announce {
             to: Some(peer),
             heads: heads.claims(heads.all().keys().copied()),
@@ -41,6 +42,7 @@ impl Gossip {
             signed: signed_heads_of(peer, charters, heads, &work.draft)?,
             charters: CharterClaim::of(charters),
         });
+
         let proofs = fork_proofs(work)?;
         if !proofs.is_empty() {
             // Only to that peer. A peer that disconnects for want of room and connects again would
@@ -91,6 +93,7 @@ impl Gossip {
             });
             return Ok(());
         }
+
         self.show_missing_heads(from, (&claims, extent), (charters, heads), work)?;
         let frames = claims.len() / HEADS_A_FRAME;
         let mut news = false;
@@ -101,6 +104,7 @@ impl Gossip {
             }
             let rose = self.update_claim(from, claim);
             news |= rose;
+
             let (own, id) = heads
                 .get(claim.feed)
                 .map_or((0, None), |head| (head.sequence, head.id));
@@ -125,6 +129,7 @@ impl Gossip {
                 }
             }
         }
+
         if checks_level {
             self.note_level(from, charters, heads, work.now);
         }

@@ -46,6 +46,7 @@ impl Gossip {
                 .last
                 .as_ref()
                 .map_or(u64::MAX, |last| last.sequence);
+
             let mut highest = 0;
             let mut verified = 0;
             let mut claimed = 0;
@@ -57,6 +58,7 @@ impl Gossip {
                     claimed = sequence.max(claimed);
                 }
             }
+
             let (stored, stored_at) = heads
                 .get(feed)
                 .map_or((0, None), |it| (it.sequence, it.time));

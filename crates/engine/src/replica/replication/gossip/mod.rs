@@ -206,7 +206,9 @@ impl Gossip {
     pub(crate) fn heard(&mut self, peer: MemberId, now: Time) {
         self.next_pull_check = None;
         if let Some(peer) = self.peers.get_mut(&peer) {
-            peer.announced_at.take_if(|_| peer.heard == 0);
+            if peer.heard == 0 {
+                peer.announced_at = None;
+            }
             peer.heard += 1;
             peer.heard_at = Some(now);
             peer.delivery.heard(now);

@@ -50,13 +50,18 @@ impl Gossip {
             .filter(|(feed, sequence)| lacks(*feed, *sequence))
             .map(|(feed, _)| feed)
             .collect();
-        let Some(peer) = self.peers.get_mut(&member).filter(|_| !missing.is_empty()) else {
+        if missing.is_empty() {
+            return Ok(());
+        }
+
+        let Some(peer) = self.peers.get_mut(&member) else {
             return Ok(());
         };
         let rests = |at: Time| at <= work.now && work.now < at.plus(HEARTBEAT);
         if peer.shown_heads_at.is_some_and(rests) {
             return Ok(());
         }
+
         peer.shown_heads_at = Some(work.now);
         work.effects.push(Effect::Announce {
             to: Some(member),

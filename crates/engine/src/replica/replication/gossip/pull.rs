@@ -23,6 +23,7 @@ impl Gossip {
         if self.is_pull_check_waiting(work.now) {
             return;
         }
+
         let mut pulls: BTreeMap<MemberId, Vec<PullRange>> = BTreeMap::new();
         for (peer, feed, sequence) in self.records_to_compare(work.now) {
             let range = PullRange {
@@ -34,6 +35,7 @@ impl Gossip {
             pulls.entry(peer).or_default().push(range);
         }
         self.pull_branches(forks, work.now, &mut pulls);
+
         let waiting: Vec<FeedId> = self.behind_since.keys().copied().collect();
         for feed in waiting {
             let own = heads.sequence(feed);
@@ -46,6 +48,7 @@ impl Gossip {
             if self.is_pulled(feed) || !self.may_pull_now(feed, own, work.now) {
                 continue;
             }
+
             // A deferred record need not be pulled. But if it has a time far in the future, it must
             // not keep this node from pulling another record with the same sequence number.
             let wanted = |sequence, id| sequence > own && !is_deferred(feed, sequence, id);
@@ -59,6 +62,7 @@ impl Gossip {
                 head: None,
             });
         }
+
         for (from, mut ranges) in pulls {
             // The check after this pull asks for the rest.
             ranges.truncate(work.limits.pull_ranges);
@@ -75,6 +79,7 @@ impl Gossip {
             }
             work.effects.push(Effect::Pull { from, ranges });
         }
+
         self.pull_check_done(work.now, forks.wanted.retry_at(work.now));
     }
 

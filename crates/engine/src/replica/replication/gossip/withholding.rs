@@ -239,6 +239,7 @@ impl Gossip {
             .peers
             .iter()
             .filter(|(member, _)| charter.has_active_feed(**member));
+
         peers
             .map(|(member, peer)| {
                 let connected = peer.delivery.connected_since();
@@ -251,6 +252,7 @@ impl Gossip {
                     hidden: Vec::new(),
                     signs: Vec::new(),
                 };
+
                 // Claims on feeds that no charter names are ignored.
                 let comparable = heads.all().iter().filter(|(feed, _)| {
                     !forks.is_forked(**feed) && charters.feed(**feed).is_some()
@@ -263,6 +265,7 @@ impl Gossip {
                         view.hidden.push(*feed);
                     }
                 }
+
                 self.add_signs(&mut view, &peer.delivery, now);
                 view
             })
@@ -281,9 +284,11 @@ impl Gossip {
         let claim = claim.unwrap_or(0);
         let lag = head.sequence.saturating_sub(claim);
         view.lag_records = view.lag_records.saturating_add(lag);
-        let Some(connected) = connected.filter(|_| lag > 0) else {
+        if lag == 0 {
             return;
-        };
+        }
+        let Some(connected) = connected else { return };
+
         let since = self.head_history.held_since(feed, claim).max(connected);
         if view.lag_since.is_none_or(|oldest| since < oldest) {
             view.lag_since = Some(since);

@@ -32,9 +32,10 @@ pub(super) struct Cutoffs {
 impl Cutoffs {
     pub(super) fn new(limits: &Limits, now: Time) -> Self {
         let midnight = Time::from_micros(day_of(now) * DAY_MICROS);
-        let at = midnight
-            .filter(|_| limits.retention >= DAILY_FROM)
-            .unwrap_or(now);
+        let at = match midnight {
+            Some(midnight) if limits.retention >= DAILY_FROM => midnight,
+            _ => now,
+        };
         let ended_by = at.minus(limits.retention);
         let half = Span::from_micros(limits.retention.micros() / 2).unwrap_or_default();
         let signed_by = ended_by.min(at.minus(limits.min_keep));
@@ -84,6 +85,7 @@ impl RetentionCheck<'_> {
             )?;
             return Ok(hole.map_or(Verdict::Done, |_| next_round));
         };
+
         let rules = self.charters.rules_at(header.time);
         let Ok(statement) = Statement::decode(statement, rules, header.time) else {
             return Ok(Verdict::Done);
@@ -95,10 +97,12 @@ impl RetentionCheck<'_> {
             // Other statements cannot be erased.
             return Ok(Verdict::Done);
         }
+
         let id = statement_id(&record.id(), index);
         if header.time > self.cutoffs.signed_by || self.is_requested(id, record)? {
             return Ok(next_round);
         }
+
         let relieved = match &statement {
             Statement::Cure(cure) => Some(cure.subject),
             Statement::Dispute(_) => subject_of(self.ledger, id)?,
@@ -107,6 +111,7 @@ impl RetentionCheck<'_> {
         if relieved.map_or(Ok(false), |subject| self.has_relieved_flag(subject))? {
             return Ok(next_round);
         }
+
         let end = match statement {
             Statement::Flag(flag) => self.later_end(id, flag.subject)?,
             // Without a known subject, other nodes would not apply the erasure.
@@ -117,6 +122,7 @@ impl RetentionCheck<'_> {
         if let Some(end) = end {
             return Ok(Verdict::Retained(end.min(self.cutoffs.recheck)));
         }
+
         let member = header.feed.member;
         let now = self.cutoffs.now;
         let erase = Erase {

@@ -77,6 +77,7 @@ impl Replica {
             signer,
             start,
         } = opening;
+
         let mut charters = with_stored_charters(Charters::first(first), ledger)?;
         let stored = charters.newest().clone();
         let mut unsaved: Vec<SignedCharter> = Vec::new();
@@ -88,12 +89,14 @@ impl Replica {
             }
         }
         charters = charters.with_all("charter", &unsaved)?;
-        if charters
+
+        let is_in_charter = charters
             .feed(feed)
-            .is_none_or(|named| named.key != signer.public())
-        {
+            .is_some_and(|named| named.key == signer.public());
+        if !is_in_charter {
             return Err(OpenError::NotInCharter { feed });
         }
+
         let is_resumed = matches!(start, SigningPrecondition::Resumed { .. });
         let signing = Signing {
             feed,
@@ -101,6 +104,7 @@ impl Replica {
             start,
         };
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
+
         let Feeds {
             charters,
             heads,
@@ -115,6 +119,7 @@ impl Replica {
         } else {
             forks.schedule.restart(unnamed);
         }
+
         replica.checked_charter = stored;
         replica.publisher.restore_pending(&replica.feeds);
         Ok(replica)
@@ -152,6 +157,7 @@ impl Replica {
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);
         }
+
         let mut feeds = Feeds::read(ledger, feed, charters, unsaved)?;
         feeds.clock.is_start_forced = matches!(start, SigningPrecondition::Forced { .. });
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
@@ -161,6 +167,7 @@ impl Replica {
         let loss = Loss::read(ledger)?;
         let returned = ReturnedRecords::read(ledger)?;
         let checked_charter = feeds.charters.newest().clone();
+
         Ok(Self {
             feeds,
             decisions,
@@ -194,7 +201,9 @@ impl Replica {
     #[must_use]
     pub fn with_last_run(mut self, at: Option<Time>) -> Self {
         let clock = &mut self.feeds.clock;
-        if let Some(at) = at.filter(|_| clock.is_resumed || clock.reached == Time::MIN) {
+        if let Some(at) = at
+            && (clock.is_resumed || clock.reached == Time::MIN)
+        {
             clock.reached = clock.reached.max(at);
         }
         self

@@ -77,6 +77,7 @@ impl Replica {
             work.grown.clear();
             return Ok(true);
         }
+
         let from = number_key(restore.rebuilt + 1);
         let rows = work
             .draft
@@ -86,6 +87,7 @@ impl Replica {
             let row = LogRow::decode(value)?;
             let record = row.verified()?;
             self.check_signature(&record)?;
+
             let header = record.header();
             let arrival = number_of_key(key).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Log.name(),
@@ -111,6 +113,7 @@ impl Replica {
             }
             restore.rebuilt = arrival;
         }
+
         // The backup contains the journal and the decisions.
         work.events.clear();
         work.effects.clear();

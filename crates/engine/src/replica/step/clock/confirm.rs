@@ -61,9 +61,10 @@ impl ClockCheck {
     /// Why signing waits for a confirmation, if it does.
     pub(super) fn awaited_confirmation(&self) -> Option<ClockProblem> {
         let waits = self.mode == CheckMode::On && self.witnesses == Witnesses::Peers;
-        self.jump
-            .filter(|_| waits)
-            .map(|jump| ClockProblem::Jumped(jump.size()))
+        if !waits {
+            return None;
+        }
+        self.jump.map(|jump| ClockProblem::Jumped(jump.size()))
     }
 
     /// The verdict on the clock. Ends a jump that `evidence` confirms, or that has lapsed.

@@ -119,12 +119,14 @@ impl ClockCheck {
         let last = last
             .map(|last| last.recorded_at)
             .or(floor.map(|floor| floor.recorded_at));
+
         let stored = row::<ClockRow>(ledger, MetaKey::Clock.bytes())?;
         let later = stored
             .filter(|row| row.journal == counters.journal)
             .map(|row| row.at);
         let reached = later.or(last).and_then(Time::from_micros);
         let jump = stored.and_then(|row| row.jump);
+
         Ok(Self {
             mode: CheckMode::On,
             peers: BTreeMap::new(),
@@ -191,10 +193,10 @@ impl ClockCheck {
                 .clock
                 .is_some_and(|clock| clock < self.since.plus(UNCERTAIN_PATIENCE));
         let refuses = (state.is_wrong() && state != ClockState::Jumped) || others_may_speak;
-        self.status
-            .problem()
-            .filter(|_| refuses)
-            .or_else(|| self.awaited_confirmation())
+        if refuses && let Some(problem) = self.status.problem() {
+            return Some(problem);
+        }
+        self.awaited_confirmation()
     }
 
     /// Notes what the clock shows. If it was set, time goes on as before until other clocks confirm
@@ -219,7 +221,8 @@ impl ClockCheck {
                 .jump
                 .is_some_and(|jump| jump.is_undone_by(clock, moved))
             {
-                (self.set, self.status.correction) = (None, 0);
+                self.set = None;
+                self.status.correction = 0;
             } else {
                 self.note_set(clock, moved);
             }

@@ -127,6 +127,7 @@ impl ClockEvidence {
             ahead: median,
             ..ClockStatus::default()
         };
+
         if let Some(offset) = median
             && ahead.max(behind) >= Self::needed(self.other_groups)
         {
@@ -139,6 +140,7 @@ impl ClockEvidence {
         if same > 0 && same >= ahead.max(behind) {
             return good;
         }
+
         let before = self.ahead_of_before;
         let records = self
             .records
@@ -153,6 +155,7 @@ impl ClockEvidence {
                 ..good
             };
         }
+
         if before.abs() > limit && self.other_groups > 0 {
             let ahead = median.or(Some(before));
             return ClockStatus {
@@ -162,6 +165,7 @@ impl ClockEvidence {
                 ..good
             };
         }
+
         if ahead + behind > 0 {
             ClockStatus {
                 state: ClockState::Uncertain,

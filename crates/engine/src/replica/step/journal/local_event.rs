@@ -207,8 +207,11 @@ impl LocalEvent {
                 at,
                 because,
             } => {
-                (row.kind, row.subject) = (APPLIED, subject.0.to_vec());
-                (row.from, row.to, row.at) = (number(from), number(to), at.micros());
+                row.kind = APPLIED;
+                row.subject = subject.0.to_vec();
+                row.from = number(from);
+                row.to = number(to);
+                row.at = at.micros();
                 because.name().clone_into(&mut row.code);
             }
             Self::Simulated {
@@ -217,8 +220,11 @@ impl LocalEvent {
                 to,
                 at,
             } => {
-                (row.kind, row.subject) = (SIMULATED, subject.0.to_vec());
-                (row.from, row.to, row.at) = (number(from), number(to), at.micros());
+                row.kind = SIMULATED;
+                row.subject = subject.0.to_vec();
+                row.from = number(from);
+                row.to = number(to);
+                row.at = at.micros();
             }
             Self::Acted {
                 act,
@@ -227,8 +233,10 @@ impl LocalEvent {
                 until,
                 audit,
             } => {
-                (row.kind, row.subject) = (ACTED, subject.0.to_vec());
-                (row.to, row.until) = (number(measure), until.map(Time::micros));
+                row.kind = ACTED;
+                row.subject = subject.0.to_vec();
+                row.to = number(measure);
+                row.until = until.map(Time::micros);
                 row.sequence = *audit;
                 (*act).clone_into(&mut row.code);
             }
@@ -238,8 +246,10 @@ impl LocalEvent {
                 measure,
                 at,
             } => {
-                (row.kind, row.subject) = (EXPIRED, subject.0.to_vec());
-                (row.to, row.at) = (number(measure), at.micros());
+                row.kind = EXPIRED;
+                row.subject = subject.0.to_vec();
+                row.to = number(measure);
+                row.at = at.micros();
                 kind.name().clone_into(&mut row.code);
             }
             Self::Proposed {
@@ -247,8 +257,10 @@ impl LocalEvent {
                 measure,
                 at,
             } => {
-                (row.kind, row.subject) = (PROPOSED, subject.0.to_vec());
-                (row.to, row.at) = (number(measure), at.micros());
+                row.kind = PROPOSED;
+                row.subject = subject.0.to_vec();
+                row.to = number(measure);
+                row.at = at.micros();
             }
             Self::DisputeOpened {
                 subject,
@@ -258,10 +270,13 @@ impl LocalEvent {
                 at,
                 deadline,
             } => {
-                (row.kind, row.subject) = (DISPUTE_OPENED, subject.0.to_vec());
-                (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
+                row.kind = DISPUTE_OPENED;
+                row.subject = subject.0.to_vec();
+                row.member = issuer.to_string();
+                row.reason = u32::from(reason.number());
                 row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
-                (row.at, row.until) = (at.micros(), Some(deadline.micros()));
+                row.at = at.micros();
+                row.until = Some(deadline.micros());
             }
             Self::DisputeClosed {
                 subject,
@@ -271,14 +286,17 @@ impl LocalEvent {
                 at,
                 end,
             } => {
-                (row.kind, row.subject) = (DISPUTE_CLOSED, subject.0.to_vec());
-                (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
+                row.kind = DISPUTE_CLOSED;
+                row.subject = subject.0.to_vec();
+                row.member = issuer.to_string();
+                row.reason = u32::from(reason.number());
                 row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
                 row.at = at.micros();
                 end.name().clone_into(&mut row.code);
             }
             Self::SimulatedFlag { id, subject } => {
-                (row.kind, row.subject) = (SIMULATED_FLAG, subject.0.to_vec());
+                row.kind = SIMULATED_FLAG;
+                row.subject = subject.0.to_vec();
                 row.statement = id.0.to_vec();
             }
             Self::Customer {
@@ -288,8 +306,11 @@ impl LocalEvent {
                 is_added,
                 at,
             } => {
-                (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
-                (row.to, row.at, row.own) = (number(measure), at.micros(), *is_added);
+                row.kind = CUSTOMER;
+                row.subject = subject.0.to_vec();
+                row.to = number(measure);
+                row.at = at.micros();
+                row.own = *is_added;
                 row.code.clone_from(reference);
             }
             Self::CustomerApplied {
@@ -299,9 +320,13 @@ impl LocalEvent {
                 to,
                 at,
             } => {
-                (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
-                (row.from, row.to, row.at) = (number(from), number(to), at.micros());
-                (row.own, row.reason) = (true, MEASURE_CHANGED);
+                row.kind = CUSTOMER;
+                row.subject = subject.0.to_vec();
+                row.from = number(from);
+                row.to = number(to);
+                row.at = at.micros();
+                row.own = true;
+                row.reason = MEASURE_CHANGED;
                 row.code.clone_from(reference);
             }
             Self::Braked {
@@ -309,8 +334,10 @@ impl LocalEvent {
                 measure,
                 at,
             } => {
-                (row.kind, row.subject) = (BRAKED, subject.0.to_vec());
-                (row.to, row.at) = (number(measure), at.micros());
+                row.kind = BRAKED;
+                row.subject = subject.0.to_vec();
+                row.to = number(measure);
+                row.at = at.micros();
             }
         }
     }

@@ -65,22 +65,25 @@ pub fn read_journal(
     let mut page = JournalPage::default();
     let mut reader = StatementReader { ledger, last: None };
     let from = from + u64::from(mutated(Mutant::CursorOffByOne) && from > 1);
+
     // Stop at the row that holds the last wanted entry, because a row may be a large batch.
     let last_wanted = number_key(from.max(1).saturating_add(most as u64) - 1);
     let last_row = ledger.range_from(Column::Journal, &last_wanted, 1)?.pop();
     let end = last_row.and_then(|(key, _)| number_of_key(&key)?.checked_add(1));
     let end = number_key(end.unwrap_or(u64::MAX));
     let rows = ledger.range(Column::Journal, &number_key(from), &end, most)?;
+
     // Only now, since the writer may have trimmed while the rows were read.
-    if rows
+    let starts_at_from = rows
         .first()
-        .is_none_or(|(key, _)| number_of_key(key) != Some(from))
-    {
+        .is_some_and(|(key, _)| number_of_key(key) == Some(from));
+    if !starts_at_from {
         let first = journal_floor(ledger)?.through + 1;
         if from.max(1) < first {
             return Err(LedgerError::JournalTrimmed { first });
         }
     }
+
     for (key, value) in rows {
         let last = number_of_key(&key).unwrap_or_default();
         let row = JournalRow::decode(&value)?;
@@ -183,6 +186,7 @@ impl StatementReader<'_> {
             column: Column::Journal.name(),
             what: format!("entry {number}"),
         };
+
         let index = u64::from(row.index) + number - row.first(last);
         let index = u32::try_from(index).map_err(|_| corrupt())?;
         let record = self.record(row.arrivals)?.ok_or_else(corrupt)?;
@@ -193,6 +197,7 @@ impl StatementReader<'_> {
             arrival: row.arrivals,
             index,
         };
+
         let event = if row.kind == INERT {
             JournalEvent::Inert {
                 code: row.code.clone(),
@@ -214,6 +219,7 @@ impl StatementReader<'_> {
                 place,
             }
         };
+
         let recorded_at = Time::from_micros(row.recorded_at).ok_or_else(corrupt)?;
         let simulated = row.simulated;
         let wrongful = Vec::new();
@@ -269,6 +275,7 @@ pub(crate) fn append(
             ..event.to_row(now)
         }
     };
+
     while let Some(event) = events.next() {
         let mut row = next_row(&event, last);
         if draft.is_batched()
@@ -282,6 +289,7 @@ pub(crate) fn append(
                 row.push(&next_row(&next, last));
             }
         }
+
         let mut before = event;
         while let Some(next) = events.next_if(|next| before.shares_row_with(next)) {
             before = next;

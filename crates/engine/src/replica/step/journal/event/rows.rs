@@ -55,6 +55,7 @@ impl JournalEvent {
             row.feed = feed.number.0;
             row.sequence = sequence;
         };
+
         match self {
             Self::Statement {
                 kind,
@@ -65,14 +66,21 @@ impl JournalEvent {
                 row.kind = STATEMENT;
                 (*kind).clone_into(&mut row.code);
                 // Kinds that contain their subject are read from the log.
-                let subject = subject.filter(|_| !contains_subject(kind));
-                row.subject = subject.map(|tag| tag.0.to_vec()).unwrap_or_default();
-                (row.arrivals, row.index, row.count) = (place.arrival, place.index, 1);
+                if let Some(tag) = subject
+                    && !contains_subject(kind)
+                {
+                    row.subject = tag.0.to_vec();
+                }
+                row.arrivals = place.arrival;
+                row.index = place.index;
+                row.count = 1;
             }
             Self::Inert { code, place, .. } => {
                 row.kind = INERT;
                 row.code.clone_from(code);
-                (row.arrivals, row.index, row.count) = (place.arrival, place.index, 1);
+                row.arrivals = place.arrival;
+                row.index = place.index;
+                row.count = 1;
             }
             Self::Announced(decided) => decided.fill(&mut row, ANNOUNCED),
             Self::Effective(decided) => decided.fill(&mut row, EFFECTIVE),
@@ -98,7 +106,8 @@ impl JournalEvent {
             }
             Self::CharterChanged { version, id, from } => {
                 row.kind = CHARTER_CHANGED;
-                (row.to, row.from) = (*version, *from);
+                row.to = *version;
+                row.from = *from;
                 row.because = vec![id.0.to_vec()];
             }
             Self::CharterForked { version, ids } => {
@@ -122,7 +131,8 @@ impl JournalEvent {
                 }) = given_up
                 {
                     row.because = vec![head.id.0.to_vec()];
-                    (row.sequence, row.count) = (head.sequence, *ledger_ends);
+                    row.sequence = head.sequence;
+                    row.count = *ledger_ends;
                     row.member = shown_by
                         .map(|member| member.to_string())
                         .unwrap_or_default();
@@ -149,7 +159,8 @@ impl JournalEvent {
                 committed_at,
             } => {
                 row.kind = COMMITS_LOST;
-                (row.count, row.arrivals) = (*entries, *records);
+                row.count = *entries;
+                row.arrivals = *records;
                 row.until = committed_at.map(Time::micros);
             }
             Self::LossAcknowledged { reason } => {

@@ -153,9 +153,10 @@ impl Error {
 
     /// The id of the request, if the action is not in force because it waits for a second person.
     pub fn pending_approval(&self) -> Option<u64> {
-        self.refusal()?
-            .approval
-            .filter(|_| self.reason() == Some(&ErrorReason::ApprovalPending))
+        if self.reason() != Some(&ErrorReason::ApprovalPending) {
+            return None;
+        }
+        self.refusal()?.approval
     }
 
     /// Whether an approval failed because the request would now exceed the approved effect.

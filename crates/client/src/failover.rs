@@ -48,12 +48,14 @@ impl Client {
         if Q::HEDGED {
             return self.hedge(request, deadline, GiveUp::Never).await;
         }
+
         let is_repeatable = Q::RETRIED && !request.lacks_key();
         let mut node = if is_repeatable {
             self.nodes.preferred()
         } else {
             self.find_node(deadline, GiveUp::Never).await?
         };
+
         let mut failures = 0;
         let mut refusal = None;
         loop {
@@ -63,12 +65,14 @@ impl Client {
                 Ok(Err(error)) => error,
                 Err(_) => refusal.take().unwrap_or_else(|| self.timed_out()),
             };
+
             self.nodes.demote(node);
             failures += 1;
             let retry_at = Instant::now() + self.back_off(failures);
             if !is_repeatable || retry_at >= deadline {
                 return Err(error);
             }
+
             sleep_until(retry_at).await;
             match self.find_node(deadline, GiveUp::Never).await {
                 Ok(next) => node = next,
@@ -105,6 +109,7 @@ impl Client {
         let mut failures = 0;
         let mut failure = None::<Error>;
         let mut degraded = None;
+
         loop {
             if Instant::now() >= start_at
                 && let Some(node) = nodes.first_idle(|node| running.iter().any(|it| it.0 == node))
@@ -112,6 +117,7 @@ impl Client {
                 running.push((node, Box::pin(self.send(node, request))));
                 start_at = Instant::now() + delay;
             }
+
             let may_start = running.len() < nodes.count() && degraded.is_none();
             let wake_at = if may_start {
                 start_at.min(deadline)
@@ -127,9 +133,12 @@ impl Client {
                     .iter()
                     .rev()
                     .for_each(|(slow, _)| nodes.demote(*slow));
+                // A node's refusal says more than the timeout. A broken connection is reported only if
+                // no other attempt was still running.
                 let failure = failure.filter(|it| it.refusal().is_some() || running.is_empty());
                 return degraded.ok_or_else(|| failure.unwrap_or_else(|| self.timed_out()));
             };
+
             let (node, _) = running.remove(position);
             let result = match result {
                 Err(error) if error.is_transient() => {
@@ -140,13 +149,15 @@ impl Client {
                         return degraded.ok_or(error);
                     }
                     start_at = Instant::now() + self.back_off(failures);
-                    failure = failure
-                        .filter(|_| error.refusal().is_none())
-                        .or(Some(error));
+                    if failure.is_none() || error.refusal().is_some() {
+                        failure = Some(error);
+                    }
                     continue;
                 }
                 result => result,
             };
+
+            // The nodes that were asked earlier have been overtaken.
             running[..position]
                 .iter()
                 .rev()
@@ -155,11 +166,13 @@ impl Client {
                 Ok(response) => response,
                 Err(error) => return degraded.ok_or(error),
             };
-            if !(Q::is_degraded(&response) && nodes.leave_degraded(node, AVOID_DEGRADED))
-                || degraded.is_some()
-            {
+
+            let has_left_node =
+                Q::is_degraded(&response) && nodes.leave_degraded(node, AVOID_DEGRADED);
+            if !has_left_node || degraded.is_some() {
                 return Ok((node, response));
             }
+
             // One other node gets a short time to do better.
             degraded = Some((node, response));
             running.clear();

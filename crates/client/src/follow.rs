@@ -177,13 +177,15 @@ impl<W: Watch> Follower<W> {
     pub async fn next(&mut self) -> Result<Followed<W::Message>, Error> {
         self.is_caught_up = false;
         if std::mem::take(&mut self.is_moving) {
-            (self.stream, self.heartbeat_due) = (None, None);
+            self.stream = None;
+            self.heartbeat_due = None;
             return Ok(Followed::Disconnected);
         }
         let Some(stream) = &mut self.stream else {
             self.reconnect().await?;
             return Ok(Followed::Reconnected);
         };
+
         let next = match self.heartbeat_due {
             Some(due) => timeout_at(due, stream.message()).await.unwrap_or(Ok(None)),
             None => stream.message().await,
@@ -206,7 +208,8 @@ impl<W: Watch> Follower<W> {
             Err(error) if !is_resumable(&error) => Err(error),
             Ok(None) | Err(_) => {
                 self.client.nodes.demote(self.node);
-                (self.stream, self.heartbeat_due) = (None, None);
+                self.stream = None;
+                self.heartbeat_due = None;
                 Ok(Followed::Disconnected)
             }
         }
@@ -218,7 +221,8 @@ impl<W: Watch> Follower<W> {
         } else {
             (0, self.client.send(0, &self.request).await?)
         };
-        (self.node, self.stream) = (node, Some(Box::new(stream)));
+        self.node = node;
+        self.stream = Some(Box::new(stream));
         self.has_greeted = false;
         Ok(())
     }

@@ -156,6 +156,7 @@ async fn receive(
         pending: HashMap::new(),
         last_id: 0,
     };
+
     let mut periods = interval_at(Instant::now() + PERIOD, PERIOD);
     let mut silent_ticks = 0;
     loop {

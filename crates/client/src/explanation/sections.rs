@@ -56,6 +56,7 @@ impl Writer<'_> {
         let has_cases = flags.iter().any(|flag| flag.case_number().is_some());
         let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
         let has_periods = self.rows.len() < flags.len();
+
         let rows = self
             .numbered()
             .zip(&self.rows)
@@ -75,25 +76,20 @@ impl Writer<'_> {
                     ),
                     (msg!(column_observed), Text, self.observed(period)),
                 ];
-                row.extend(
-                    has_periods.then(|| (msg!(column_flag_count), Number, plain(&period.len()))),
-                );
-                row.extend(has_types.then(|| {
-                    (
-                        msg!(column_identifier),
-                        Text,
-                        msg!(report_id_type, id_type = flag.id_type),
-                    )
-                }));
-                row.extend(has_cases.then(|| {
-                    (
-                        msg!(column_case),
-                        Text,
-                        plain(flag.case_number().unwrap_or_default()),
-                    )
-                }));
+                if has_periods {
+                    row.push((msg!(column_flag_count), Number, plain(&period.len())));
+                }
+                if has_types {
+                    let id_type = msg!(report_id_type, id_type = flag.id_type);
+                    row.push((msg!(column_identifier), Text, id_type));
+                }
+                if has_cases {
+                    let case = plain(flag.case_number().unwrap_or_default());
+                    row.push((msg!(column_case), Text, case));
+                }
                 row
             });
+
         match self.table(rows) {
             Some(table) => (msg!(explain_flags), table),
             None => (msg!(explain_no_flags), Body::Empty),
@@ -129,10 +125,12 @@ impl Writer<'_> {
         if flags.is_empty() {
             return None;
         }
+
         let rules = measures
             .iter()
             .flat_map(|measure| iter::repeat(measure).zip(&measure.rules));
         let has_peers = rules.clone().any(|(_, rule)| rule.needs.peer_permille > 0);
+
         let rows = rules.map(|(measure, rule)| {
             let sums = &measure.sums;
             let needs = &rule.needs;
@@ -158,6 +156,7 @@ impl Writer<'_> {
             row.push((msg!(column_missing), Text, shortfall(rule)));
             row
         });
+
         Some((msg!(explain_rules), self.table(rows)?))
     }
 

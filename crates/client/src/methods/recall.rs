@@ -139,6 +139,7 @@ impl Client {
             ..request.clone()
         };
         let (summary, replaced) = self.read_recall_preview(&asked).await?;
+
         let is_recalled =
             summary.already_recalled.unwrap_or(summary.flags == 0) && !replaced.is_empty();
         let needs_approval =
@@ -152,6 +153,7 @@ impl Client {
         } else {
             RestoreOrder::AfterRecall
         };
+
         request.restore = order == RestoreOrder::WithRecall;
         let plan = RestorePlan {
             order,

@@ -187,9 +187,13 @@ impl Client {
         subject: &[u8],
         seen: Option<Timestamp>,
     ) -> Result<Option<Timestamp>, Error> {
-        let Some(Timestamp { seconds, nanos: 0 }) = seen.filter(|_| !subject.is_empty()) else {
+        if subject.is_empty() {
+            return Ok(seen);
+        }
+        let Some(Timestamp { seconds, nanos: 0 }) = seen else {
             return Ok(seen);
         };
+
         let mut pages = self.pages(v1::ListQueueRequest {
             limit: QUEUE_PAGE,
             ..Default::default()

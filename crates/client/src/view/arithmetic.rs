@@ -195,6 +195,7 @@ impl From<v1::MeasureAccount> for MeasureView {
             issuers,
             peer_permille,
         };
+
         let rule = |rule: &v1::RuleAccount| {
             let v1::RuleAccount {
                 points,
@@ -215,6 +216,7 @@ impl From<v1::MeasureAccount> for MeasureView {
                 missing: needs.beyond(sums),
             }
         };
+
         Self {
             measure: Term::from_wire(account.measure),
             sums,
@@ -237,6 +239,7 @@ impl From<&timeline::MeasureScore> for MeasureView {
             issuers,
             peer_permille,
         };
+
         let rule = |account: &timeline::RuleEvaluation| {
             let Rule {
                 points,
@@ -257,6 +260,7 @@ impl From<&timeline::MeasureScore> for MeasureView {
                 missing: needs.beyond(sums),
             }
         };
+
         Self {
             measure: account.measure.into(),
             sums,

@@ -117,6 +117,7 @@ impl Hint {
             would_apply,
             ..
         } = &account.decision;
+
         if consortium.announced != consortium.effective {
             hints.push(Self::NotYetInForce {
                 announced: consortium.announced,
@@ -132,6 +133,7 @@ impl Hint {
                 effective,
             });
         }
+
         let measure = own.effective;
         let apply = *apply;
         match because {
@@ -141,18 +143,20 @@ impl Hint {
             AppliedBecause::Overridden => hints.push(Self::Overridden { apply }),
             _ => {}
         }
-        hints.extend(
-            account
-                .decision
-                .verify_identity
-                .then_some(Self::VerifyIdentity),
-        );
-        hints.extend(account.split_evidence.then_some(Self::SplitEvidence));
+
+        if account.decision.verify_identity {
+            hints.push(Self::VerifyIdentity);
+        }
+        if account.split_evidence {
+            hints.push(Self::SplitEvidence);
+        }
         if *simulated {
             hints.push(Self::Simulated);
         }
         hints.extend(would_apply.map(|measure| Self::WouldApply { measure }));
+
         hints.extend(Self::about_flags(account));
+
         let freshness = &account.freshness;
         if let Some(verdict) = freshness.degraded() {
             hints.push(Self::Degraded(verdict.clone()));
@@ -172,6 +176,7 @@ impl Hint {
                 count: freshness.missing_statements,
             });
         }
+
         hints
     }
 
@@ -180,10 +185,11 @@ impl Hint {
         let disputed = (1u32..)
             .zip(&account.flags)
             .filter(|(_, it)| it.dispute_deadline.is_some());
-        let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, it)| {
+        let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, flag)| {
             use Standing::{Expired, Replaced, Settled, TakenBack};
-            matches!(it.standing, Expired | Replaced | Settled | TakenBack)
+            matches!(flag.standing, Expired | Replaced | Settled | TakenBack)
         });
+
         let disputes = &account.borrower.disputes;
         // The borrower's list omits copies, and says which disputes are moot.
         let needs_answer = |flag: &FlagView| {
@@ -199,17 +205,18 @@ impl Hint {
         let ended = ended
             .into_iter()
             .filter(|(_, it)| needs_answer(it) && seen.insert((&it.issuer, it.dispute_deadline)));
+
         let mut named: Vec<_> = group_copies(live, |it| it.1)
             .iter()
             .map(|it| it[0])
             .chain(ended)
             .collect();
         named.sort_by_key(|(number, _)| *number);
-        let hints = named.into_iter().filter_map(|(flag, it)| {
+        let hints = named.into_iter().filter_map(|(number, flag)| {
             Some(Self::Disputed {
-                flag,
-                issuer: it.issuer.clone(),
-                deadline: it.dispute_deadline?,
+                flag: number,
+                issuer: flag.issuer.clone(),
+                deadline: flag.dispute_deadline?,
             })
         });
         hints.collect()

@@ -141,16 +141,19 @@ fn event(kind: &str, detail: &str) -> serde_json::Result<Option<JournalEventView
         #[serde(flatten)]
         change: MeasureChangeView,
     }
+
     #[derive(Deserialize)]
     struct Erased {
         statement: String,
     }
+
     let accepted =
         |kind| serde_json::from_str(detail).map(|it| Some(JournalEventView::Accepted(kind, it)));
     let decided = |event: fn(MeasureChangeView) -> JournalEventView| {
         let Scoped { scope, change } = serde_json::from_str(detail)?;
         Ok((scope == Scope::Consortium.name()).then(|| event(change)))
     };
+
     match kind {
         "FLAG_ACCEPTED" => accepted(StatementKind::Flag),
         "WITHDRAW_ACCEPTED" => accepted(StatementKind::Withdraw),

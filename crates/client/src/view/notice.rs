@@ -169,6 +169,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             contact: it.contact,
         };
         let shared = |id_type| (id_type != 0).then(|| Term::from_wire(id_type));
+
         let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
             reason: Term::from_wire(reason.reason),
             points: reason.points,
@@ -183,6 +184,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
                 .collect(),
             reporters: reason.reporters.into_iter().map(reporter).collect(),
         };
+
         let dispute = |it: v1::BorrowerDispute| BorrowerDisputeView {
             reason: (it.reason != 0).then(|| Term::from_wire(it.reason)),
             reporter: it.reporter.map(reporter),
@@ -198,6 +200,7 @@ impl From<v1::BorrowerPart> for BorrowerView {
             shared_id_type: shared(it.shared_id_type),
             moot: it.moot,
         };
+
         Self {
             measure: Term::from_wire(part.measure),
             reasons: part.reasons.into_iter().map(reason).collect(),

@@ -105,12 +105,14 @@ async fn forward(
             Ok((destination, stored)) => {
                 has_opened = true;
                 info!(customers = stored.customers.len(), "opened {connector}");
+
                 let opened = Instant::now();
                 let destination = Arc::new(destination);
                 let (sender, items) = mpsc::channel(MAX_BATCH);
                 let mirror = Mirror::new(stored.customers, stored.cursor.as_deref());
                 let source = Source::new(config, mirror, stored.cursor, sender, metrics);
                 let outbox = Outbox::new(destination.clone(), &config.source, stored.sequence);
+
                 metrics.active.set(1);
                 let error = tokio::select! {
                     never = source.run() => match never {},
@@ -118,6 +120,7 @@ async fn forward(
                     error = destination.interrupted() => error,
                 };
                 metrics.deactivate();
+
                 if opened.elapsed() > MAX_REOPEN_BACKOFF {
                     backoff.reset();
                 }
@@ -126,6 +129,7 @@ async fn forward(
             Err(error) if !has_opened && error.is::<Misconfigured>() => return error,
             Err(error) => error,
         };
+
         if error.is::<Superseded>() {
             warn!("standing by: {error}");
             connector.stand_by().await;

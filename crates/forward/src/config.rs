@@ -85,6 +85,7 @@ impl Config {
             webhook,
             metrics,
         } = toml::from_str(text).map_err(|error| without_excerpt(&error, text))?;
+
         let is_uri_byte = |it: u8| it.is_ascii_alphanumeric() || b"-._~:/".contains(&it);
         ensure!(
             !source.is_empty() && source.bytes().all(is_uri_byte),
@@ -95,6 +96,7 @@ impl Config {
             (None, Some(webhook)) => Target::Webhook(webhook.validate(&source, directory)?),
             _ => bail!("expected either [kafka] or [webhook]: run one forwarder per destination"),
         };
+
         let resync_interval = node
             .resync_interval
             .as_deref()

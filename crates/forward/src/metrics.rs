@@ -76,6 +76,7 @@ impl Metrics {
         ] {
             registry.register(name, help, counter.clone());
         }
+
         for (name, help, gauge) in [
             (
                 "active",
@@ -115,6 +116,7 @@ impl Metrics {
         ] {
             registry.register(name, help, gauge.clone());
         }
+
         registry
     }
 }

@@ -96,6 +96,7 @@ impl Mirror {
             .filter(|reference| !customers.contains_key(*reference))
             .cloned()
             .collect();
+
         let mut changes = Vec::new();
         for change in customers
             .into_values()
@@ -106,6 +107,7 @@ impl Mirror {
             if event.is_none() && entry.is_some_and(|entry| entry.matches(&change)) {
                 continue;
             }
+
             let severity = entry.map_or(change.measure, |entry| entry.measure.max(change.measure));
             let may_be_lost =
                 change.removed && trust != Trust::Full && event.is_none_or(|event| !event.removed);
@@ -115,6 +117,7 @@ impl Mirror {
                 changes.push((severity, self.record(change)));
             }
         }
+
         self.snapshot_trust = trust;
         self.has_gaps &= trust != Trust::Full;
         changes.sort_by_key(|(severity, _)| Reverse(*severity));

@@ -113,12 +113,11 @@ impl<'a, D: Destination> Outbox<'a, D> {
             .pending
             .set(self.unacknowledged.len().try_into().unwrap_or(i64::MAX));
         let has_room = self.unacknowledged.len() < MAX_PENDING;
-        let next_retry = self
-            .retries
-            .keys()
-            .next()
-            .filter(|_| self.has_slot())
-            .map(|(at, _)| *at);
+        let next_retry = if self.has_slot() {
+            self.retries.keys().next().map(|(at, _)| *at)
+        } else {
+            None
+        };
         let mut batch = Vec::new();
         tokio::select! {
             1.. = items.recv_many(&mut batch, MAX_BATCH), if has_room => self.enqueue(batch)?,

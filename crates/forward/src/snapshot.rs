@@ -55,13 +55,13 @@ impl Snapshot {
         };
         let mut pages = client.pages(list);
         while let Some(page) = pages.next().await? {
-            customers.extend(page.customers.into_iter().map(|it| {
-                (
-                    it.reference.clone(),
-                    Change::new(it.reference, it.group, Measure::None),
-                )
-            }));
+            for customer in page.customers {
+                let reference = customer.reference.clone();
+                let change = Change::new(customer.reference, customer.group, Measure::None);
+                customers.insert(reference, change);
+            }
         }
+
         let mut stream = Stream::open(client, Start::State).await?;
         let (end, cursor) = loop {
             match stream.next().await? {
@@ -75,6 +75,7 @@ impl Snapshot {
             }
         };
         drop(stream);
+
         // If the store was replaced in between, the list and the measures do not belong together.
         Stream::open(client, Start::After(earlier_cursor))
             .await?

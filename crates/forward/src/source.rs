@@ -145,9 +145,9 @@ impl<'a> Source<'a> {
         let was_holding = !self.mirror.held().is_empty();
         for customer in event.customers {
             // `apply` is the customer's measure now, which need not be the result of this event.
-            let ended_because = ended_because.filter(|_| customer.apply == event.to);
+            let is_result = customer.apply == event.to;
             let change = Change {
-                ended_because,
+                ended_because: if is_result { ended_because } else { None },
                 ..customer.try_into()?
             };
             if let Some(change) = self.mirror.on_event(change, self.trust()) {
@@ -168,6 +168,7 @@ impl<'a> Source<'a> {
             cursor,
         } = Snapshot::take(&self.config.client, earlier_cursor).await?;
         self.set_health(health);
+
         let trust = self.trust();
         let count = customers.len();
         let changes = self.mirror.on_snapshot(customers, trust);
@@ -181,6 +182,7 @@ impl<'a> Source<'a> {
         );
         self.metrics.resyncs.inc();
         self.report_held(trust);
+
         self.resync_due = now + self.config.resync_interval;
         let pause = (took * RESYNC_PAUSE_FACTOR).min(self.config.resync_interval);
         self.resync_not_before = now + pause.max(MIN_RESYNC_PAUSE);
@@ -191,6 +193,7 @@ impl<'a> Source<'a> {
                 "saving no cursor: the node may have lost customers, so waiting for forget_unknown_after"
             );
         }
+
         for change in changes {
             self.send(Item::Change(change)).await;
         }

@@ -54,6 +54,7 @@ impl Section {
             !self.brokers.trim().is_empty(),
             "kafka.brokers: expected HOST:PORT,HOST:PORT"
         );
+
         let topic = self.topic.clone();
         let cursor_topic = self
             .cursor_topic
@@ -65,6 +66,7 @@ impl Section {
             topic != cursor_topic,
             "kafka.cursor_topic: expected another name than topic"
         );
+
         let protocol = match self.security_protocol {
             Protocol::Plaintext => "plaintext",
             Protocol::Ssl => "ssl",
@@ -82,9 +84,11 @@ impl Section {
             .set("reconnect.backoff.max.ms", "2000");
         self.configure_tls(&mut client, directory)?;
         self.configure_sasl(&mut client, directory)?;
+
         // librdkafka parses certificates when a client is created. This one has no broker to connect to.
         let trial = client.create_with_context::<_, FutureProducer<Quiet>>(Quiet);
         drop(trial.context("[kafka]")?);
+
         client.set("bootstrap.servers", self.brokers);
         Ok(Cluster {
             client,
@@ -139,6 +143,7 @@ impl Section {
                 bail!("[kafka]: sasl_* keys need security_protocol SASL_SSL or SASL_PLAINTEXT")
             }
         };
+
         let mechanism = match mechanism {
             Mechanism::Plain if self.security_protocol == Protocol::SaslPlaintext => {
                 bail!("[kafka]: PLAIN would send the password unencrypted: use SASL_SSL")
@@ -147,6 +152,7 @@ impl Section {
             Mechanism::ScramSha256 => "SCRAM-SHA-256",
             Mechanism::ScramSha512 => "SCRAM-SHA-512",
         };
+
         let password = directory
             .secret(password)
             .context("kafka.sasl_password_file")?;

@@ -113,7 +113,9 @@ impl Connector for Cluster {
             Err(error) = topic.send_heartbeats(|| true) => return Err(error),
         };
         // An empty topic is new, whatever the cursor says.
-        stored.cursor = cursor.filter(|_| !stored.customers.is_empty());
+        if !stored.customers.is_empty() {
+            stored.cursor = cursor;
+        }
         Ok((topic, stored))
     }
 
@@ -133,7 +135,7 @@ impl Topic {
             Some(CURSOR) => {
                 cursor = record
                     .payload()
-                    .map(|it| String::from_utf8_lossy(it).into())
+                    .map(|it| String::from_utf8_lossy(it).into());
             }
             Some(CLAIM) => is_superseded |= record.offset() > claim_offset,
             _ => {}
@@ -175,6 +177,7 @@ impl Topic {
                 .insert(reference.to_owned(), record.partition());
         });
         read.await?;
+
         if foreign > 0 {
             warn!(
                 "ignoring {foreign} records in {} that no forwarder wrote",

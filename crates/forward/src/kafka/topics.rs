@@ -47,6 +47,7 @@ pub(super) async fn inspect(
         (None | Some(RDKafkaErrorCode::UnknownTopicOrPartition), _) => return Ok(None),
         (Some(error), _) => bail!("cannot describe the topic {topic}: {error}"),
     };
+
     match cleanup_policy(client, topic).await?.as_deref() {
         Some("compact") => {}
         // With `compact,delete`, a lock that lasts longer than the retention would disappear too.

@@ -65,6 +65,7 @@ impl StateFile {
                 .and_then(Contents::read)
                 .with_context(|| format!("cannot read {}", path.display()))?,
         };
+
         if contents.receiver != receiver {
             receiver.clone_into(&mut contents.receiver);
             contents.cursor = None;
@@ -76,6 +77,7 @@ impl StateFile {
                 .values_mut()
                 .for_each(|entry| entry.status = Status::Uncertain);
         }
+
         let stored = Stored {
             customers: contents.customers.clone(),
             cursor: contents.cursor.clone(),

@@ -89,6 +89,7 @@ fn introduction(outcome: &Outcome) -> Message {
         }
         Topic::Loans => msg!(sim_defaulters, people = people(outcome, "ring_persons")),
     };
+
     let changed = Message::list(
         outcome.settings.iter().map(Message::verbatim),
         msg!(separator_comma),
@@ -102,6 +103,7 @@ fn introduction(outcome: &Outcome) -> Message {
         )
     });
     let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
+
     let parts = [
         Some(setting),
         Some(events),
@@ -121,6 +123,7 @@ fn result(outcome: &Outcome) -> Message {
         .as_ref()
         .map_or_else(|| msg!(sim_own_policy), Message::verbatim);
     let watch = msg!(measure, measure = scenario.watch);
+
     let effect = match scenario.topic() {
         Topic::Loans if reach == Measure::None => msg!(sim_result_no_rules, policy),
         Topic::Loans => {
@@ -146,6 +149,7 @@ fn result(outcome: &Outcome) -> Message {
             msg!(sim_result_locks, policy, watch, rightly, wrongly)
         }
     };
+
     let unfair = misses_activity(scenario).then(|| msg!(sim_result_activity_not_modelled));
     let parts = [
         Some(effect),

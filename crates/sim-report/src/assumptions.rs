@@ -57,28 +57,27 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     if let Some(effects) = scenario.effects {
         let [stopped, paid] = [effects.proof_stops_ppm, effects.reduced_ppm].map(percent);
         main.push(msg!(sim_assumed_effects, stopped, paid));
-        main.extend(scenario.has_applications().then(|| {
+        if scenario.has_applications() {
             let review = &scenario.review;
-            msg!(
+            main.push(msg!(
                 sim_assumed_proof,
                 after = spread(review.after),
                 share = percent(review.confirms_false_ppm)
-            )
-        }));
+            ));
+        }
     } else {
         let paid = percent(scenario.platforms.reduced_ppm);
-        main.extend(scenario.has_draws().then(|| msg!(sim_assumed_only_freeze)));
-        main.extend(
-            scenario
-                .has_applications()
-                .then(|| msg!(sim_assumed_offers, paid)),
-        );
+        if scenario.has_draws() {
+            main.push(msg!(sim_assumed_only_freeze));
+        }
+        if scenario.has_applications() {
+            main.push(msg!(sim_assumed_offers, paid));
+        }
     }
-    main.extend(
-        scenario
-            .has_applications()
-            .then(|| msg!(sim_assumed_no_scoring)),
-    );
+
+    if scenario.has_applications() {
+        main.push(msg!(sim_assumed_no_scoring));
+    }
     if scenario.applicants.iter().any(|group| group.line.is_some()) {
         main.push(if scenario.platforms.checks_drawdowns {
             msg!(sim_assumed_drawdown_check)
@@ -86,6 +85,7 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
             msg!(sim_assumed_no_drawdown_check)
         });
     }
+
     if causes(scenario)
         .filter_map(|it| it.draws)
         .any(|it| it.at == DrawsAt::Platforms)
@@ -104,22 +104,20 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     {
         main.push(msg!(sim_assumed_no_losses));
     }
+
     let together: BTreeSet<u64> = causes(scenario).filter_map(|it| it.together_ppm).collect();
     let shares = together
         .into_iter()
         .map(|it| Message::verbatim(percent(it)));
     let shares = Message::list(shares, msg!(separator_items));
     main.extend(shares.map(|shares| msg!(sim_assumed_erring_together, shares)));
-    main.extend(scenario.cut_off.map(|it| {
-        let after = span(it.after);
-        let share = percent(it.defaults_ppm);
-        msg!(
-            sim_assumed_cut_off,
-            after,
-            share,
-            amount = numbers(it.amount)
-        )
-    }));
+    if let Some(cut_off) = scenario.cut_off {
+        let after = span(cut_off.after);
+        let share = percent(cut_off.defaults_ppm);
+        let amount = numbers(cut_off.amount);
+        main.push(msg!(sim_assumed_cut_off, after, share, amount));
+    }
+
     main.extend(review(outcomes));
     main
 }
@@ -146,6 +144,7 @@ fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
             )
         }),
     ]);
+
     let sizes = match scenario.platforms.sizes {
         _ if matches!(scenario.borrowers.lenders, Lenders::Given(_)) => None,
         Sizes::Equal => Some(msg!(sim_assumed_equal_sizes)),
@@ -156,17 +155,19 @@ fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
     } else {
         msg!(sim_assumed_no_payout_check)
     };
-    let breaker = scenario.platforms.breaker.as_ref().map(|it| {
-        let flags = grouped(it.quota.flags);
-        let window = span(it.quota.window);
-        let after = spread(it.released_after);
-        let releases = match it.releases {
+
+    let breaker = scenario.platforms.breaker.as_ref().map(|breaker| {
+        let flags = grouped(breaker.quota.flags);
+        let window = span(breaker.quota.window);
+        let after = spread(breaker.released_after);
+        let releases = match breaker.releases {
             Releases::None => msg!(sim_assumed_releases_none),
             Releases::True => msg!(sim_assumed_releases_correct, after),
             Releases::All => msg!(sim_assumed_releases_all, after),
         };
         sentences([msg!(sim_assumed_breaker, flags, window), releases].map(Some))
     });
+
     [
         sizes,
         Some(delays),
@@ -366,6 +367,7 @@ fn applications(group: &Applicants) -> Message {
             )
         }
     };
+
     sentences([
         Some(repayment),
         weights(&group.lenders),

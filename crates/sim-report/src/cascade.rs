@@ -73,17 +73,22 @@ impl Cascade {
             .map(|it| Trace::of(&it.scenario, seed, borrower));
         let traces = traces.collect::<Result<Vec<_>, _>>()?;
         let scenario = &outcomes[0].scenario;
+
         let mut steps = steps(scenario, &traces);
         let mut notes = vec![msg!(sim_cascade_choice, borrower)];
         if steps.len() > MAX_STEPS {
             let last = steps.len() - 1;
-            let mut index = 0..;
             let kept: BTreeSet<_> = (0..MAX_STEPS)
                 .map(|it| it * last / (MAX_STEPS - 1))
                 .collect();
-            steps.retain(|_| index.next().is_some_and(|it| kept.contains(&it)));
+            steps = steps
+                .into_iter()
+                .enumerate()
+                .filter_map(|(index, step)| kept.contains(&index).then_some(step))
+                .collect();
             notes.push(msg!(sim_cascade_fewer_steps));
         }
+
         let platforms = drawn_platforms(&traces[0]);
         if platforms.len() < traces[0].applied.len() {
             notes.push(msg!(sim_cascade_fewer_lenders, count = platforms.len()));
@@ -92,6 +97,7 @@ impl Cascade {
             title: outcome.title(),
             nodes: nodes(scenario, trace, &platforms, &steps),
         });
+
         let severity = |step: &Step| -> usize {
             traces
                 .iter()
@@ -108,6 +114,7 @@ impl Cascade {
             .map(|it| it.measure)
             .chain([Measure::None])
             .collect();
+
         Ok(Self {
             language,
             heading,
@@ -154,6 +161,7 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
             ))
         })
         .collect();
+
     let times: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
     let changes = traces
         .iter()
@@ -168,10 +176,13 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
         next.since(*one) <= WAVE_GAP && events_before(one) == events_before(next)
     };
     for wave in changes.chunk_by(is_one_wave) {
-        events.extend((wave.len() >= LONG_WAVE).then(|| (wave[wave.len() / 2], None)));
+        if wave.len() >= LONG_WAVE {
+            events.push((wave[wave.len() / 2], None));
+        }
         events.push((wave[wave.len() - 1], None));
     }
     events.sort_by_key(|(at, _)| *at);
+
     let mut steps = Vec::new();
     let mut before = vec![Measure::None; traces.len() * traces[0].applied.len()];
     for (at, event) in events {
@@ -248,6 +259,7 @@ fn nodes(scenario: &Scenario, trace: &Trace, platforms: &[u32], steps: &[Step]) 
         .iter()
         .map(|step| trace.measures_at(step.at))
         .collect();
+
     let mut flaggers = 0;
     let node = |(index, &platform): (usize, &u32)| {
         let flags: Vec<_> = steps
@@ -263,6 +275,7 @@ fn nodes(scenario: &Scenario, trace: &Trace, platforms: &[u32], steps: &[Step]) 
         let (x, y) = place(index);
         let has_flagged = flags.iter().any(|it| !it.is_empty());
         flaggers += usize::from(has_flagged);
+
         let class = |(applied, flag): (&Vec<Measure>, &&str)| {
             format!("measure {} {flag}", applied[platform as usize])
         };
@@ -276,6 +289,7 @@ fn nodes(scenario: &Scenario, trace: &Trace, platforms: &[u32], steps: &[Step]) 
                 flags,
             )
         });
+
         Node {
             name: scenario.member(platform).to_string(),
             x,

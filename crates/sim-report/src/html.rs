@@ -82,6 +82,7 @@ pub fn html(
             )?);
         }
     }
+
     let rules = Table {
         heading: msg!(sim_policies),
         titles: outcomes.iter().map(Outcome::title).collect(),
@@ -100,18 +101,17 @@ pub fn html(
         policies: rules.figures(language),
         policies_note: text(policies::note(outcomes)),
     };
+
     let mut report = Report {
         assumptions: all_assumptions(outcomes),
         ..answer(outcomes)
     };
     report.warnings.insert(0, msg!(sim_caution));
     report.comparison.notes.extend(meanings(language));
-    report.comparison.notes.extend(
-        outcomes[0]
-            .varied
-            .is_empty()
-            .then(|| msg!(sim_note_sensitivity)),
-    );
+    if outcomes[0].varied.is_empty() {
+        report.comparison.notes.push(msg!(sim_note_sensitivity));
+    }
+
     let body = Body {
         report: report.body(language, &charts),
         file_heading: text(msg!(sim_scenario_file)),
@@ -130,6 +130,10 @@ pub fn html(
 
 /// What the measures mean, in a language in which their names do not say so.
 fn meanings(language: Language) -> Option<Message> {
+    if language != Language::English {
+        return None;
+    }
+
     let meaning = |measure| {
         msg!(
             sim_meaning,
@@ -137,11 +141,7 @@ fn meanings(language: Language) -> Option<Message> {
             meaning = msg!(report_measure, measure)
         )
     };
-    let meanings = Measure::ALL[1..]
-        .iter()
-        .copied()
-        .map(meaning)
-        .filter(|_| language == Language::English);
+    let meanings = Measure::ALL[1..].iter().copied().map(meaning);
     Message::list(meanings, msg!(separator_semicolon))
 }
 
@@ -157,6 +157,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
             .filter_map(|(x, y)| x.zip(y))
             .collect()
     };
+
     let sides = outcomes
         .iter()
         .map(|it| &it.stated.sharing)
@@ -168,6 +169,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
     // The next even multiple of a power of ten, so that both ticks are round.
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());
     let end = highest.max(1).next_multiple_of(unit);
+
     let point = |(cost, prevented): (f64, f64)| (cost / end as f64, prevented / 100.0);
     let one = |label: Message, colour: &'static str, samples: &FigureSamples| {
         let means = samples.mean(cost.name()).zip(samples.mean(benefit.name()));
@@ -182,6 +184,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
             mean: means.map(|(x, y)| point((x.value, y.value))),
         }
     };
+
     let first = &outcomes[0];
     let alone = msg!(
         gain_labelled,
@@ -200,6 +203,7 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
             one(label, colour, &outcome.stated.sharing)
         });
     let series = series.chain([one(alone, ALONE_COLOUR, &first.stated.alone)]);
+
     Some(Plot {
         caption: msg!(sim_trade_off_caption).text(language),
         axes: [

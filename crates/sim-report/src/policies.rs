@@ -25,33 +25,28 @@ pub(crate) fn rows(outcomes: &[Outcome]) -> Vec<(Message, Vec<Message>)> {
             .map(|it| it.unwrap_or_else(|| msg!(sim_rule_none)));
         is_filled.then(|| (label, cells.collect()))
     };
+
     let reasons: BTreeSet<Reason> = scenario.causes.iter().map(|it| it.reason).collect();
     let measures = || Measure::ALL[1..].iter().copied();
     let by_reason = |reason| row(msg!(report_reason, reason), &|it| weight(it, reason));
     let by_flags = |measure| row(msg!(measure, measure), &|it| thresholds(it, measure));
     let by_activity = |measure| row(msg!(measure, measure), &|it| activities(it, measure));
-    let sections: [(Message, Vec<_>); 3] = [
-        (
-            msg!(sim_rule_reasons),
-            reasons.iter().copied().filter_map(by_reason).collect(),
-        ),
-        (
-            msg!(sim_rule_measures),
-            measures()
-                .filter(|_| !reasons.is_empty())
-                .filter_map(by_flags)
-                .collect(),
-        ),
-        (
-            msg!(sim_rule_activities),
-            measures()
-                .filter(|_| scenario.has_applications())
-                .filter_map(by_activity)
-                .collect(),
-        ),
-    ];
-    let sections = sections.into_iter().filter(|(_, rows)| !rows.is_empty());
+
+    let mut sections: Vec<(Message, Vec<_>)> = Vec::new();
+    if !reasons.is_empty() {
+        let weights = reasons.iter().copied().filter_map(by_reason).collect();
+        sections.push((msg!(sim_rule_reasons), weights));
+        let rules = measures().filter_map(by_flags).collect();
+        sections.push((msg!(sim_rule_measures), rules));
+    }
+    if scenario.has_applications() {
+        let rules = measures().filter_map(by_activity).collect();
+        sections.push((msg!(sim_rule_activities), rules));
+    }
+
     sections
+        .into_iter()
+        .filter(|(_, rows)| !rows.is_empty())
         .flat_map(|(heading, rows)| [(heading, Vec::new())].into_iter().chain(rows))
         .collect()
 }

@@ -79,6 +79,7 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
     let scenario = &outcomes[0].scenario;
     let mut rows = Vec::new();
     let mut notes = Vec::new();
+
     if scenario.has_draws() {
         rows.push(row(
             msg!(sim_loss_prevented_elsewhere),
@@ -107,6 +108,7 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
             ),
         ]);
     }
+
     let titles = outcomes.iter().map(Outcome::title).collect();
     Table {
         heading: msg!(sim_details),
@@ -128,6 +130,7 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
         let occurs = |it: &Outcome| columns.iter().any(|column| it.mean_or_zero(column) > 0.0);
         outcomes.iter().any(occurs).then(|| row(label, columns))
     };
+
     let mut rows = vec![row(
         msg!(sim_wrongful_lock_days),
         &["wrongful_days_elsewhere"],
@@ -136,6 +139,7 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
         msg!(sim_outlasting_lock_days),
         &["outlasting_days_elsewhere"],
     ));
+
     let percent = scenario.collective_permille as f64 / 10.0;
     let elsewhere = ["persons_locked_elsewhere_true", LOCKED_ELSEWHERE];
     rows.extend([
@@ -156,6 +160,7 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
             &["collective_true", "collective_wrongful"],
         ),
     ]);
+
     let by_measure = |measure: &Measure| {
         unless_zero(
             msg!(measure, measure),
@@ -163,8 +168,11 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
         )
     };
     let measures: Vec<_> = Measure::ALL[1..].iter().filter_map(by_measure).collect();
-    rows.extend((!measures.is_empty()).then(|| (msg!(sim_most_severe), Vec::new())));
+    if !measures.is_empty() {
+        rows.push((msg!(sim_most_severe), Vec::new()));
+    }
     rows.extend(measures);
+
     rows.extend([
         (msg!(sim_wrongful_locks), Vec::new()),
         row(msg!(sim_widest_mistake), &["widest_mistake"]),

@@ -74,6 +74,7 @@ impl LogEvidence {
             Some(evidence) => evidence,
             None => self.subjects.entry(subject.to_owned()).or_default(),
         };
+
         let Counts {
             flags,
             withdrawals,
@@ -88,6 +89,7 @@ impl LogEvidence {
             sequence,
             index: 0,
         };
+
         match op {
             Op::Add => {
                 let copied = |flag: &Flag| {

@@ -73,8 +73,10 @@ fn id_number(borrower: u32) -> String {
     // Every month has 28 days.
     let rest = borrower / 1_000;
     let sequence = borrower % 1_000;
-    let (rest, day) = (rest / 28, 1 + rest % 28);
-    let (rest, month) = (rest / 12, 1 + rest % 12);
+    let day = 1 + rest % 28;
+    let rest = rest / 28;
+    let month = 1 + rest % 12;
+    let rest = rest / 12;
     let region = 999_999 - rest / 50;
     let year = 50 + rest % 50;
     // In the old form, which has no check digit.

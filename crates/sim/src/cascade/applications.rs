@@ -93,6 +93,7 @@ impl Applicant {
         let is_one_journey = happens(&mut dice, group.marketplace_ppm);
         let begins = start.plus(group.onset.draw(&mut dice));
         let within = group.within.draw(&mut dice);
+
         // The last lender holds the credit line, and gets an application only if all lenders do.
         let needed = (asked + u64::from(group.line.is_some())).min(scenario.platforms.count.into());
         let lenders = different_lenders(&scenario.platforms, needed, &mut dice);
@@ -100,6 +101,7 @@ impl Applicant {
             None => scenario.proof_stops_ppm(),
             Some(_) => scenario.review.confirms_false_ppm,
         };
+
         let request = |platform, after, amount: Numbers, dice: &mut Dice| {
             let gossip = scenario.delays.of(platform).gossip;
             Application {
@@ -112,6 +114,7 @@ impl Applicant {
                 rank: dice.next(),
             }
         };
+
         let mut applications = Vec::new();
         for (number, &platform) in (0..asked).zip(&lenders) {
             let after = match number {
@@ -121,6 +124,7 @@ impl Applicant {
             };
             applications.push(request(platform, after, group.amount, &mut dice));
         }
+
         if let Some(line) = group.line
             && let Some(&platform) = lenders.last()
         {
@@ -139,6 +143,7 @@ impl Applicant {
                 });
             }
         }
+
         applications.sort_by_key(|application| application.at);
         let takes = usize::try_from(takes).unwrap_or(usize::MAX);
         Self {

@@ -72,6 +72,7 @@ impl Enforcement {
             delays.reopen
         };
         let put = at.plus(delay.draw(&mut self.dice));
+
         let decision = self.decisions;
         self.decisions += 1;
         self.due
@@ -86,6 +87,7 @@ impl Enforcement {
             decision,
         });
         self.intended = free;
+
         if measure > free {
             let (answer, confirms) = answer(world, plan, new, &mut self.dice);
             if confirms {

@@ -45,6 +45,7 @@ impl Log {
             .map(|act| (act.placed.position.time, said(world, plan, act)))
             .collect();
         let borrower = plan.borrower;
+
         for (first, count, changes) in &stories.decisions {
             let first = world.members[*first as usize];
             for change in changes {
@@ -55,6 +56,7 @@ impl Log {
                 )));
             }
         }
+
         for story in &stories.platforms {
             let platform = world.members[story.platform as usize];
             for change in &story.done {
@@ -68,6 +70,7 @@ impl Log {
                 )));
             }
         }
+
         for draw in &plan.draws {
             let at = draw.at;
             let amount = draw.amount;
@@ -76,6 +79,7 @@ impl Log {
                 r#"{{"time":"{at}","borrower":{borrower},"what":"draws","platform":"{platform}","amount":{amount}}}"#
             )));
         }
+
         self.write(lines);
     }
 
@@ -149,6 +153,7 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
         position.member,
         ordinal(&act.placed.id),
     );
+
     let more = match &act.placed.statement {
         Statement::Flag(flag) => {
             let truth = act.flag;
@@ -193,6 +198,7 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
         }
         Statement::Receipt(_) | Statement::Seen(_) | Statement::Erase(_) => String::new(),
     };
+
     line.push_str(&more);
     line.push('}');
     line

@@ -225,6 +225,7 @@ impl<'a> Table<'a> {
             .zip(alone)
             .map(|(platform, alone)| Seat::new(world.seed, plan.borrower, platform, alone))
             .collect();
+
         for (platform, changes) in own {
             seats[*platform as usize].own = changes;
             for change in changes {
@@ -234,6 +235,7 @@ impl<'a> Table<'a> {
         for at in crowd::ends(world, plan) {
             queue.push(Reverse((at, Event::Ends)));
         }
+
         Self {
             asking,
             world,
@@ -277,6 +279,7 @@ impl<'a> Table<'a> {
             self.learn();
             deciding.extend(all.clone());
         }
+
         while let Some(Reverse((at, event))) = self.queue.peek().copied() {
             if at > now {
                 break;
@@ -300,11 +303,13 @@ impl<'a> Table<'a> {
                 }
             }
         }
+
         if !deciding.is_empty() || !hearing.is_empty() {
             let crowd = Crowd::at(self.world, &self.evidence, now);
             self.crossed(&crowd, now, &hearing, &mut deciding);
             acting.extend(self.decide(now, &deciding));
         }
+
         for platform in acting {
             self.act(platform, now)?;
         }

@@ -52,6 +52,7 @@ impl GainTally {
             lost: loans.together.lent,
             ..Self::default()
         };
+
         for draw in &plan.draws {
             gain.at_risk += draw.amount;
             gain.lost += paid(world, plan, stories, draw);
@@ -59,6 +60,7 @@ impl GainTally {
         }
         gain.prevented = gain.at_risk.saturating_sub(gain.lost);
         gain.bad_people = u64::from(gain.at_risk > 0);
+
         let end = world.scenario.end();
         let mut imposed = imposed_on_accounts(plan, stories, end);
         for (applicant, course) in &plan.answered {
@@ -75,8 +77,9 @@ impl GainTally {
             }
         }
         gain.count_undeserved(plan, &imposed);
+
         let would_pay = !plan.defaults_anyway && loans.ring == 0;
-        if let Some(cut_off) = world.scenario.cut_off.filter(|_| would_pay) {
+        if would_pay && let Some(cut_off) = world.scenario.cut_off {
             let mut dice = dice(world.seed, Stream::CutOff, plan.borrower.into(), 0);
             if happens(&mut dice, cut_off.defaults_ppm)
                 && (is_refused_everywhere(plan, stories)

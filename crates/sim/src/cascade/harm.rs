@@ -70,6 +70,7 @@ impl Harm {
         if plan.acts.is_empty() {
             return harm;
         }
+
         let mut elsewhere = stories.shared;
         let mut platforms = 0;
         let mut is_lifted = true;
@@ -81,6 +82,7 @@ impl Harm {
                 .iter()
                 .take_while(|it| !has_flagged(plan, story.platform, it.at));
             elsewhere = elsewhere.max(gravest(&story.done[..unasked.count()]));
+
             let locks = spans(&story.done, scenario);
             platforms += usize::from(!locks.is_empty());
             harm.widest_mistake += u64::from(locks.iter().any(|(from, _)| !is_deserved(*from)));
@@ -97,6 +99,7 @@ impl Harm {
                 }
             }
         }
+
         let deserved = plan
             .truths
             .iter()
@@ -104,19 +107,21 @@ impl Harm {
             .max()
             .unwrap_or(Measure::None);
         harm.elsewhere[usize::from(elsewhere.number())][usize::from(deserved < elsewhere)] += 1;
+
         if let Some((locked, lifted)) = wrongful {
             let micros = |from: Time, until: Time| until.since(from).micros().unsigned_abs();
             let rules = &scenario.policies.at(locked).activities;
-            let evidence =
-                plan.acts
+            let is_evidence = |statement: &Statement| match statement {
+                Statement::Activity(activity) => rules
                     .iter()
-                    .map(|act| &act.placed)
-                    .filter(|it| match &it.statement {
-                        Statement::Activity(activity) => rules.iter().any(|rule| {
-                            rule.kind == activity.kind && rule.measure >= scenario.watch
-                        }),
-                        other => matches!(other, Statement::Flag(_)),
-                    });
+                    .any(|rule| rule.kind == activity.kind && rule.measure >= scenario.watch),
+                other => matches!(other, Statement::Flag(_)),
+            };
+            let evidence = plan
+                .acts
+                .iter()
+                .map(|act| &act.placed)
+                .filter(|it| is_evidence(&it.statement));
             let flagged = evidence
                 .map(|it| it.position.time)
                 .filter(|at| *at <= locked)
@@ -129,6 +134,7 @@ impl Harm {
                 harm.never_lifted = 1;
             }
         }
+
         let is_mistake = tally.persons_locked_true == 0
             && (tally.persons_flagged_mistaken > 0 || deserved < elsewhere);
         is_lifted &= tally.flags_taken_back == tally.flags_mistaken;

@@ -245,9 +245,13 @@ impl Lending<'_> {
 
     /// Takes the best offer that is left, if another loan is wanted.
     fn take_next(&mut self, now: Time) {
-        let Some(index) = self.compared.front().copied().filter(|_| self.wanted > 0) else {
+        if self.wanted == 0 {
+            return;
+        }
+        let Some(&index) = self.compared.front() else {
             return;
         };
+
         let next = match self.take(index, now) {
             Payout::Asked(until) => until,
             Payout::Refused => {
@@ -275,6 +279,7 @@ impl Lending<'_> {
         let Some(mut answer) = self.answers[index].filter(|answer| answer.offer > 0) else {
             return Payout::Refused;
         };
+
         if self.world.scenario.platforms.checks_payout && now > at {
             let measure = self.decides(platform, now);
             if self.world.scenario.asks_for_proof(measure) && !answer.is_asked {
@@ -282,6 +287,7 @@ impl Lending<'_> {
                 self.answers[index] = Some(answer);
                 return Payout::Asked(answer.at);
             }
+
             let lends = self
                 .world
                 .scenario
@@ -300,6 +306,7 @@ impl Lending<'_> {
                 return Payout::Refused;
             }
         }
+
         self.loans.push(Loan {
             at: now,
             platform,
@@ -312,11 +319,10 @@ impl Lending<'_> {
     /// A lender records what it sees.
     fn see(&mut self, platform: u32, kind: ActivityKind, now: Time, gossip: Span) {
         let is_loan = kind == ActivityKind::Granted;
-        let ends = self
-            .applicant
-            .repays_after
-            .filter(|_| is_loan)
-            .map(|after| now.plus(after));
+        let ends = match self.applicant.repays_after {
+            Some(after) if is_loan => Some(now.plus(after)),
+            _ => None,
+        };
         let position = Position {
             time: now,
             member: self.world.members[platform as usize],
@@ -354,11 +360,13 @@ impl Lending<'_> {
                 return None;
             }
             let mut activity = seen.activity.clone();
-            activity.withdrawn_at = activity
-                .withdrawn_at
-                .filter(|_| own || seen.end_arrives.is_some_and(|arrives| arrives <= now));
+            let knows_end = own || seen.end_arrives.is_some_and(|arrives| arrives <= now);
+            if !knows_end {
+                activity.withdrawn_at = None;
+            }
             Some(activity)
         });
+
         let own_view = Perspective::Member(self.world.members[platform as usize]);
         let is_known = |act: &&Act| {
             let is_own = act.platform == platform && act.placed.position.time <= now;
@@ -379,6 +387,7 @@ impl Lending<'_> {
                 .sort_by_key(|activity| activity.position);
         }
         let evidence = self.scope.select(own_view, Cow::Owned(evidence));
+
         let policies = &self.world.kind(platform).schedule;
         let (view, own) = match self.world.scenario.effects {
             Some(_) => (

@@ -157,19 +157,24 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
         .skip(start)
         .filter_map(|name| column(name))
         .collect();
+
     let basic = |topic: Topic| columns(topic).iter().collect::<Vec<_>>();
     let topic = [Topic::Locks, Topic::Loans]
         .into_iter()
         .find(|it| named.starts_with(&basic(*it)));
-    let Some(topic) = topic.filter(|_| header(&named, &keys_ref) == found) else {
-        let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
-        let got = found.join(",").chars().take(MAX_QUOTED_CHARS).collect();
-        return Err(BadRows::Line {
-            line: 1,
-            expected,
-            got,
-        });
+    let topic = match topic {
+        Some(topic) if header(&named, &keys_ref) == found => topic,
+        _ => {
+            let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
+            let got = found.join(",").chars().take(MAX_QUOTED_CHARS).collect();
+            return Err(BadRows::Line {
+                line: 1,
+                expected,
+                got,
+            });
+        }
     };
+
     csv.get_mut().set_limit(u64::MAX);
     csv.records()
         .map(|record| {
@@ -181,6 +186,7 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
                 expected: expected.to_owned(),
                 got: got.to_owned(),
             };
+
             let settings = keys.iter().enumerate().map(|(index, key)| Setting {
                 key: key.clone(),
                 value: field(FIRST_COLUMNS.len() + index).to_owned(),

@@ -330,6 +330,7 @@ impl Script<'_> {
         let Some(breaker) = &self.scenario.platforms.breaker else {
             return;
         };
+
         let held: Vec<(Position, u32)> = self
             .plan
             .flags()
@@ -337,12 +338,14 @@ impl Script<'_> {
             .filter(|(_, truth)| which == Releases::All || truth.rightness == Rightness::Right)
             .map(|(act, _)| (act.placed.position, act.platform))
             .collect();
+
         for (position, platform) in held {
             let time = position.time.plus(breaker.released_after.draw(dice));
             let feed = FeedId {
                 member: position.member,
                 number: FEED,
             };
+
             let policy = self.scenario.policies.at(time);
             let mut groups = vec![policy.group_of(position.member)];
             for step in 1..self.scenario.platforms.count {

@@ -93,6 +93,7 @@ impl Play {
         if scenario.has_applications() {
             return Err(RunError::Applicants);
         }
+
         let mut scenario = scenario.clone();
         let at_once = Spread::fixed(Span::ZERO);
         scenario.delays.usual.gossip = at_once;
@@ -101,12 +102,14 @@ impl Play {
             .differing
             .values_mut()
             .for_each(|delay| delay.gossip = at_once);
+
         let world = World::new(&scenario, seed)?;
         let mut plans: Vec<Plan> = planned(&world)
             .filter(|plan| !plan.acts.is_empty())
             .collect();
         let mut lines = layout::lay_out(&scenario, &mut plans);
         let mut taken: UsedInstants = lines.iter().map(|line| (line.platform, line.at)).collect();
+
         let mut decided = Vec::with_capacity(plans.len());
         let mut answers = Vec::new();
         for plan in &plans {
@@ -136,6 +139,7 @@ impl Play {
                 releases: None,
             }));
         }
+
         lines.sort_by_key(|line| line.at);
         answers.sort_by_key(|answer| (answer.at, answer.platform, answer.borrower));
         let overlays = overlays::of(&world);
@@ -235,6 +239,7 @@ impl Decided {
             .collect();
         said.sort_by_key(|placed| placed.position);
         let (evidence, ids) = assemble(&said);
+
         let policies = &world.scenario.policies;
         let setting = EvaluationContext {
             policies,
@@ -242,6 +247,7 @@ impl Decided {
             view: Perspective::Consortium,
         };
         let timeline = timeline(&setting, &evidence);
+
         let steps = timeline.transitions.iter().filter(|step| step.at <= end);
         let announced = steps.map(|step| Announced {
             at: step.at,
@@ -254,6 +260,7 @@ impl Decided {
                 push(&mut in_force, Change { at, measure });
             }
         }
+
         let applied = (0u32..).zip(platforms).map(|(platform, decided)| {
             let schedule = &world.kind(platform).schedule;
             let waits = |policy: &Policy| {
@@ -274,6 +281,7 @@ impl Decided {
             }
             applied
         });
+
         Self {
             borrower: plan.borrower,
             announced: announced.collect(),

@@ -144,11 +144,11 @@ pub fn all_columns(topic: Topic) -> impl Iterator<Item = &'static Column> {
     let of_loans = loans::COLUMNS
         .iter()
         .filter(|it| ![PLATFORMS, BORROWERS].contains(*it));
-    let further = harm::COLUMNS
+    let further = (topic == Topic::Locks).then(|| harm::COLUMNS.iter().chain(of_loans));
+    columns(topic)
         .iter()
-        .chain(of_loans)
-        .filter(move |_| topic == Topic::Locks);
-    columns(topic).iter().chain(gain::COLUMNS).chain(further)
+        .chain(gain::COLUMNS)
+        .chain(further.into_iter().flatten())
 }
 
 /// The columns of a scenario's rows: all of them if it states `[effects]`, and otherwise the basic ones.

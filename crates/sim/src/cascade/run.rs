@@ -128,6 +128,7 @@ fn run(
     let held = held(&world, jobs);
     let count = scenario.borrowers.count;
     let chunks = count.div_ceil(CHUNK) as usize;
+
     let chunk = |chunk: usize| {
         let first = u32::try_from(chunk)
             .unwrap_or(u32::MAX)
@@ -151,6 +152,7 @@ fn run(
                 tally.loans.add(loans);
                 continue;
             }
+
             let mut plan = Plan::of(scenario, &world.members, seed, borrower, &held);
             let loans = plan.lend(&world);
             let stories = stories::of(&world, &plan)?;
@@ -161,6 +163,7 @@ fn run(
         }
         Ok::<_, RunError>((tally, log))
     };
+
     let mut run = Run {
         number,
         seed,
@@ -181,6 +184,7 @@ fn run(
             Ok::<_, RunError>(())
         },
     )?;
+
     if scenario.effects.is_some() {
         // Sums over people miss those who took a larger loan after a refusal.
         let Tally {
@@ -307,6 +311,7 @@ pub fn sweep<E: From<SweepError>>(
             };
             Ok::<_, SweepError>((row, events))
         };
+
         let scenario = read(point)?;
         let (sharing, sharing_events) = rows(&scenario)?;
         let (alone, alone_events) = rows(&scenario.alone())?;
@@ -317,6 +322,7 @@ pub fn sweep<E: From<SweepError>>(
             alone_events,
         })
     };
+
     let left = (points.len() * reps).saturating_sub(done);
     in_order(
         runs.jobs.get(),

@@ -90,6 +90,7 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
     if plan.acts.is_empty() {
         return Ok(Stories::nothing());
     }
+
     let viewers = viewers(world, plan);
     let decided = in_force(world, plan, &viewers);
     let own = own(world, plan);
@@ -100,12 +101,14 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
     if let Some(eyes) = &world.eyes {
         return feedback::stories(world, eyes, plan, &own, &viewers, &decided);
     }
+
     let mut stories = Stories::nothing();
     let accounts = plan.accounts().map(|(platform, _)| platform);
     let used: BTreeSet<u32> = accounts
         .chain(plan.draws.iter().map(|it| it.platform))
         .collect();
     let lone: BTreeSet<u32> = viewers.iter().filter_map(|viewer| viewer.alone).collect();
+
     for (viewer, changes) in viewers.iter().zip(decided) {
         let kind = &world.kinds[viewer.kind];
         let platforms: &[u32] = match &viewer.alone {
@@ -132,18 +135,19 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
                 begun: None,
             });
         }
+
         if gravest < kind.floor {
             stories.others = stories.others.max(gravest);
-            if platforms
-                .iter()
-                .any(|it| plan.flags().all(|(act, _)| act.platform != *it))
-            {
+            let has_not_flagged =
+                |platform: &u32| plan.flags().all(|(act, _)| act.platform != *platform);
+            if platforms.iter().any(has_not_flagged) {
                 stories.shared = stories.shared.max(gravest);
             }
         }
         let count = viewer.alone.map_or(kind.platforms.len(), |_| 1);
         stories.decisions.push((platforms[0], count, changes));
     }
+
     stories.platforms.sort_by_key(|story| story.platform);
     Ok(stories)
 }

@@ -154,6 +154,7 @@ impl Tally {
         };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);
+
         let mut worst = stories.others;
         let mut wrongful = Vec::new();
         let mut locked = Vec::new();
@@ -178,6 +179,7 @@ impl Tally {
             }
             tally.onsets(scenario, plan, story, &mut locked);
         }
+
         tally.gravest[usize::from(worst.number())] += 1;
         tally.persons(scenario, plan, &wrongful);
         tally.collective(scenario, plan, locked);

@@ -68,6 +68,7 @@ impl<'a> World<'a> {
             .map(|platform| scenario.member(platform))
             .collect();
         let all: BTreeSet<MemberId> = members.iter().copied().collect();
+
         let mut kind_of = vec![0; members.len()];
         let mut schedules = vec![scenario.policies.clone()];
         for some in &scenario.platforms.overlays {
@@ -85,6 +86,7 @@ impl<'a> World<'a> {
                 Kind::new(schedule, platforms, scenario.watch)
             })
             .collect();
+
         let own = own_schedule(&scenario.policies);
         let mut world = Self {
             scenario,
@@ -111,6 +113,7 @@ impl<'a> World<'a> {
             asked: Vec::new(),
             followers: vec![Vec::new(); count],
         };
+
         let platforms = &self.scenario.platforms;
         let Some(followed) = graphs::followed(&platforms.follows, platforms.count, self.seed)?
         else {
@@ -126,6 +129,7 @@ impl<'a> World<'a> {
             eyes.ask(&self.members);
             return Ok(eyes);
         };
+
         for (platform, followed) in (0u32..).zip(&followed) {
             for other in followed {
                 eyes.followers[*other as usize].push(platform);
@@ -143,6 +147,7 @@ impl<'a> World<'a> {
                 .push(kind.schedule.map(|policy| with_peers(policy, &peers)));
             eyes.members.push(peers);
         }
+
         eyes.ask(&self.members);
         Ok(eyes)
     }
@@ -229,6 +234,7 @@ fn own_schedule(policies: &Schedule) -> Schedule {
             )
         })
         .collect();
+
     policies.map(|policy| {
         let mut own = policy.clone();
         own.notice_delay = Span::ZERO;

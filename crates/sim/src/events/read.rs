@@ -178,6 +178,7 @@ pub fn read(file: &str, bytes: Vec<u8>, reading: &Reading<'_>) -> Result<EventFi
         without_offset: 0,
         rounded: RoundedNumbers::default(),
     };
+
     let mut mistakes = Mistakes::new(file);
     let mut order = FileOrder::default();
     let mut count = 0;
@@ -196,12 +197,14 @@ pub fn read(file: &str, bytes: Vec<u8>, reading: &Reading<'_>) -> Result<EventFi
             Err(message) => mistakes.add(row.line, message),
         }
     }
+
     if count == 0 {
         mistakes.add(2, "expected at least one event after the header");
     }
     if let Some((line, message)) = reader.rounded.found() {
         mistakes.add(line, format!("subject: {message}"));
     }
+
     let assumptions = reader.assumptions();
     let mut events = reader.events;
     for of_issuer in events.values_mut() {
@@ -262,6 +265,7 @@ impl Reader<'_> {
         let op = named
             .map(|(op, _)| *op)
             .ok_or(format!("op: expected add, del or repay, got {op:?}"))?;
+
         let default = self.reading.said;
         let reason = said(row, REASON, named_term)?;
         let severity = said(row, SEVERITY, named_term)?;
@@ -285,6 +289,7 @@ impl Reader<'_> {
             confidence: sure.unwrap_or(default.confidence),
             measure: measure.unwrap_or(default.measure),
         };
+
         let time = row.required(TIME)?;
         let time = moment(&time, self.reading.offset).map_err(|error| format!("time: {error}"))?;
         self.without_offset += u64::from(!time.has_offset);
@@ -293,6 +298,7 @@ impl Reader<'_> {
                 .ok_or_else(|| format!("batch: expected a whole number, got {text:?}"))?,
             _ => 1,
         };
+
         let event = Event {
             line: row.line,
             at: time.at,
@@ -364,6 +370,7 @@ impl Reader<'_> {
                 return Ok(subject);
             }
         };
+
         // Whether the consortium knows this kind is for the node to say.
         let readings = countries
             .iter()

@@ -26,6 +26,7 @@ pub fn read_edge_list(
         );
         return Err(at(1, message));
     }
+
     let mut draft = Draft::default();
     for (line, text) in text
         .lines()
@@ -35,6 +36,7 @@ pub fn read_edge_list(
         if text.is_empty() || text.starts_with(['#', '%']) {
             continue;
         }
+
         let mut names = text
             .split([' ', '\t', ',', ';'])
             .filter(|name| !name.is_empty());
@@ -54,12 +56,14 @@ pub fn read_edge_list(
                 format!("expected two different nodes, got {from:?} twice"),
             ));
         }
+
         let edge = draft.node(from).and_then(|from| {
             let to = draft.node(to)?;
             draft.edge(from, to)
         });
         edge.map_err(|error| at(line, error.to_string()))?;
     }
+
     if draft.is_empty() {
         return Err(at(1, "expected at least one edge, got none".to_owned()));
     }

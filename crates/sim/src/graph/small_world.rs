@@ -23,6 +23,7 @@ pub fn watts_strogatz(
         u64::from(nodes),
         u64::from(nodes) * u64::from(neighbours / 2),
     )?;
+
     let mut joined: Vec<Vec<u32>> = vec![Vec::with_capacity(neighbours as usize); nodes as usize];
     let step = |node: u32, by: u32| {
         let far = u64::from(node) + u64::from(by);
@@ -33,6 +34,7 @@ pub fn watts_strogatz(
             join(&mut joined, node, step(node, by));
         }
     }
+
     // Near neighbours first, once round the ring for each distance, as the paper does.
     for by in 1..=neighbours / 2 {
         for node in 0..nodes {
@@ -50,6 +52,7 @@ pub fn watts_strogatz(
             join(&mut joined, node, new);
         }
     }
+
     let edges = (0..nodes).flat_map(|node| {
         joined[node as usize]
             .iter()

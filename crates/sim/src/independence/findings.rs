@@ -101,6 +101,7 @@ impl Report {
                 }
             }
         }
+
         let tested: Vec<(usize, usize)> = pairs
             .iter()
             .filter(|(_, pair)| is_enough(pair))
@@ -113,6 +114,7 @@ impl Report {
                 .collect::<Vec<_>>(),
         );
         let probabilities: BTreeMap<_, _> = tested.iter().copied().zip(corrected).collect();
+
         let usual = Baseline::of(
             members.len(),
             tested.iter().map(|of| (*of, share(&pairs[of]))),
@@ -128,6 +130,7 @@ impl Report {
         for follower in 0..members.len() {
             explain_away(follower, &members, &sources, &usual, &mut findings);
         }
+
         Self {
             members,
             findings: findings.into_values().collect(),
@@ -196,6 +199,7 @@ fn finding(
         Some(others) if others > shuffled => (others, Chance::Others),
         _ => (shuffled, Chance::Shuffled),
     };
+
     let mut finding = Finding {
         follower: members[follower].issuer.clone(),
         source: members[source].issuer.clone(),
@@ -215,6 +219,7 @@ fn finding(
         probability: probability.unwrap_or(1.0),
         verdict: Verdict::Nothing,
     };
+
     if probability.is_none() {
         finding.verdict = Verdict::TooFew;
     } else if is_too_faithful(&finding) {
@@ -251,6 +256,7 @@ fn explain_away(
     let Some(first) = likeliest(&left, |source| &findings[&(follower, source)]) else {
         return;
     };
+
     let mut confirmed = vec![first];
     left.retain(|source| *source != first);
     left.sort_by_key(|source| std::cmp::Reverse(findings[&(follower, *source)].led));
@@ -261,6 +267,7 @@ fn explain_away(
         let Some(found) = findings.get_mut(&(follower, source)) else {
             continue;
         };
+
         let others = usual.expected((follower, source));
         // It was tested with all others before; here it is one of the few that passed.
         let probability = is_enough(&rest).then(|| (-improbable(&rest)).exp());

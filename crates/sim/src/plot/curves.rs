@@ -52,6 +52,7 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
             "daily.csv: expected at least one day".to_owned(),
         ));
     }
+
     let curve = |which: fn(&OfRuns) -> &Vec<f64>, q: f64| -> Vec<(f64, f64)> {
         days.iter()
             .map(|(day, runs)| {
@@ -70,6 +71,7 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
         .map(|(_, y)| *y)
         .fold(1.0, f64::max);
     let last = days.keys().next_back().copied().unwrap_or(1) as f64;
+
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(above_legend(2));
         let frame = Frame {
@@ -82,6 +84,7 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
             y_label: &short,
         };
         let mut chart = frame.chart(&upper)?;
+
         let kinds = [
             (
                 &deserved,
@@ -123,12 +126,14 @@ pub fn lags(lags: &str) -> Result<String, PlotError> {
             "lags.csv: no lock became collective, and none opened after a withdrawal".to_owned(),
         ));
     }
+
     let most = kinds
         .values()
         .flatten()
         .fold(FIRST_SECONDS * 10.0, |most: f64, lag| most.max(*lag));
     let words = DURATIONS.map(|(seconds, word): (f64, &str)| (seconds.log10(), word.to_owned()));
     let least = FIRST_SECONDS.log10();
+
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(above_legend(kinds.len()));
         let frame = Frame {
@@ -141,6 +146,7 @@ pub fn lags(lags: &str) -> Result<String, PlotError> {
             y_label: &|y| format!("{y:.1}"),
         };
         let mut chart = frame.chart(&upper)?;
+
         for (row, (kind, mut lags)) in (0..).zip(kinds) {
             lags.sort_unstable_by(f64::total_cmp);
             let (label, look) = match kind.as_str() {

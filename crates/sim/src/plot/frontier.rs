@@ -35,10 +35,12 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             "expected points with both {contained} and {wrongful}, found none"
         )));
     }
+
     let most = |values: &mut dyn Iterator<Item = f64>| values.fold(0.0, f64::max).max(1e-9) * 1.1;
     let x = most(&mut places.iter().map(|(_, x, _)| x.high));
     let y = most(&mut places.iter().map(|(_, _, y)| y.high));
     let best = best(points, contained, wrongful);
+
     sheet(|sheet| {
         let named = points.len().min(MOST_NAMED);
         let (upper, lower) = sheet.split_vertically(above_legend(named.div_ceil(2)));
@@ -52,6 +54,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             y_label: &short,
         };
         let mut chart = frame.chart(&upper)?;
+
         let mut line: Vec<(f64, f64)> = places
             .iter()
             .filter(|(index, ..)| best.contains(index))
@@ -59,6 +62,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             .collect();
         line.sort_unstable_by(|one, other| one.0.total_cmp(&other.0));
         chart.draw_series(DashedLineSeries::new(line, 6, 4, BLACK.stroke_width(1)))?;
+
         for (index, x, y) in &places {
             let low = x.low.max(0.0);
             let high = x.high;
@@ -74,6 +78,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             };
             chart.draw_series([Circle::new((x.value, y.value), 5, style)])?;
         }
+
         let pixel = |(x, y): (f64, f64)| chart.backend_coord(&(x, y));
         let spots = places
             .iter()

@@ -24,6 +24,7 @@ pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
     if all.is_empty() {
         return Err(PlotError::Nothing("expected at least one cost".to_owned()));
     }
+
     let most = |which: fn(&(f64, f64)) -> f64| all.iter().map(which).fold(1.0, f64::max).log10();
     let x = most(|at| at.0);
     let y = most(|at| at.1);
@@ -31,6 +32,7 @@ pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
         .map(f64::from)
         .filter(|power| *power <= x.ceil());
     let words: Vec<(f64, String)> = powers.map(|power| (power, count(power))).collect();
+
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(above_legend(curves.len()));
         let frame = Frame {
@@ -49,6 +51,7 @@ pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
             },
         };
         let mut chart = frame.chart(&upper)?;
+
         let looks = [Look::SolidRound, Look::DashedCross, Look::DottedTriangle];
         for (row, (curve, look)) in (0..).zip(curves.iter().zip(looks)) {
             let costs: Vec<_> = curve

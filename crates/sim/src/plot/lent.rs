@@ -58,6 +58,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
             "lent.csv: nobody who never pays back got a loan".to_owned(),
         ));
     };
+
     let [alone, together] = *ends;
     let top = alone.max(together).max(1.0) * 1.14;
     let first = *first as f64;
@@ -73,6 +74,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         .take_while(|at| *at <= until)
         .map(|at| (at, clock(at, step)))
         .collect();
+
     let column = |name: &str| {
         point
             .summary(name)
@@ -82,6 +84,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         "1" => "Money lent to somebody who never pays it back".to_owned(),
         count => format!("Money lent to {count} people who never pay it back"),
     };
+
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(SIZE.1 - BELOW);
         let frame = Frame {
@@ -109,6 +112,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         };
         let (left, _) = upper.split_horizontally(SIZE.0 - BESIDE);
         let mut chart = frame.chart(&left)?;
+
         let curves = [0, 1].map(|which| steps(&lent, which, (from, until)));
         let mut between = curves[0].clone();
         between.extend(curves[1].iter().rev());
@@ -116,6 +120,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         curve_on(&mut chart, &curves[0], Look::SolidRound)?;
         curve_on(&mut chart, &curves[1], Look::DashedCross)?;
         labels(&upper, &chart, until, (alone, together))?;
+
         let honest = whole(column("honest_persons"));
         let asked = column("honest_asked");
         let refused = column("honest_refused");
@@ -160,6 +165,7 @@ fn labels(
         }
         Drawn::Ok(())
     };
+
     // Labels of curves that end close together stand one below the other.
     let apart = (LABEL - (low - high)).max(0);
     write(
@@ -170,6 +176,7 @@ fn labels(
         low + apart / 2,
         [&money(together), "if lenders inform each other"],
     )?;
+
     if low - high >= 2 * LABEL {
         let share = 100.0 * (alone - together) / alone;
         let less = format!("{} less", money(alone - together));

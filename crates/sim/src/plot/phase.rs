@@ -81,6 +81,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
             "no run has a value of {column}"
         )));
     }
+
     let top = found.iter().map(|(_, mean)| mean.high).fold(1e-9, f64::max) * 1.1;
     let last = (axis.1.len() - 1) as f64;
     let names: Vec<(f64, String)> = axis
@@ -89,6 +90,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
         .enumerate()
         .map(|(index, name)| (index as f64, (*name).to_owned()))
         .collect();
+
     sheet(|sheet| {
         let frame = Frame {
             caption: &format!("{column} by {}", axis.0),
@@ -100,6 +102,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
             y_label: &short,
         };
         let mut chart = frame.chart(sheet)?;
+
         let bars = found.iter().map(|(x, mean)| {
             PathElement::new(
                 vec![(*x, mean.low.max(0.0)), (*x, mean.high)],
@@ -130,6 +133,7 @@ fn field(
             "no run has a value of {column}"
         )));
     }
+
     let most = found
         .iter()
         .map(|(.., value)| value.abs())
@@ -147,10 +151,12 @@ fn field(
         from + step
     };
     let middle = Pos::new(HPos::Center, VPos::Center);
+
     sheet(|sheet| {
         let font = |size: i32| (FONT, size).into_font();
         let caption = format!("{column} ({}, mean): darker is more", unit(column));
         sheet.draw(&Text::new(caption, (left, 20), font(22)))?;
+
         for (row, at, value) in &found {
             let corners = [
                 (
@@ -176,6 +182,7 @@ fn field(
             );
             sheet.draw(&Text::new(short(*value), center, style))?;
         }
+
         for (row, value) in down.1.iter().enumerate() {
             let y = i32::midpoint(
                 edge(top, bottom, row, rows),
@@ -194,6 +201,7 @@ fn field(
             let style = font(15).color(&BLACK).pos(middle);
             sheet.draw(&Text::new((*value).to_owned(), (x, bottom + 16), style))?;
         }
+
         sheet.draw(&Text::new(
             format!("down: {}", down.0),
             (left, bottom + 34),

@@ -39,6 +39,7 @@ pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -
         receipts,
         ..Evidence::default()
     };
+
     let last = waves.iter().flatten().max().map_or(0, |last| last + 2);
     let wave_of = |(number, policy): (u32, &Policy)| {
         let policies = Schedule::constant(policy.clone());
@@ -58,5 +59,6 @@ pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -
             .at;
         (0..=last).find(|wave| second(*wave) == locks)
     };
+
     numbers().zip(policies).map(wave_of).collect()
 }

@@ -33,6 +33,7 @@ pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             "z = {z}, φ = 0.18, a share of {} first",
             f64::from(first_permille) / 1_000.0
         );
+
         let mean = sizes.iter().sum::<f64>() / f64::from(repeat.runs);
         let greatest = sizes.into_iter().fold(0.0, f64::max);
         let (what, expected, found) = match size {
@@ -57,6 +58,7 @@ pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             found,
             runs: repeat.runs,
         });
+
         let needed = |peers| thresholds.of_peers(peers);
         let first = f64::from(first_permille) / 1_000.0;
         let solved = share_that_locks(f64::from(z), first, needed, MOST_PEERS);

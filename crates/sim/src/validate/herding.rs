@@ -61,6 +61,7 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
                     .all(|locks| *locks != harmful)
             },
         );
+
         let what = format!(
             "p = {}: share of wrong cascades, receipts counted",
             p(right)
@@ -78,6 +79,7 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
             runs: repeat.runs,
         });
     }
+
     rows.push(first_hand(repeat));
     rows
 }
@@ -170,6 +172,7 @@ fn overlaid(earlier: u32, nerve: Nerve) -> Policy {
         .map(|number| format!("\"{}\"", member(number)))
         .collect();
     let mut overlay = vec![format!("version = 1\npeers = [{}]", peers.join(", "))];
+
     // Locking less not locking, of the members before: with a sign of its own a bold member needs at
     // least -1 and a timid one 0, without one 1 and 2.
     let (with_sign, without) = if nerve == Nerve::Bold {
@@ -189,6 +192,7 @@ fn overlaid(earlier: u32, nerve: Nerve) -> Policy {
             "[[measure.LOCK.rule]]\n{sign}peer_permille = {permille}"
         ));
     }
+
     let text = plain::policy(&format!("peer_receipts = \"{receipts}\""), &[]);
     let text = text.replace(
         "ceiling = \"LOCK\"",

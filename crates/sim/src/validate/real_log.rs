@@ -36,6 +36,7 @@ pub(super) fn rows(log: Option<(&LogEvidence, &LogEvidence)>) -> Vec<Row> {
         found: found.map(|found| share(found, 1)),
         runs: 1,
     };
+
     let counted = |told: &LogEvidence| {
         let counts = told.counts();
         let issuers = told.members().len() as u64;
@@ -54,6 +55,7 @@ pub(super) fn rows(log: Option<(&LogEvidence, &LogEvidence)>) -> Vec<Row> {
             )
         })
         .collect();
+
     for (k, apart, derived) in LOCKED {
         let policies = Schedule::constant(policy("", &[&format!("issuers = {k}")]));
         for (what, told, [ever, opened]) in [

@@ -46,6 +46,7 @@ pub(super) fn rows(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             rows.push(exact(Case::Watts, what, 0.0, frequency, repeat.runs));
             continue;
         };
+
         let row = |what, value, within, found| {
             let expected = Expected::Near {
                 value,

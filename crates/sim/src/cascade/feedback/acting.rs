@@ -22,6 +22,7 @@ impl Table<'_> {
         if let Some(at) = seat.enforcement.next() {
             self.queue.push(Reverse((at, Event::Acts(platform))));
         }
+
         let by_decision = measure_after(&seat.put);
         let own = measure_at(seat.own, now);
         let measure = by_decision.max(own);
@@ -29,6 +30,7 @@ impl Table<'_> {
         if measure == said {
             return Ok(());
         }
+
         let most = MAX_RECEIPTS_PER_PLATFORM * self.seats.len();
         if self.receipts.len() >= most {
             return Err(NoConvergence {
@@ -36,6 +38,7 @@ impl Table<'_> {
                 at: now,
             });
         }
+
         let first_hand = own >= by_decision;
         self.lock(platform, now, measure, first_hand);
         let flags = match self.world.scenario.platforms.receipts {
@@ -52,6 +55,7 @@ impl Table<'_> {
         };
         let seat = &mut self.seats[platform as usize];
         seat.receipted = (position.time, measure);
+
         let delay = self
             .world
             .scenario
@@ -78,12 +82,11 @@ impl Table<'_> {
         if measure < self.world.scenario.watch {
             seat.lock = None;
         } else if seat.lock.is_none() {
-            let tip = seat
-                .tipped
-                .get(seat.put_by)
-                .copied()
-                .flatten()
-                .filter(|_| !first_hand);
+            let tip = if first_hand {
+                None
+            } else {
+                seat.tipped.get(seat.put_by).copied().flatten()
+            };
             let before = tip.map(|lock| &self.locks[lock]);
             let begun = LockOrigin {
                 at: now,

@@ -78,6 +78,7 @@ impl Table<'_> {
             .iter()
             .map(|receipt| receipt.position.member)
             .collect();
+
         let mut shared: BTreeMap<usize, Timeline> = BTreeMap::new();
         let mut acting = Vec::new();
         for platform in deciding.iter().copied() {
@@ -95,6 +96,7 @@ impl Table<'_> {
                 };
                 timeline(&setting, &self.evidence)
             };
+
             let alike = !spoken.contains(&member) && !self.evidence.flags.iter().any(own);
             let found = if alike {
                 shared.entry(schedule).or_insert_with(evaluate).clone()
@@ -119,6 +121,7 @@ impl Table<'_> {
         if let Some((at, _)) = next {
             self.queue.push(Reverse((at, Event::Turns(platform))));
         }
+
         let watch = self.world.scenario.watch;
         let alone = measure_at(self.seats[platform as usize].alone, now);
         let by_receipts = measure >= watch && alone < watch;
@@ -127,6 +130,7 @@ impl Table<'_> {
         } else {
             None
         };
+
         let seat = &mut self.seats[platform as usize];
         let steps = &timeline.transitions;
         if let Some(step) = steps
@@ -145,6 +149,7 @@ impl Table<'_> {
             let notice = schedule.all().map(|policy| policy.notice_delay).max();
             seat.settles = step.at.plus(notice.unwrap_or_default());
         }
+
         if measure == measure_after(&seat.decided) {
             return false;
         }
@@ -152,6 +157,7 @@ impl Table<'_> {
         seat.tipped.push(tip);
         seat.enforcement
             .decided(self.world, self.plan, platform, Change { at: now, measure });
+
         let Some(at) = seat.enforcement.next() else {
             return false;
         };

@@ -38,6 +38,7 @@ pub fn write_parquet(
     let properties = WriterProperties::builder()
         .set_created_by("interlock".to_owned())
         .build();
+
     let mut file = SerializedFileWriter::new(to, Arc::new(schema), Arc::new(properties))?;
     let mut group = file.next_row_group()?;
     for (_, cells) in columns {
@@ -63,6 +64,7 @@ pub fn write_parquet(
         }
         column.close()?;
     }
+
     group.close()?;
     file.close()?;
     Ok(())
@@ -91,6 +93,7 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
             text(&|row| row.seed.to_string()),
         ),
     ];
+
     for (index, key) in keys.iter().enumerate() {
         let value = |row: &Row| {
             row.settings
@@ -99,6 +102,7 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
         };
         columns.push((format!("{SETTING_PREFIX}{key}"), text(&value)));
     }
+
     for (index, column) in rows.iter().take(1).flat_map(|row| &row.columns).enumerate() {
         let of = |row: &Row| row.values.get(index).copied().unwrap_or(Value::Missing);
         let whole: Option<Vec<i64>> = rows
@@ -114,6 +118,7 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
         };
         columns.push((column.name.to_owned(), cells));
     }
+
     columns
 }
 

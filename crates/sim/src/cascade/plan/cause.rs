@@ -117,7 +117,9 @@ impl Script<'_> {
                 DrawsAt::Lenders => self.candidates(Observers::OneLender, dice).pop(),
             };
             let amount = draws.amount.draw(dice);
-            if let Some(platform) = platform.filter(|_| at <= self.scenario.end()) {
+            if let Some(platform) = platform
+                && at <= self.scenario.end()
+            {
                 self.plan.draws.push(Draw {
                     at,
                     platform,
@@ -145,6 +147,7 @@ impl Script<'_> {
             if past(episode.cured_at) || past(over) || at > self.scenario.end() {
                 continue;
             }
+
             let raised = RaisedFlag {
                 index: 0,
                 id: StatementId([0; 32]),
@@ -158,7 +161,11 @@ impl Script<'_> {
             flagged = true;
             self.aftermath(episode, &raised, over, dice);
         }
-        if let (true, Some(at), Some(cured)) = (flagged, episode.cured_at, &cause.cured) {
+
+        if flagged
+            && let Some(at) = episode.cured_at
+            && let Some(cured) = &cause.cured
+        {
             let case_ref = self.case_at(episode, at);
             let cure = Cure {
                 subject: tag(self.borrower),
@@ -206,6 +213,7 @@ impl Script<'_> {
             derived_from,
         };
         let (index, id) = self.say(raised.platform, raised.at, Statement::Flag(flag), dice);
+
         let mistaken = raised.stage.applied > raised.stage.deserves;
         let rightness = if mistaken {
             Rightness::Mistaken
@@ -321,6 +329,7 @@ impl Script<'_> {
         let answered = happens(dice, disputed.answered_ppm);
         let answer = at.plus(disputed.answer.draw(dice));
         let upheld = happens(dice, disputed.upheld_ppm);
+
         let other = self
             .plan
             .lenders
@@ -338,6 +347,7 @@ impl Script<'_> {
             }),
             dice,
         );
+
         if !answered {
             return None;
         }

@@ -52,6 +52,7 @@ pub(super) fn applied(
         u64::from(plan.borrower),
         u64::from(platform),
     );
+
     let mut local = LocalRow::default();
     let mut applied = Vec::new();
     let mut answers = Vec::new();
@@ -73,6 +74,7 @@ pub(super) fn applied(
             note(&answer, &mut local);
             answers.push(answer);
         }
+
         let ground = ApplyInputs {
             scope: &scope,
             policies,
@@ -85,6 +87,7 @@ pub(super) fn applied(
                 measure: ground.apply(now).measure,
             },
         );
+
         let next = ground
             .next_change(now)
             .into_iter()

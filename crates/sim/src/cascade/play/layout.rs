@@ -37,6 +37,7 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
         }));
     }
     order.sort_unstable();
+
     let mut said = UsedTimes::default();
     let mut lines = Vec::with_capacity(order.len());
     for (_, borrower, _, (whose, which)) in order {
@@ -51,6 +52,7 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
             act.arrives = *at;
             continue;
         }
+
         let at = said.next(borrower, act);
         act.placed.position.time = at;
         act.arrives = at;
@@ -64,6 +66,7 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
             releases: released(borrower, &act.placed.statement),
         });
     }
+
     let end = scenario.end();
     for plan in plans.iter_mut() {
         plan.acts.retain(|act| act.placed.position.time <= end);

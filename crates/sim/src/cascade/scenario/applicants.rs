@@ -77,30 +77,26 @@ pub(super) fn applicants(item: &Item<'_>, platforms: u32, horizon: Span) -> Read
                 read.name
             )));
         }
-        let last = read
-            .onset
-            .most
-            .micros()
-            .saturating_add(read.within.most.micros());
-        if last > horizon.micros() {
+
+        let exceeds_horizon = |after: Span| {
+            read.onset.most.micros().saturating_add(after.micros()) > horizon.micros()
+        };
+        if exceeds_horizon(read.within.most) {
             return Err(entry.error(format!(
                 "expected the last application within the horizon of {horizon}, got {} after the start and {} more",
                 read.onset.most, read.within.most
             )));
         }
-        if let Some(line) = read.line
-            && read
-                .onset
-                .most
-                .micros()
-                .saturating_add(line.after.most.micros())
-                > horizon.micros()
+        if read
+            .line
+            .is_some_and(|line| exceeds_horizon(line.after.most))
         {
             let message = format!("expected the last drawdown within the horizon of {horizon}");
             return Err(entry.error(message));
         }
         groups.push(read);
     }
+
     if groups.is_empty() {
         return Err(item.error("expected at least one entry"));
     }
@@ -216,7 +212,7 @@ pub(super) fn everybody(item: &Item<'_>, groups: &[Applicants]) -> Read<Borrower
     let all: u64 = groups.iter().map(|group| u64::from(group.count)).sum();
     let count = u32::try_from(all)
         .ok()
-        .filter(|_| (1..=MAX_BORROWERS).contains(&all));
+        .filter(|count| (1..=MAX_BORROWERS).contains(&u64::from(*count)));
     let count = count.ok_or_else(|| {
         item.error(format!(
             "expected 1 to {MAX_BORROWERS} people in all, got {all}"

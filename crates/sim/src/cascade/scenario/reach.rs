@@ -37,11 +37,12 @@ impl Scenario {
             .copied()
             .filter(|it| !policy.rules_of(*it).is_empty());
         let by_flags = with_rules.filter(|it| Some(*it) <= supported);
-        let by_activity = policy.activities.iter().filter(|_| self.has_applications());
-        by_flags
-            .chain(by_activity.map(|rule| rule.measure))
-            .max()
-            .unwrap_or(Measure::None)
+        let by_activity = if self.has_applications() {
+            policy.activities.iter().map(|rule| rule.measure).max()
+        } else {
+            None
+        };
+        by_flags.chain(by_activity).max().unwrap_or(Measure::None)
     }
 }
 

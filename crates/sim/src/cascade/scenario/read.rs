@@ -127,6 +127,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         None => DEFAULT_START.parse().map_err(|error| table.error(error))?,
     };
     let horizon = span(&table.require("horizon")?, Span::from_secs(1))?;
+
     let applicants_item = table.take("applicants");
     let topic = if applicants_item.is_some() {
         Topic::Loans
@@ -143,15 +144,17 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         }
         Topic::Loans => (Measure::Lock, DEFAULT_COLLECTIVE_PERMILLE),
     };
+
     let mut policies = Schedule::constant(files.policy(&table.require("policy")?)?);
-    if let Some(item) = table
-        .take("later_policy")
-        .filter(|_| files.replacement.is_none())
+    // The key is taken even if it is ignored, so that it is not reported as unknown.
+    if let Some(item) = table.take("later_policy")
+        && files.replacement.is_none()
     {
         for item in item.list(MAX_LATER_POLICIES)? {
             policies = later(&item, policies, start, files)?;
         }
     }
+
     let effects = table.optional("effects", |item| item.table(effects))?;
     let platforms = table.require("platforms")?.table(|table| match topic {
         Topic::Locks => platforms(table, files),
@@ -164,6 +167,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
             ..policy.clone()
         });
     }
+
     let (borrowers, applicants) = match applicants_item {
         None => {
             let read = |table: &mut Table<'_>| borrowers(table, platforms.count, files);
@@ -177,6 +181,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
             (everybody(&item, &groups)?, groups)
         }
     };
+
     let delays = table
         .optional("delays", |item| {
             item.table(|table| delays(table, platforms.count, topic))
@@ -189,6 +194,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         Topic::Locks => causes(table, platforms.count, borrowers.most_lenders(), horizon)?,
         Topic::Loans => Vec::new(),
     };
+
     let texts = files.texts.borrow().clone();
     Ok(Scenario {
         name,

@@ -63,6 +63,7 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
             item.table(|table| applying(table, platforms))
         })?,
     };
+
     if read.episodes.most > 1 && read.applies.is_some() {
         return Err(table.error("episodes: expected one for a cause with `applies`"));
     }

@@ -86,6 +86,7 @@ fn follows(item: &Item<'_>, count: u32, files: &Files<'_>) -> Read<Follows> {
         }
         Err(_) => {}
     }
+
     let others = u64::from(count).saturating_sub(1);
     let kind = item.table(|table| {
         let graph = table.require("graph")?;
@@ -308,7 +309,10 @@ pub(super) fn platform_of(item: &Item<'_>, count: u32) -> Read<u32> {
 /// with more platforms, or fewer.
 pub(super) fn platform(name: &str, count: u32) -> Option<u32> {
     let digits = name.strip_prefix('p')?;
-    let number: u32 = digits.parse().ok().filter(|_| !digits.starts_with('+'))?;
+    if digits.starts_with('+') {
+        return None;
+    }
+    let number: u32 = digits.parse().ok()?;
     number.checked_sub(1).filter(|platform| *platform < count)
 }
 

@@ -85,6 +85,7 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
             }
         };
         let last = index + 1 == steps.len();
+
         item = match item {
             Item::ArrayOfTables(tables) => {
                 let found = match step.parse::<usize>() {
@@ -101,6 +102,7 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
                         way()
                     )
                 })?;
+
                 if last {
                     return Err(format!("expected a key of {}.{step}", way()));
                 }

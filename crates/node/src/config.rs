@@ -229,6 +229,7 @@ impl Config {
                 .unwrap_or(Path::new(""))
                 .with_file_name(name);
         }
+
         let default_keys = self.last_signed.with_file_name("cluster.keys");
         let mut required = vec![&mut self.charter, &mut self.data, &mut self.last_signed];
         if let Some(ClusterConfig {
@@ -257,6 +258,7 @@ impl Config {
             PepperFiles::One(file) => required.push(file),
             PepperFiles::Epochs(files) => required.extend(files.values_mut()),
         }
+
         let optional = [
             self.feed_key.as_mut(),
             self.passphrase.file.as_mut(),
@@ -339,6 +341,7 @@ impl Config {
         self.cluster
             .as_ref()
             .map_or(Ok(()), |cluster| cluster.check(self))?;
+
         ensure!(
             !self.local.four_eyes || self.api.tokens.is_some(),
             "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"
@@ -351,12 +354,14 @@ impl Config {
                 CACHE_MIB.end()
             );
         }
+
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
         ensure!(
             self.borrower_contact.as_deref().is_none_or(is_line),
             "borrower_contact: expected 1 to 256 bytes without control characters"
         );
+
         let keys = self.content_keys();
         let data = &self.data;
         ensure!(
@@ -364,6 +369,7 @@ impl Config {
             "content_keys: expected a directory outside of data, got {}: copies of data would hold the keys",
             keys.display()
         );
+
         self.lookups
             .as_ref()
             .map_or(Ok(()), |lookups| lookups.check(data))?;

@@ -155,6 +155,7 @@ impl Access {
         let Some(tokens) = &self.tokens else {
             return Ok((Caller::Anonymous, None));
         };
+
         let roles = match callers {
             Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
             Callers::Anybody => return Ok((Caller::Guest, None)),
@@ -168,6 +169,7 @@ impl Access {
             Callers::AnyToken => None,
             Callers::Roles(roles) => Some(roles),
         };
+
         let Some(given) = headers.get(AUTHORIZATION) else {
             if at_socket {
                 return Ok((Caller::Owner, None));
@@ -179,6 +181,7 @@ impl Access {
             let why = "expected the header `authorization: Bearer TOKEN`, got another form";
             return Err(refusal(ErrorReason::BadToken, why));
         };
+
         let token = if sso::is_id_token(text) {
             let why = "this node accepts no ID tokens: its configuration has no [sso]";
             let sso = self
@@ -195,20 +198,23 @@ impl Access {
             call.token.clone_from(&token.shown.name);
             token
         };
+
         if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
             return Err(lacks_role(path, roles, &token));
         }
+
         let method = Method::from_path(path);
+        let is_optional_stream = method == Some(Method::StreamLookup)
+            && headers.contains_key(interlock_wire::OPTIONAL_STREAM_HEADER);
         // Each look-up on the stream is charged, so a client that chooses it pays nothing extra.
-        if method != Some(Method::StreamLookup)
-            || !headers.contains_key(interlock_wire::OPTIONAL_STREAM_HEADER)
-        {
+        if !is_optional_stream {
             take_call(&token)?;
         } else if token.shown.streams > 0 {
             let why =
                 "a token with a stream limit cannot open an optional stream: make separate calls";
             return Err(refusal(ErrorReason::TooManyStreams, why));
         }
+
         let stream = method
             .is_some_and(Method::is_stream)
             .then(|| token.open_stream().ok_or(()));

@@ -80,6 +80,7 @@ impl Sso {
             })
             .map_err(|error| refusal(ErrorReason::BadToken, error))?;
         let (name, person) = self.names(&identity)?;
+
         let roles = identity
             .texts(groups_claim)
             .into_iter()
@@ -95,6 +96,7 @@ impl Sso {
             };
             return Err(refusal(ErrorReason::MissingRole, why));
         }
+
         let token = Token::unstored(v1::Token {
             id: format!("{PREFIX}{}", identity.subject),
             name,

@@ -69,6 +69,7 @@ impl SsoConfig {
             tokens.is_some(),
             "sso: expected api.tokens as well: without it, the API is open to everybody"
         );
+
         secure_url(&self.issuer).context("sso.issuer")?;
         self.keys_url
             .as_deref()
@@ -83,6 +84,7 @@ impl SsoConfig {
             self.proxy()?.is_none() || self.keys_file.is_none(),
             "sso.proxy: it has no effect with keys_file"
         );
+
         for (key, value) in [
             ("client_id", &self.client_id),
             ("name_claim", &self.name_claim),

@@ -288,6 +288,7 @@ impl TokenStore {
         let bytes = random::<32>().map_err(|error| TokenError::File(error.into()))?;
         let id = hex(&bytes[..4]);
         let text = format!("{PREFIX}{id}{}", hex(&bytes[4..]));
+
         let role = |role: Role| role.as_str_name().trim_start_matches("ROLE_").to_owned();
         let row = TokenRow {
             id,
@@ -302,6 +303,7 @@ impl TokenStore {
         };
         let token = Token::new(&row).map_err(TokenError::File)?;
         let shown = token.shown.clone();
+
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let mut rows = self.rows();
         if rows.iter().any(|other| other.name == row.name) {
@@ -309,6 +311,7 @@ impl TokenStore {
         }
         rows.push(row.clone());
         self.write(rows).map_err(TokenError::File)?;
+
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         tokens.insert(row.name.clone(), (row, Arc::new(token)));
         self.version.fetch_add(1, Ordering::SeqCst);

@@ -81,8 +81,9 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
     let config = node.cluster_config()?;
     let (_lock, last_signed) = node.lock()?;
     let database = config.connect(node.config.secret_access())?;
+
     if let Some(head) = database.exists().await? {
-        if let Some(reason) = head.halted.as_ref().filter(|_| !replace) {
+        if !replace && let Some(reason) = &head.halted {
             bail!(
                 "the database holds a cluster that has ended ({reason}): make a new one with --replace"
             );
@@ -93,6 +94,7 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
         );
         require_no_leader(&database, head).await?;
     }
+
     let (mut store, mut last_commit, _) = node.open_stores()?;
     let replaced = store.is_replicated()?;
     let mut parting = None;
@@ -118,11 +120,13 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
             };
             parting = history.parting().await.unwrap_or(Some(Parting::Unknown));
         }
+
         UnconfirmedMarker::set(&last_signed)?;
         applied.needs_purge || has_unqueued_destruction(&store)?
     } else {
         complete(&node, &store, &last_signed)?
     };
+
     let position = database.create(&generate_keys(config)?, replace).await?;
     if replaced {
         raise_loss_alarm(&mut store, parting, node.clock.now())?;
@@ -136,6 +140,7 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
             needs_purge,
         },
     )?;
+
     let synchronous_replication = database.roster().await?.synchronous_replication;
     let cluster = hex(&position.cluster);
     let step = position.step;
@@ -154,7 +159,12 @@ fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> a
     let Some((parting, loss)) = parting.zip(store.loss()?) else {
         return Ok(());
     };
-    let parted = parting.time().filter(|_| !is_undated).map(Time::micros);
+
+    let parted = if is_undated {
+        None
+    } else {
+        parting.time().map(Time::micros)
+    };
     let since = parted.map(|parted| loss.since.map_or(parted, |since| since.min(parted)));
     let row = StoredRow::encode(&LossRow { since, ..loss });
     Ok(store.apply([(Column::Meta, MetaKey::Loss.bytes(), Some(row.as_slice()))].into_iter())?)
@@ -282,11 +292,13 @@ pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Deta
     let (mut store, mut last_commit, content_keys) = node.open_stores()?;
     let mut applied = Applied::read(&store)?.context("this node's store is in no cluster")?;
     let database = config.connect(node.config.secret_access())?;
+
     let head = database.exists().await.ok().flatten();
     let head = head.filter(|head| head.position.cluster == applied.position.cluster);
     if let Some(head) = head {
         require_no_leader(&database, head).await?;
     }
+
     let closed = close_log(&node, &database, &store, &mut applied).await;
     let forced = closed.is_err();
     match closed {
@@ -308,15 +320,18 @@ pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Deta
             store.note_possible_loss(random()?, node.clock.now())?;
         }
     }
+
     destroy(&store, &content_keys, Scope::of(applied.needs_purge))?;
     if let Some(tokens) = Access::open(node.config.tokens_file())?.tokens()
         && let Some(row) = store.meta(MetaKey::Tokens)?
     {
         tokens.replace(str::from_utf8(&row)?)??;
     }
+
     let rows = [MetaKey::Position, MetaKey::Tokens, MetaKey::SaltSecret].map(|key| (key, None));
     store.set_replicated(false, &rows)?;
     last_commit.follow(&store)?;
+
     // New keys overwrite the old ones in place.
     let deleted = Keys::generate(&config.keys).and_then(|_| std::fs::remove_file(&config.keys));
     deleted.with_context(|| format!("detached, but cannot delete {}", config.keys.display()))?;
@@ -340,6 +355,7 @@ async fn close_log(
         "node {} has been detached, which ends the cluster",
         config.name
     );
+
     let (head, state) = match catch_up(database, store, &keys, applied).await {
         Ok(last) => last,
         // An earlier attempt got this far.
@@ -348,6 +364,7 @@ async fn close_log(
         }
         Err(error) => return Err(error),
     };
+
     let lease = database.acquire(&head, &config.name, &keys).await?;
     let lease = lease.context("another node has just taken over")?;
     database.halt(applied.position.cluster, &reason).await?;

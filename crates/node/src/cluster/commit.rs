@@ -78,11 +78,16 @@ impl TermLease {
     }
 
     fn complete(&self, held: &mut Held, round: &Round) {
-        (held.is_lost, held.written_at) = (false, round.started_at);
+        held.is_lost = false;
+        held.written_at = round.started_at;
+
         let mut view = self.cluster.view_mut();
-        (view.lease_until, view.database_error) = (Some(held.lease.valid_until()), None);
-        (view.current_at, view.leader_seen_at) = (Some(round.started_at), Some(Instant::now()));
+        view.lease_until = Some(held.lease.valid_until());
+        view.database_error = None;
+        view.current_at = Some(round.started_at);
+        view.leader_seen_at = Some(Instant::now());
         drop(view);
+
         self.cluster.rounds.completed.send_replace(round.number);
     }
 
@@ -231,6 +236,7 @@ impl Disk<AfterCommit> for LogDisk {
         self.progress.note();
         let (state, is_news) = self.states.next(after);
         let step = self.step(changes, state.at)?;
+
         let mut held = self.lease.held.lock().await;
         held.stepped_at = Some(Instant::now());
         // Even a step without changes answers callers, which only the holder of the lease may do.
@@ -238,6 +244,7 @@ impl Disk<AfterCommit> for LogDisk {
         if step.is_none() && !is_news && !is_due {
             return Ok(());
         }
+
         let round = self.lease.begin(&mut held)?;
         let encoded = state.encode_to_vec();
         if let Some(step) = step {
@@ -247,11 +254,13 @@ impl Disk<AfterCommit> for LogDisk {
         } else {
             held.lease.renew(Some(&encoded)).await?;
         }
+
         let correction = self.states.fresh.clock.correction;
         self.states.last = state.clone();
         self.copy
             .lock()
             .publish(state, Source::Own { correction })?;
+
         if std::mem::take(&mut self.is_first) {
             // That step has raised the alarm, which now degrades the node in place of the note.
             let discarded = self.lease.cluster.view_mut().discarded.take();

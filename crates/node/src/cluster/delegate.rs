@@ -39,9 +39,11 @@ pub(super) async fn run(mut queue: MirrorQueue, cluster: Arc<Cluster>, copy: Sha
             purged(number, &cluster, copy.clone()).await;
             continue;
         }
-        let (Some(request), cluster) = (request_for(input), cluster.clone()) else {
+        let Some(request) = request_for(input) else {
             continue;
         };
+
+        let cluster = cluster.clone();
         in_flight.spawn(timeout(SUBMIT_TIMEOUT, async move {
             let Some(caller) = committed else {
                 submit(&cluster, request).await;

@@ -81,6 +81,7 @@ pub(super) fn keep(
             Err(error) => tracing::warn!("cannot tell what the old store had: {error:#}"),
         }
     }
+
     if backup == Backup::Skipped {
         return Ok(None);
     }
@@ -100,6 +101,7 @@ pub(super) fn keep(
         // It may have filled the disk.
         let _ = std::fs::remove_file(draft_of(&path));
     }
+
     if let Some(error) = damage {
         tracing::warn!(%error, "the old store is damaged, and is not kept");
         return Ok(None);
@@ -136,6 +138,7 @@ fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
             ..JournalRow::default()
         });
     }
+
     let loan = |(time, key): (Time, _)| {
         (
             key,
@@ -147,6 +150,7 @@ fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
     };
     let loans: Vec<_> = latest_loans(store)?.into_iter().map(loan).collect();
     let customers = store.prefix(Column::Meta, CUSTOMER_CHANGES)?;
+
     let columns = [
         (Column::Journal, &journal),
         (Column::Audit, &audit),
@@ -174,6 +178,7 @@ impl Discarded {
                 Step::decode(bytes.with_context(unreadable)?.as_slice()).with_context(unreadable)?
             }
         };
+
         let journal_start = store
             .range_from(Column::Journal, &[], 1)?
             .pop()
@@ -184,8 +189,9 @@ impl Discarded {
             charters
                 .scheduled()
                 .iter()
-                .any(|it| time.plus(it.limits.retention) <= now)
+                .any(|charter| time.plus(charter.limits.retention) <= now)
         };
+
         let mut this = Self {
             note,
             ..Self::default()
@@ -204,19 +210,23 @@ impl Discarded {
                 Column::Meta => stored > Some(time),
                 _ => false,
             };
+
             if stored == Some(time) {
                 shared.push(time);
             } else if !is_obsolete {
-                (first, this.until) = (first.min(time), this.until.max(Some(time)));
+                first = first.min(time);
+                this.until = this.until.max(Some(time));
                 if column == Column::Journal {
                     this.journal_entries += journal_entries(value);
                 }
                 this.loans += u64::from(column == Column::Retention);
                 this.customers |= column == Column::Meta;
-                this.audit
-                    .extend((column == Column::Audit).then(|| audit_entry(key, value)));
+                if column == Column::Audit {
+                    this.audit.push(audit_entry(key, value));
+                }
             }
         }
+
         this.since = shared.into_iter().filter(|time| *time <= first).max();
         if this.until.is_none() {
             this.forget();

@@ -122,6 +122,7 @@ impl<N: Network> Candidate<N> {
                 is_current = self.follow(&mut observed) => is_current?,
                 () = stop.begun() => break,
             };
+
             let due = observed.as_mut().filter(|seen| {
                 // An operator may hand back to a node that has just handed over.
                 let is_named = seen.head.successor.as_ref() == Some(&self.cluster.name);
@@ -131,14 +132,15 @@ impl<N: Network> Candidate<N> {
             if let Some(seen) = due
                 && let Some(lease) = self.acquire(seen).await
             {
-                (own_term, observed) = (Some(lease.term()), None);
+                own_term = Some(lease.term());
+                observed = None;
                 self.cluster.leader.send_replace(Leader::None);
                 let previous = self.copy.lock().state.clone().map(|(state, _)| state);
                 let pause = pause_after(self.lead(lease, previous).await?);
                 not_before = Instant::now() + pause;
-
                 continue;
             }
+
             // A leader of release 0.2.0 logs no step until there is a write.
             let is_led = matches!(*self.cluster.leader.borrow(), Leader::Remote { .. });
             if is_led && self.back_off.is_over() {
@@ -257,6 +259,7 @@ impl<N: Network> Candidate<N> {
             Ok(fetched) => fetched,
             Err(error) => return self.fetch_failed(&error, position).await.map(|()| false),
         };
+
         let head = fetched.head.clone();
         let now = Instant::now();
         let last = observed.take();
@@ -267,14 +270,16 @@ impl<N: Network> Candidate<N> {
         let is_new = unchanged.is_none()
             && last
                 .as_ref()
-                .is_some_and(|it| it.read_at.elapsed() < MAX_LAG);
+                .is_some_and(|last| last.read_at.elapsed() < MAX_LAG);
         let since = unchanged.map_or(now, |last| last.since);
+
         let is_current =
             fetched.steps.last().map_or(position, |step| step.position) == head.position;
         let must_apply = !fetched.steps.is_empty() || unchanged.is_none();
         if must_apply && let Err(error) = self.apply(fetched, is_current, is_new).await {
             return self.apply_failed(error).map(|()| false);
         }
+
         let is_unwritable = unchanged.is_some_and(|last| last.is_unwritable);
         if !is_unwritable {
             self.note_head(&head, is_new, since.elapsed() < LEASE);
@@ -283,6 +288,7 @@ impl<N: Network> Candidate<N> {
             // The operator's consent was for this start, not for a takeover weeks later.
             self.first_signature = FirstSignature::Careful;
         }
+
         *observed = Some(Observed {
             head,
             since,
@@ -309,13 +315,14 @@ impl<N: Network> Candidate<N> {
                 let steps = steps.collect::<Result<Vec<_>, _>>()?;
                 copy.apply(&steps, position)?;
             }
+
             // The state describes the head, so it waits until the store is there.
-            match state.filter(|_| is_current) {
-                Some(state) => copy.publish(
+            match state {
+                Some(state) if is_current => copy.publish(
                     LeaderState::decode(state.as_slice())?,
                     Source::Log { is_new },
                 ),
-                None => Ok(()),
+                _ => Ok(()),
             }
         };
         if has_steps {
@@ -329,20 +336,21 @@ impl<N: Network> Candidate<N> {
 
     fn note_head(&self, head: &Head, is_new: bool, is_leased: bool) {
         let mut view = self.cluster.view_mut();
-        if view
-            .database_error
-            .take()
-            .or(view.diverged.take())
-            .is_some()
-        {
+        let database_error = view.database_error.take();
+        let diverged = view.diverged.take();
+        if database_error.is_some() || diverged.is_some() {
             tracing::info!(step = head.position.step, "this node follows the log again");
         }
-        (view.halted, view.holdings) = (None, None);
-        (view.term, view.committed_step) = (head.term, head.position.step);
+
+        view.halted = None;
+        view.holdings = None;
+        view.term = head.term;
+        view.committed_step = head.position.step;
         if is_new && head.leader.is_some() {
             view.leader_seen_at = Some(Instant::now());
         }
         drop(view);
+
         let name = head
             .leader
             .as_ref()

@@ -125,12 +125,14 @@ pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
         Leader::Remote { name, .. } => Some(name.clone()),
         Leader::Local(_) | Leader::None => None,
     };
+
     let view = cluster.view();
     let siblings = view.running_siblings();
     let named = charters.chain().iter();
     // If the leader doubts its own clock, the difference may not be this node's fault.
     let is_mistimed =
         view.is_mistimed && view.has_log() && !view.inherited.contains(&DegradedReason::Clock);
+
     Facts {
         labels: &cluster.labels,
         leader: siblings
@@ -140,11 +142,9 @@ pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
         siblings,
         is_leader_unreachable: view.is_leader_unreachable(),
         named_peppers: named
-            .map(|it| {
-                (
-                    it.pepper_epoch,
-                    pepper_label(it.pepper_epoch, it.pepper_check),
-                )
+            .map(|charter| {
+                let epoch = charter.pepper_epoch;
+                (epoch, pepper_label(epoch, charter.pepper_check))
             })
             .collect(),
         epoch: charters.at(now).pepper_epoch,
@@ -163,27 +163,32 @@ impl Facts<'_> {
                 "this node lacks the pepper of epoch {epoch} that node {node} has: add it to `pepper`, and restart"
             )
         };
+
         let other_feed = self.leader.and_then(|leader| {
             let own = feed_of(self.labels)?;
-let theirs = feed_of(&leader.labels)?;
+            let theirs = feed_of(&leader.labels)?;
             (own != theirs).then(|| format!(
                 "this node uses the key of feed {own}, and the leader {} that of feed {theirs}: give all nodes the same key",
                 leader.name
             ))
         });
         let is_misconfigured = !lacking.is_empty() || other_feed.is_some();
-        let unreachable = self.leader.filter(|_| self.is_leader_unreachable).map(|leader| {
-            format!(
+
+        let unreachable = match self.leader {
+            Some(leader) if self.is_leader_unreachable => Some(format!(
                 "this node cannot reach the leader {} at {}: check the network, and that both have the same feed key",
                 leader.name, leader.address
-            )
-        });
+            )),
+            _ => None,
+        };
         let no_route = other_feed.or(unreachable);
+
         // A leader that is not eligible is waiting for a successor, which may have to be this node.
         let is_cut_off = no_route.is_some() && self.leader.is_some_and(|leader| leader.eligible);
         let fails_calls = is_cut_off
             || self.has_own_fault
             || lacking.iter().any(|(epoch, _)| *epoch <= self.epoch);
+
         Fitness {
             problems: lacking
                 .iter()
@@ -204,19 +209,25 @@ let theirs = feed_of(&leader.labels)?;
                 .iter()
                 .any(|(it, named)| *it == epoch && named != label)
         };
+
         let mut lacking = Vec::new();
         for node in &self.siblings {
             // A node of release 0.2.0 has no labels, but is eligible only with the newest pepper.
-            let implied = self
-                .named_peppers
-                .last()
-                .filter(|_| node.labels.is_empty() && node.eligible);
+            let implied = if node.labels.is_empty() && node.eligible {
+                self.named_peppers.last()
+            } else {
+                None
+            };
             for label in node.labels.iter().chain(implied.map(|(_, label)| label)) {
-                let epoch = pepper_epoch(label).filter(|epoch| !is_wrong(*epoch, label));
-                let epoch = epoch.filter(|_| !self.labels.contains(label));
-                lacking.extend(epoch.map(|epoch| (epoch, node.name.as_str())));
+                if let Some(epoch) = pepper_epoch(label)
+                    && !is_wrong(epoch, label)
+                    && !self.labels.contains(label)
+                {
+                    lacking.push((epoch, node.name.as_str()));
+                }
             }
         }
+
         lacking.sort_unstable();
         lacking.dedup_by_key(|(epoch, _)| *epoch);
         lacking

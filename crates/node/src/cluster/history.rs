@@ -227,8 +227,9 @@ pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::R
     let is_later = |time: Option<Time>| time > parting.time();
     let later = journal
         .iter()
-        .filter(|(key, it)| is_later(entry_time(Column::Journal, key, it)));
+        .filter(|(key, value)| is_later(entry_time(Column::Journal, key, value)));
     let entries: u64 = later.map(|(_, value)| journal_entries(value)).sum();
+
     let loans = latest_loans(store)?
         .iter()
         .filter(|(time, _)| is_later(Some(*time)))
@@ -236,13 +237,15 @@ pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::R
     let changes = store.prefix(Column::Meta, CUSTOMER_CHANGES)?;
     let customers = changes
         .iter()
-        .any(|(key, it)| is_later(entry_time(Column::Meta, key, it)));
+        .any(|(key, value)| is_later(entry_time(Column::Meta, key, value)));
+
     let mut acts = BTreeMap::<String, usize>::new();
     for row in audit.iter().filter_map(|(_, value)| audit_row(value)) {
         if is_later(Time::from_micros(row.at)) {
             *acts.entry(row.act).or_default() += 1;
         }
     }
+
     let is_cut = entries >= MAX_TAIL as u64 || [loans, acts.values().sum()].contains(&MAX_TAIL);
     let acts: Vec<_> = acts
         .iter()

@@ -88,8 +88,11 @@ impl LocalCopy {
             self.are_charters_stale |= column == Column::Charters;
             self.are_tokens_stale |= column == Column::Meta && key == MetaKey::Tokens.bytes();
         }
+
         let mut view = self.cluster.view_mut();
-        view.write_error.take_if(|_| !steps.is_empty());
+        if !steps.is_empty() {
+            view.write_error = None;
+        }
         view.applied_step = position.step;
         view.committed_step = view.committed_step.max(position.step);
         Ok(())
@@ -120,7 +123,9 @@ impl LocalCopy {
         if self.are_tokens_stale && matches!(source, Source::Log { .. }) {
             self.load_tokens()?;
         }
-        (self.are_charters_stale, self.are_tokens_stale) = (false, false);
+        self.are_charters_stale = false;
+        self.are_tokens_stale = false;
+
         if let Some(clock) = self.clock.stepped() {
             clock.move_to(state::time(state.at));
         }
@@ -145,6 +150,7 @@ impl LocalCopy {
                 (offset, offset.saturating_abs() > MAX_CLOCK_OFFSET.micros())
             }
         };
+
         let is_new = seen_at.is_none() && !matches!(source, Source::Log { is_new: false });
         let seen_at = seen_at.unwrap_or_else(Instant::now);
         let fresh = state::freshness(&state, self.store.loss()?, correction, seen_at);
@@ -154,6 +160,7 @@ impl LocalCopy {
             horizon: state::time(state.horizon),
             ..Report::of_store(&self.store, &fresh)?
         };
+
         {
             let mut view = self.cluster.view_mut();
             // A reason that only a newer leader knows still degrades the answer.
@@ -166,6 +173,7 @@ impl LocalCopy {
             view.comparison.is_partial = state.counts_partial;
             view.comparison.is_after_switch = state.compared_after_switch;
         }
+
         self.mirror.publish(fresh, report);
         self.state = Some((state, seen_at));
         Ok(())

@@ -116,6 +116,7 @@ impl Membership {
             };
             self.cluster.note_roster(roster);
         }
+
         // Other nodes will later take an eligible one for a node that was up to date.
         let is_waiting = !self.cluster.view().witnesses().is_empty();
         let mut labels = self.cluster.labels.clone();
@@ -131,6 +132,7 @@ impl Membership {
             eligible: eligible && !is_waiting,
             idle: Duration::ZERO,
         };
+
         let Ok(roster) = self.cluster.database.register(&node).await else {
             return;
         };
@@ -212,6 +214,7 @@ impl Membership {
                 Leader::Remote { name, term } => Some((name.clone(), *term)),
                 Leader::Local(_) | Leader::None => None,
             };
+
             let mut probes = JoinSet::new();
             let began_at = Instant::now();
             for node in self.cluster.view().nodes() {
@@ -221,18 +224,13 @@ impl Membership {
                         SiblingClient::new(self.cluster.siblings.channel(&node.address));
                     probes.spawn(async move {
                         let status = client.get_status(v1::GetClusterStatusRequest {});
-                        Some(
-                            timeout(PROBE_TIMEOUT, status)
-                                .await
-                                .ok()?
-                                .ok()?
-                                .into_inner()
-                                .node,
-                        )
+                        let response = timeout(PROBE_TIMEOUT, status).await.ok()?.ok()?;
+                        Some(response.into_inner().node)
                     });
                 }
             }
             let reached: BTreeSet<_> = probes.join_all().await.into_iter().flatten().collect();
+
             {
                 let mut view = self.cluster.view_mut();
                 view.unreachable =
@@ -240,7 +238,7 @@ impl Membership {
                         .filter(|(name, _)| !reached.contains(name))
                         .map(|(_, term)| {
                             view.unreachable
-                                .filter(|(it, _)| *it == term)
+                                .filter(|(earlier_term, _)| *earlier_term == term)
                                 .unwrap_or((term, began_at))
                         });
                 view.reached = reached;

@@ -379,6 +379,7 @@ impl ClusterNode for Cluster {
             Leader::Local(_) if is_leader => self.name.clone(),
             Leader::Local(_) | Leader::None => String::new(),
         };
+
         let id = self.keys.cluster().to_vec();
         let node = self.name.clone();
         let view = self.view();
@@ -394,6 +395,7 @@ impl ClusterNode for Cluster {
             leader,
             ..view.status()
         };
+
         // Its own registration is as old as the database's outage.
         if let Some(own) = status.nodes.iter_mut().find(|it| it.name == self.name) {
             own.applied_step = view.applied_step;

@@ -73,7 +73,9 @@ impl Buffered {
     /// The request for another node: who the caller is and their reason, but no other header.
     fn forwarded(&self, caller: &Caller) -> Request<Body> {
         let mut request = Request::new(Body::new(Full::new(self.body.clone())));
-        (*request.method_mut(), *request.uri_mut()) = (hyper::Method::POST, self.head.uri.clone());
+        *request.method_mut() = hyper::Method::POST;
+        *request.uri_mut() = self.head.uri.clone();
+
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
         headers.insert(TE, HeaderValue::from_static("trailers"));
@@ -210,6 +212,7 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
     let caller = Caller::require()?;
     let deadline = Instant::now() + ELECTION_WAIT;
     let mut leaders = cluster.leader.subscribe();
+
     loop {
         let leader = leaders.borrow_and_update().clone();
         let response = match leader {
@@ -231,6 +234,7 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
             Some(response) => return Ok(response),
             None => {}
         }
+
         let failure = cluster.view().no_leader_because();
         if let Some(failure) = failure {
             return Err(no_leader(format!("the call was not run: {failure}")));
@@ -240,6 +244,7 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
                 "the call was not run: this node reaches no leader",
             ));
         }
+
         tokio::select! {
             _ = leaders.changed() => {}
             () = sleep(RETRY_AFTER) => {}

@@ -56,6 +56,7 @@ pub(crate) async fn run<N: Network>(
     let config = node.cluster_config()?;
     let (_key_lock, last_signed) = node.lock()?;
     check_peer_address(&node, &network).await?;
+
     let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
     node.connect_counter(&network, &credentials);
     let transport = siblings::transport(&node, network.clone(), credentials.clone());
@@ -63,6 +64,7 @@ pub(crate) async fn run<N: Network>(
     let database = config.connect(node.config.secret_access())?;
     require_unique_name(config, &database, &siblings).await?;
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
+
     let (trigger, shutdown) = Shutdown::channel();
     let mut tasks = JoinSet::new();
     let (handles, cluster, copy, queue) =
@@ -80,6 +82,7 @@ pub(crate) async fn run<N: Network>(
         &mut listeners,
     )
     .await?;
+
     let membership = Membership {
         cluster: cluster.clone(),
         handles: handles.clone(),
@@ -99,15 +102,16 @@ pub(crate) async fn run<N: Network>(
         meters: meters.clone(),
         last_signed,
         first_signature,
-
         resigning,
         closing: None,
         back_off: BackOff::default(),
     };
+
     // These outlast the listeners, whose last calls still need a leader.
     let mut background = JoinSet::new();
     background.spawn(delegate::run(queue, cluster.clone(), copy));
     let mut candidate = tokio::spawn(candidate.run(following));
+
     let serve = async {
         settle(&cluster).await;
         let source = metrics::Source::of(&handles, &meters, &node.config.data);
@@ -127,6 +131,7 @@ pub(crate) async fn run<N: Network>(
         ended = &mut candidate => (Ok(()), Some(ended)),
         () = membership.run() => (Ok(()), None),
     };
+
     // Once this node has resigned, there may be no leader to store them.
     let _ = timeout(
         CHECKS_TIMEOUT,
@@ -140,6 +145,7 @@ pub(crate) async fn run<N: Network>(
         leader.wait_for(|it| !matches!(it, Leader::Local(_))),
     )
     .await;
+
     trigger.shut_down();
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
@@ -149,6 +155,7 @@ pub(crate) async fn run<N: Network>(
         handles.read.checks.flush(&handles.read.writer),
     )
     .await;
+
     stop_following.shut_down();
     let ended = match failed {
         Some(ended) => ended,
@@ -246,6 +253,7 @@ fn open(
         "cluster.keys and the store belong to different clusters: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
     database.note_position(applied.position);
+
     let cluster = Cluster::new(
         node,
         keys,
@@ -255,6 +263,7 @@ fn open(
         applied.position.step,
     )?;
     cluster.view_mut().discarded = Discarded::find(node, &store)?;
+
     let mut charters = with_stored_charters(Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.
     for signed in &node.later {
@@ -265,6 +274,7 @@ fn open(
     node.config
         .check_peppers_at_start(&node.peppers, &charters, node.clock.now())?;
     let (charters, watched) = watch::channel(Arc::new(charters));
+
     // Until a leader is heard, the store is as of this node's last commit.
     let at = last_commit.last_run().unwrap_or_else(|| node.clock.now());
     let at = at.min(node.clock.now()).micros();
@@ -280,10 +290,12 @@ fn open(
         links: Arc::default(),
         charters: CharterWatch::new(watched),
     };
+
     let stores = (store.clone(), content_keys, last_commit.salts());
     let handles = node.handles(stores, side, Some(cluster.clone()), shutdown, tasks)?;
     let destructions = PurgeHandle::new(Scope::of(applied.needs_purge));
     spawn_local_tasks(&handles, destructions.clone(), &last_commit, tasks)?;
+
     let copy = LocalCopy {
         cluster: cluster.clone(),
         store,
@@ -311,6 +323,7 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
     let settings = &node.settings;
     let mut hash = Sha256::new();
     hash.update(settings.digest().0);
+
     let switches = [
         settings.four_eyes,
         config.local.require_notice,
@@ -319,6 +332,7 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         settings.brake.is_some(),
     ];
     hash.update(switches.map(u8::from));
+
     if settings.strict_four_eyes {
         hash.update("strict_four_eyes");
     }
@@ -342,6 +356,7 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
     if config.country() != interlock_record::Country::CHINA {
         hash.update(format!("country={}", config.country()));
     }
+
     if let Some(path) = &config.placeholders {
         let list = interlock_files::read_as(path, crate::config::Config::PLACEHOLDERS_FORMAT)?;
         for word in list.trim_start_matches('\u{feff}').split_whitespace() {

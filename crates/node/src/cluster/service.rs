@@ -56,11 +56,14 @@ impl ClusterApi for ClusterService {
         if !leader.is_empty() && request.to == leader {
             return Ok(Response::new(cluster.status()));
         }
+
         if cluster.leading().is_some() {
             cluster.step_down(&request.to).await?;
         } else {
-            let channel = cluster.leader_channel().filter(|_| !leader.is_empty());
-            let channel = channel.ok_or_else(|| no_leader("there is no leader to step down"))?;
+            let channel = match cluster.leader_channel() {
+                Some(channel) if !leader.is_empty() => channel,
+                _ => return Err(no_leader("there is no leader to step down")),
+            };
             ClusterClient::new(channel)
                 .step_down(own_request(request))
                 .await?;

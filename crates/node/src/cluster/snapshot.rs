@@ -57,6 +57,7 @@ pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStore
                 .block_on(sender.send_timeout(part, MAX_STALL))
                 .is_ok()
         };
+
         let mut bytes = 0;
         let mut position = Vec::new();
         let mut is_received = true;
@@ -68,10 +69,12 @@ pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStore
             push(&mut part.rows, (column, key, Some(value)));
             bytes += key.len() + value.len();
             if bytes >= PART_BYTES {
-                (bytes, is_received) = (0, send(Ok(std::mem::take(&mut part))));
+                bytes = 0;
+                is_received = send(Ok(std::mem::take(&mut part)));
             }
             is_received
         });
+
         // Last, because it marks the copy as complete.
         push(
             &mut part.rows,
@@ -103,6 +106,7 @@ pub(super) async fn receive(
     let config = node.cluster_config()?;
     let (from, channel) = source(config, database, siblings).await?;
     let kept = keep_old_store(node, database, backup).await?;
+
     tracing::info!(from, "copying another node's store");
     let mut client = SiblingClient::new(channel).max_decoding_message_size(usize::MAX);
     let copy = async {
@@ -110,12 +114,14 @@ pub(super) async fn receive(
         let first = parts.message().await?.context("it is empty")?;
         // Until a leader confirms it, this node does not know what the others have signed.
         UnconfirmedMarker::set(last_signed)?;
+
         // A damaged store cannot tell, and one of another origin has backups that are not the cluster's.
         let old = Store::open(&node.config.data, random()?).ok();
         let old = old.filter(|old| old.is_replicated().unwrap_or(false));
         let loans = old
             .and_then(|old| old.loan_content_ids().ok())
             .unwrap_or_default();
+
         interlock_store::discard(&node.config.data)?;
         let store = Store::open(&node.config.data, random()?)?;
         store.set_replicated(true, &[])?;
@@ -126,6 +132,7 @@ pub(super) async fn receive(
         let written = write(store.clone(), first, parts).await?;
         anyhow::Ok((written, Discarded::find(node, &store)?))
     };
+
     let ((step, rows), discarded) = copy
         .await
         .with_context(|| format!("cannot copy the store of {from}"))?;
@@ -228,6 +235,7 @@ async fn write(
             }
             anyhow::Ok((rows.len() as u64, applied))
         };
+
         let (rows, applied) = run_blocking(write).await??;
         count += rows;
         if let Some(applied) = applied {

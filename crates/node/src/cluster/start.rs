@@ -44,6 +44,7 @@ pub async fn start(
     let database = node
         .cluster_config()?
         .connect(node.config.secret_access())?;
+
     let mut logged = String::new();
     let mut new_keys = None;
     while let Err(error) = enter(&node, &database, &mut new_keys).await {
@@ -56,6 +57,7 @@ pub async fn start(
         if !is_passing {
             return Err(error);
         }
+
         let why = format!("{error:#}");
         if why != logged {
             tracing::warn!("waiting to enter the cluster: {why}");
@@ -66,6 +68,7 @@ pub async fn start(
             () = &mut stop => return Ok(()),
         }
     }
+
     drop(database);
     Box::pin(super::run(node, FirstSignature::Careful, Tcp, stop, ready)).await
 }
@@ -87,6 +90,7 @@ async fn enter(
     if is_replicated && !is_blank {
         return Ok(());
     }
+
     let own = Keys::load(&config.keys)?.map(|keys| keys.cluster());
     let position = match database.exists().await? {
         // The store is not touched before the tables exist, so a node that loses the race can join.
@@ -118,6 +122,7 @@ async fn enter(
         }
         Some(_) => return Ok(()),
     };
+
     tracing::info!("this node has created the cluster");
     let (store, mut last_commit, _) = node.open_stores()?;
     let needs_purge = complete(node, &store, &last_signed)?;

@@ -44,9 +44,11 @@ pub(super) fn encode(
 ) -> LeaderState {
     let is_confirmed = report.has_own_records && !fresh.lacks_own_records;
     let confirmed_feed = is_confirmed.then_some(feed.number.0);
+    let is_complete = is_confirmed && !report.awaits_answers;
     let state = (0..)
         .zip(CLOCK_STATES)
         .find(|(_, state)| *state == fresh.clock.state);
+
     LeaderState {
         at: fresh.at.micros(),
         horizon: report.horizon.micros(),
@@ -69,7 +71,7 @@ pub(super) fn encode(
         degraded: degraded.into_iter().map(Into::into).collect(),
         is_catching_up: report.is_catching_up(),
         confirmed_feed,
-        complete_feed: confirmed_feed.filter(|_| !report.awaits_answers),
+        complete_feed: is_complete.then_some(feed.number.0),
         customers: report.customers.by_epoch.clone(),
         customer_cohorts: report.customers.encode_to_vec(),
         ..LeaderState::default()

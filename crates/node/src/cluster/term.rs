@@ -98,8 +98,9 @@ impl<N: Network> Candidate<N> {
         let resumes = lease.is_continuous()
             && previous
                 .as_ref()
-                .is_some_and(|it| it.term + 1 == number && it.complete_feed == feed);
+                .is_some_and(|state| state.term + 1 == number && state.complete_feed == feed);
         tracing::info!(term = number, resumes, "this node takes over");
+
         let was_alive = self.cluster.view().has_recent_verdict();
         let lease = TermLease::new(lease, self.cluster.clone());
         let mut keeper = tokio::spawn(lease.clone().keep());
@@ -117,6 +118,7 @@ impl<N: Network> Candidate<N> {
             Ok(running) => self.serve(running, &mut keeper, &trigger).await,
             Err(error) => Ok(End::Unfit(error)),
         };
+
         trigger.shut_down();
         if let Ok(End::Lost(error)) = &end {
             self.write_failed(error);
@@ -165,6 +167,7 @@ impl<N: Network> Candidate<N> {
         if let Some(closing) = self.closing.take() {
             closing.await?;
         }
+
         let confirmed = previous.as_ref().and_then(|state| state.confirmed_feed);
         let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
         let node = self.node.clone();
@@ -179,6 +182,7 @@ impl<N: Network> Candidate<N> {
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (mut writing, side) = Writing::new(replica, &self.node.clock);
+
         // Other members back off for up to 30 s, but try once when they are dialled. If the load
         // balancer does not lead here by then, that attempt fails and restarts their back-off.
         writing.dial_after = BALANCER_DELAY;
@@ -190,11 +194,13 @@ impl<N: Network> Candidate<N> {
             ..
         } = &*handles.read;
         let readiness = Readiness::new(*feed, side, &handles.disk, peppers, clock, None);
+
         let context = self
             .node
             .peer_context(&self.network, &self.credentials, &handles);
         listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
         self.copy.lock().load_tokens()?;
+
         let tokens = handles.access.tokens().cloned();
         let writer = handles.writer.clone();
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
@@ -206,6 +212,7 @@ impl<N: Network> Candidate<N> {
             .monitor
             .comparison
             .send_modify(|it| it.is_after_switch = false);
+
         let disk = LogDisk {
             lease,
             copy: self.copy.clone(),
@@ -220,20 +227,21 @@ impl<N: Network> Candidate<N> {
                     settings,
                     ..LeaderState::default()
                 },
-                previous: previous.filter(|_| was_alive),
+                previous: if was_alive { previous } else { None },
                 began_at: Instant::now(),
                 is_clock_stepped: self.node.clock.stepped().is_some(),
             },
-            logged_tokens: tokens
-                .as_ref()
-                .filter(|_| has_tokens)
-                .map(|it| it.version()),
+            logged_tokens: match &tokens {
+                Some(tokens) if has_tokens => Some(tokens.version()),
+                _ => None,
+            },
             tokens,
             is_first: true,
             customers_changed_at: None,
             meters: self.meters.clone(),
             progress: self.handles.writer.progress().clone(),
         };
+
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
         tasks.spawn(compare_members(
@@ -244,6 +252,7 @@ impl<N: Network> Candidate<N> {
             handles.read.counter_context.clone(),
             handles.writer.clone(),
         ));
+
         let routes = handles.member_routes().routes().prepare();
         let term = Arc::new(Term {
             handles,
@@ -281,11 +290,13 @@ impl<N: Network> Candidate<N> {
         if matches!(destruction_begun(&self.handles.read.store), Ok(Some(_))) {
             self.copy.lock().destructions.wake();
         }
+
         let (end, failed) = tokio::select! {
             successor = self.next_handover(&readiness, &inherited) => (Some(End::HandedOver(successor)), None),
             error = keeper => (Some(End::Lost(error?)), None),
             ended = &mut writer_ended => (None, Some(ended)),
         };
+
         self.cluster.leader.send_replace(Leader::None);
         if matches!(end, Some(End::HandedOver(_))) {
             let _ = timeout(FINISH_CALLS, term.calls.write()).await;
@@ -296,6 +307,7 @@ impl<N: Network> Candidate<N> {
             Some(ended) => ended,
             None => writer_ended.await,
         };
+
         let Err(error) = ended.context("the writer panicked")? else {
             return end.context("the writer stopped unexpectedly");
         };
@@ -319,6 +331,7 @@ impl<N: Network> Candidate<N> {
             if let Some(successor) = self.cluster.take_successor() {
                 return Some(successor);
             }
+
             let mut faults = readiness.verdict().reasons;
             faults.retain(|reason| OWN_FAULTS.contains(reason));
             if faults.is_empty() {
@@ -332,6 +345,7 @@ impl<N: Network> Candidate<N> {
             } else {
                 FAULT_PATIENCE
             };
+
             // A node that is alone goes on leading while it drains.
             let should_yield = self.is_draining()
                 || healthy_at.elapsed() > patience

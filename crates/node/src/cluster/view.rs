@@ -248,6 +248,7 @@ impl View {
         } else {
             lag
         };
+
         let roster_age = self
             .roster
             .as_ref()
@@ -262,6 +263,7 @@ impl View {
             feed: feed_of(&node.labels),
             utc_offsets: utc_offsets_of(&node.labels).map(str::to_owned),
         };
+
         v1::ClusterStatus {
             term: self.term,
             applied_step: self.applied_step,

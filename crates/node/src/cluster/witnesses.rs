@@ -61,6 +61,7 @@ impl Witnesses {
             if known < self.registered_at || roster.nodes.iter().any(was_waiting) {
                 return roster.nodes.iter().map(|node| node.name.clone()).collect();
             }
+
             let nodes = || {
                 roster
                     .nodes
@@ -79,6 +80,7 @@ impl Witnesses {
                 running
             }
         });
+
         let since = self.restored_at.unwrap_or_else(Instant::now);
         self.restored_at = (roster.continuity == Continuity::Restored).then_some(since);
         if roster.continuity == Continuity::Unbroken {

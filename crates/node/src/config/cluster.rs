@@ -120,6 +120,7 @@ impl ClusterConfig {
             config.signer.is_none(),
             "signer: expected feed_key in a cluster: a signer cannot tell which node's record was committed"
         );
+
         ensure!(
             config.listen.is_some(),
             "listen: expected this node's own address for other members: in a cluster, the charter's address leads to whichever node is the leader"
@@ -134,6 +135,7 @@ impl ClusterConfig {
             "cluster.advertise: expected the address at which the other nodes reach this one, got {}",
             self.advertise()
         );
+
         ensure!(
             !self.read_timeout().is_zero(),
             "cluster.read_timeout: expected more than 0"

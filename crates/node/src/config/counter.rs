@@ -63,8 +63,8 @@ impl CounterConfig {
     }
 
     pub(super) fn check(&self) -> anyhow::Result<()> {
-        let is_address = |it: &String| {
-            it.rsplit_once(':').is_some_and(|(host, port)| {
+        let is_address = |address: &String| {
+            address.rsplit_once(':').is_some_and(|(host, port)| {
                 !host.is_empty() && !host.contains(['/', ' ']) && port.parse::<u16>().is_ok()
             })
         };
@@ -73,12 +73,14 @@ impl CounterConfig {
                 && self.addresses.iter().all(is_address),
             "counter.addresses: expected 1 to {MAX_ADDRESSES} addresses such as \"counter.example:7500\""
         );
+
         // Messages and support bundles show the file's name.
         let name = self.key.file_name().unwrap_or_default().to_string_lossy();
         ensure!(
             name.parse::<interlock_record::Digest>().is_err(),
             "counter.key: expected the name of a file, not the key itself"
         );
+
         ensure!(
             !self.timeout().is_zero(),
             "counter.timeout: expected more than 0"

@@ -59,6 +59,7 @@ impl Config {
         if marked.unwrap_or_default() == self.country() {
             return Ok(());
         }
+
         let last = store.last_commit(now)?;
         let is_used =
             last.records > 0 || last.entries > 0 || store.meta(MetaKey::Customers)?.is_some();
@@ -74,6 +75,7 @@ impl Config {
         } else {
             self.country()
         };
+
         let marker = self.country_marker();
         if marked != Some(stored) {
             interlock_files::replace(&marker, 0o600, |file| writeln!(file, "{stored}"))

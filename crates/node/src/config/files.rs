@@ -51,6 +51,7 @@ impl Config {
                 usage,
             }));
         };
+
         add(FileUse::Read, Some(&self.charter));
         add(FileUse::Secret, self.feed_key.as_deref());
         match &self.pepper {
@@ -70,11 +71,13 @@ impl Config {
             add(FileUse::Secret, Some(&counter.key));
             add(FileUse::Write, Some(&self.counter_marker()));
         }
+
         add(FileUse::Secret, self.api.key.as_deref());
         add(FileUse::Read, self.api.certificate.as_deref());
         add(FileUse::Read, self.api.client_certificates.as_deref());
         add(FileUse::Read, self.placeholders.as_deref());
         add(FileUse::Read, self.local.overlay.as_deref());
+
         add(FileUse::Directory, Some(&self.data));
         add(FileUse::Directory, Some(&self.content_keys()));
         add(
@@ -88,6 +91,7 @@ impl Config {
         }
         add(FileUse::Write, self.api.tokens.as_deref());
         add(FileUse::Write, self.api.socket.as_deref());
+
         if let Some(sso) = &self.sso {
             add(FileUse::Read, sso.keys_file.as_deref());
             add(FileUse::Read, sso.ca_file.as_deref());

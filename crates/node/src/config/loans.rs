@@ -50,12 +50,13 @@ impl FromStr for Amount {
             && is_number(fraction)
             && whole.len() <= DIGITS.0
             && decimals.len() <= DIGITS.1;
-        let units = format!("{whole}{decimals:0<width$}", width = DIGITS.1)
-            .parse()
-            .ok();
-        units.filter(|_| is_valid).map(Self).ok_or(
-            "expected an amount such as 12500.50, without a sign or separators, and with at most four decimals",
-        )
+
+        match format!("{whole}{decimals:0<width$}", width = DIGITS.1).parse() {
+            Ok(units) if is_valid => Ok(Self(units)),
+            _ => Err(
+                "expected an amount such as 12500.50, without a sign or separators, and with at most four decimals",
+            ),
+        }
     }
 }
 

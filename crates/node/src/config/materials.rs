@@ -61,6 +61,7 @@ impl Config {
         let (signer, external_signer) = self.signer_of(feed, key)?;
         let peppers = self.peppers(&charters)?;
         let placeholders = self.placeholders()?;
+
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose()?;
         let retention = self.retention.settings();
         let counter_key = self.counter_key()?;
@@ -71,6 +72,7 @@ impl Config {
             loans: self.loans.settings(self.time_zone()?),
             ..self.local.settings()?
         };
+
         let clock = self.clock_for(&charters)?;
         Ok(LoadedConfig {
             config: self,

@@ -71,6 +71,7 @@ impl Config {
         let mut note = |with, checked: anyhow::Result<()>| {
             problems.extend(checked.err().map(|error| Problem { with, error }));
         };
+
         let charters = match self.charters() {
             Ok((.., charters)) => Some(charters),
             Err(error) => {
@@ -81,6 +82,7 @@ impl Config {
         if let Some(charters) = &charters {
             note(Requirement::Charter, self.named_in(charters).map(drop));
         }
+
         let with = if self.signer.is_some() {
             Requirement::Signer
         } else {
@@ -90,6 +92,7 @@ impl Config {
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Counter, self.check_counter());
         note(Requirement::Certificate, self.check_certificate());
+
         note(
             Requirement::Settings,
             self.sso.as_ref().map(Sso::new).transpose().map(drop),
@@ -98,6 +101,7 @@ impl Config {
             Requirement::Tokens,
             Access::open(self.tokens_file()).and_then(|it| self.local.check_tokens(&it)),
         );
+
         note(Requirement::Settings, self.placeholders().map(drop));
         note(Requirement::Settings, self.local.settings().map(drop));
         let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();

@@ -221,6 +221,7 @@ impl SignerClient {
         {
             return Err(SigningFailed::Unavailable(why.clone()));
         }
+
         state.back_off = None;
         match self.exchange(state, &question.to_string()) {
             Ok(line) => match SignerResponse::parse(&line) {

@@ -150,6 +150,7 @@ impl EncryptedKey {
         let mut nonce = [0; NONCE_BYTES];
         salt.copy_from_slice(&randomness[..SALT_BYTES]);
         nonce.copy_from_slice(&randomness[SALT_BYTES..]);
+
         let public = SigningKey::from_seed(**seed).public();
         let sealed = [0; SEALED_BYTES];
         let mut this = Self {
@@ -159,6 +160,7 @@ impl EncryptedKey {
             public,
             sealed,
         };
+
         let head = this.head();
         let payload = Payload {
             msg: seed.as_ref(),
@@ -247,6 +249,7 @@ impl EncryptedKey {
             line: 0,
         };
         lines.title()?;
+
         let cost = KdfCost {
             memory_kib: lines.number("argon2id.memory_kib = ", "argon2id.memory_kib = NUMBER")?,
             passes: lines.number("argon2id.passes = ", "argon2id.passes = NUMBER")?,
@@ -267,6 +270,7 @@ impl EncryptedKey {
         let check = lines.value("check = ", "check = 64 hexadecimal digits", |text| {
             (text.len() == 64).then(|| text.to_owned())
         })?;
+
         let written = this.to_text();
         let body = written.rsplit_once("check = ").map_or("", |(body, _)| body);
         // One spelling: whatever differs from what would have been written is damage.

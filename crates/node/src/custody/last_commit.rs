@@ -136,9 +136,11 @@ impl LastCommitFile {
             .get(Column::Meta, MetaKey::Counters.bytes())
             .flatten();
         if let Some(Ok(counters)) = counters.map(<CountersRow as StoredRow>::decode) {
-            (last.entries, last.records) = (counters.journal, counters.arrivals);
+            last.entries = counters.journal;
+            last.records = counters.arrivals;
         }
-        (last.row, last.at) = (row, self.clock.now());
+        last.row = row;
+        last.at = self.clock.now();
         self.remember(last);
     }
 

@@ -90,6 +90,7 @@ impl LastSigned {
             .open(path)
             .map_err(failed)?;
         lock(&file, path)?;
+
         let mut bytes = Vec::new();
         let most = (SLOTS * SLOT_BYTES + 1) as u64;
         (&file).take(most).read_to_end(&mut bytes).map_err(failed)?;
@@ -99,6 +100,7 @@ impl LastSigned {
         if bytes.len() != SLOTS * SLOT_BYTES {
             return Err(damaged());
         }
+
         let slots: Vec<Slot> = bytes.chunks(SLOT_BYTES).filter_map(Slot::read).collect();
         let mut this = Self {
             path: path.to_owned(),
@@ -110,16 +112,16 @@ impl LastSigned {
         };
         match slots.into_iter().max_by_key(|slot| slot.count) {
             Some(slot) if slot.feed != feed.to_string() => {
-                let path = this.path;
-                let expected = feed;
-                let found = slot.feed;
                 return Err(LastSignedError::OtherFeed {
-                    path,
-                    expected,
-                    found,
+                    path: this.path,
+                    expected: feed,
+                    found: slot.feed,
                 });
             }
-            Some(slot) => (this.count, this.head) = (slot.count, Some(slot.head)),
+            Some(slot) => {
+                this.count = slot.count;
+                this.head = Some(slot.head);
+            }
             None if bytes.iter().all(|byte| *byte == b'\n') => {}
             None => return Err(damaged()),
         }
@@ -193,7 +195,9 @@ impl LastSigned {
                 path: self.path.clone(),
                 error,
             })?;
-        (self.count, self.head) = (count, Some(head));
+
+        self.count = count;
+        self.head = Some(head);
         if let Some(pending) = self
             .signer
             .as_ref()
@@ -226,7 +230,8 @@ impl LastSigned {
             file = %self.path.display(),
             "was replaced or removed while this process used it: the next signed record goes to the file that is there now"
         );
-        (self.file, self.count) = (there.file, there.count.max(self.count));
+        self.file = there.file;
+        self.count = there.count.max(self.count);
         Ok(())
     }
 }

@@ -67,6 +67,7 @@ impl PassphraseSource {
                     "{}: the passphrase is too long",
                     path.display()
                 );
+
                 let text =
                     Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
                 let line = text.strip_suffix('\n').unwrap_or(&text);

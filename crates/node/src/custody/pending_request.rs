@@ -56,6 +56,7 @@ impl PendingRequestFile {
         if is_new {
             super::sync_parent(path)?;
         }
+
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
         let mut state = FileState {
@@ -67,10 +68,12 @@ impl PendingRequestFile {
         let mut rest = bytes.as_slice();
         while let Some((count, what, left)) = read(rest).filter(|(count, ..)| *count > state.count)
         {
-            (state.count, state.last) = (count, what.to_vec());
+            state.count = count;
+            state.last = what.to_vec();
             state.end += (rest.len() - left.len()) as u64;
             rest = left;
         }
+
         Ok(Self {
             path: path.to_owned(),
             state: Mutex::new(state),

@@ -166,11 +166,14 @@ impl Peppers {
                 charter.version
             );
         }
-        let version = charters.newest().version;
-        let missing = self
-            .missing(charters)
-            .filter(|_| !self.has(charters.at(now)));
-        missing.map_or(Ok(()), |epoch| Err(MissingPepper { epoch, version }.into()))
+
+        if let Some(epoch) = self.missing(charters)
+            && !self.has(charters.at(now))
+        {
+            let version = charters.newest().version;
+            return Err(MissingPepper { epoch, version }.into());
+        }
+        Ok(())
     }
 
     /// Whether the node has a version's pepper. The epoch alone does not tell, because the version

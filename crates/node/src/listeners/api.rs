@@ -34,7 +34,6 @@ pub(super) async fn serve(
     handles: &NodeHandles,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<Option<Arc<ApiCertificate>>> {
-    let mut certificate = None;
     let routes = routes(handles, listeners).await.prepare();
     let count = usize::from(config.listen.is_some()) + usize::from(config.socket.is_some());
     let most = OpenFiles::of_this_process().api_connections(config.max_connections, count);
@@ -54,6 +53,8 @@ pub(super) async fn serve(
         links: handles.links.clone(),
         shutdown: handles.read.shutdown.clone(),
     };
+
+    let mut certificate = None;
     if let Some(listen) = config.listen {
         let listener = network
             .listen(&listen.to_string())
@@ -70,6 +71,7 @@ pub(super) async fn serve(
             }
         };
     }
+
     if let Some(socket) = &config.socket {
         let listener = private_socket::bind(socket)?;
         let file = SocketFile::new(socket);

@@ -175,6 +175,7 @@ impl ApiListener {
         let mut next_log = Instant::now();
         let shutdown = self.shutdown.begun();
         tokio::pin!(incoming, shutdown);
+
         loop {
             let accepted = tokio::select! {
                 () = &mut shutdown => return,
@@ -193,6 +194,7 @@ impl ApiListener {
                 None => return,
             };
             failures.accepted();
+
             let connection = Connection::new();
             if connections.make_room(self.most) {
                 let calls =
@@ -204,6 +206,7 @@ impl ApiListener {
                 connections.open.insert(task, connection);
                 continue;
             }
+
             self.count_refused(&mut next_log);
             if connections.leaving.len() < MAX_LEAVING {
                 let calls = CountedCalls::refusing(self.refused(), connection.clone());

@@ -81,6 +81,7 @@ impl Service<Request<Body>> for CountedCalls {
                 this.answer(request).await
             });
         }
+
         // Another node of the cluster may have made the token a moment ago.
         if let Answers::Served(
             _,
@@ -101,6 +102,7 @@ impl Service<Request<Body>> for CountedCalls {
                 }
             });
         }
+
         self.answer(request)
     }
 }
@@ -115,6 +117,7 @@ impl CountedCalls {
                 return Box::pin(std::future::ready(Ok(response)));
             }
         };
+
         let caller = (gate.at_socket, gate.clock.now());
         let admitted = match gate
             .access
@@ -126,6 +129,7 @@ impl CountedCalls {
         // A guest's call does not protect its connection from eviction.
         let is_guest = matches!(admitted.caller, Caller::Guest);
         let running = (!is_guest).then(|| self.connection.begin_call());
+
         let clock = gate.clock.clone();
         let answer = match gate.cluster.clone() {
             None => Either::Left(routes.call(request)),
@@ -139,6 +143,7 @@ impl CountedCalls {
                 Either::Right(routed) => Ok(routed.await),
             }
         });
+
         Box::pin(async move {
             let (answer, warnings) = warning::collect(answer).await;
             // The call runs until the last byte of its answer has left, or the client has gone.

@@ -130,7 +130,8 @@ impl ApiCertificate {
         let changed = versions != loaded.versions;
         if changed || loaded.failed {
             let read = certified(&self.certificate, &self.key, &self.provider);
-            (loaded.versions, loaded.failed) = (versions, read.is_err());
+            loaded.versions = versions;
+            loaded.failed = read.is_err();
             match read {
                 Ok(certified) => {
                     tracing::info!("has read the API's certificate again");

@@ -51,6 +51,7 @@ pub(super) async fn serve<N: Network>(
     // Where the charter has moved the member before its machine has moved, the node starts where it
     // was, and says so.
     let candidates = configured.map_or(named, |address| vec![address]);
+
     let mut own = PeerListeners {
         transport: Transport {
             roster: Arc::new(IncludingRetired(context.charters.clone())),
@@ -61,6 +62,7 @@ pub(super) async fn serve<N: Network>(
         open: Vec::new(),
         tasks: JoinSet::new(),
     };
+
     let mut failed = None;
     for address in candidates {
         match own.open(address).await {
@@ -121,6 +123,7 @@ impl<N: Network> PeerListeners<N> {
             .await?;
         self.tasks
             .spawn(log_refusals(self.context.links.clone(), refusals));
+
         let context = self.context.clone();
         let most = self.max_connections();
         let incoming = incoming.filter_map(move |accepted| {
@@ -134,11 +137,13 @@ impl<N: Network> PeerListeners<N> {
                 }
                 return None;
             }
+
             let (admission, most) = context.admission_of(connection.peer().feed(), most);
             let permit = admission.admit_connection(connection.peer().member(), most)?;
             connection.hold_until_closed(permit);
             Some(Ok(connection))
         });
+
         self.spawn_server(incoming, close());
         self.open.push(PeerListener {
             bound,
@@ -162,6 +167,7 @@ impl<N: Network> PeerListeners<N> {
             ReceiverStream::new(connections),
             self.context.shutdown.begun(),
         );
+
         let links = self.context.links.clone();
         let most = self.max_connections();
         let transport = self.transport.clone();
@@ -174,6 +180,7 @@ impl<N: Network> PeerListeners<N> {
                     let Some(permit) = links.admission.admit_connection(member, most) else {
                         continue;
                     };
+
                     let transport = transport.clone();
                     let opened = opened.clone();
                     dialling.spawn(async move {
@@ -183,7 +190,7 @@ impl<N: Network> PeerListeners<N> {
                                 let _ = opened.send(Ok(connection)).await;
                             }
                             Err(error) => {
-                                tracing::debug!(peer = %member, %error, "a callback failed")
+                                tracing::debug!(peer = %member, %error, "a callback failed");
                             }
                         }
                     });

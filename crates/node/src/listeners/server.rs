@@ -50,7 +50,11 @@ pub(super) async fn serve_one<S, C>(
         let mut request = request.map(Body::new);
         request.extensions_mut().insert(peer.clone());
         // The JSON gateway enforces its own deadlines.
-        let limit = grpc_timeout(request.headers()).filter(|_| is_grpc(&request));
+        let limit = if is_grpc(&request) {
+            grpc_timeout(request.headers())
+        } else {
+            None
+        };
         let response = calls.clone().oneshot(request);
         async move {
             let Some(limit) = limit else {
@@ -62,6 +66,7 @@ pub(super) async fn serve_one<S, C>(
                 .unwrap_or_else(expired)
         }
     });
+
     let mut connection =
         pin!(builder.serve_connection(TokioIo::new(RefusesSilence::new(stream)), service));
     let ended = tokio::select! {

@@ -45,6 +45,7 @@ pub(crate) async fn open<N: Network>(
     let (_, mut incoming) = listening
         .await
         .with_context(|| format!("cannot listen at {address} for the cluster"))?;
+
     let sibling = SiblingService {
         cluster: cluster.clone(),
         read: handles.read.clone(),
@@ -63,6 +64,7 @@ pub(crate) async fn open<N: Network>(
             Ok::<_, Infallible>(response.unwrap_or_else(Status::into_http))
         }
     });
+
     listeners.spawn(async move {
         let mut connections = JoinSet::new();
         loop {
@@ -78,7 +80,8 @@ pub(crate) async fn open<N: Network>(
                     None => break,
                 },
                 Some(refused) = refusals.recv() => {
-                    let (remote, why) = (refused.remote, refused.why);
+                    let remote = refused.remote;
+                    let why = refused.why;
                     tracing::warn!(%remote, %why, "refused a connection at the cluster's address");
                 }
                 Some(_) = connections.join_next() => {}
@@ -98,10 +101,14 @@ async fn answer(
     let is_own = is_own
         .iter()
         .any(|service| request.uri().path().starts_with(service));
-    let Some(cluster) = handles.cluster.as_ref().filter(|_| !is_own) else {
-        let Ok(response) = Caller::Owner.scope(own.oneshot(request)).await;
-        return Ok(response);
+    let cluster = match &handles.cluster {
+        Some(cluster) if !is_own => cluster,
+        _ => {
+            let Ok(response) = Caller::Owner.scope(own.oneshot(request)).await;
+            return Ok(response);
+        }
     };
+
     let caller = handles.access.forwarded_caller(request.headers())?;
     if let Some(user) = SystemUser::forwarded(request.headers()) {
         request.extensions_mut().insert(user);

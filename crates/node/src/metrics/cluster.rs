@@ -24,6 +24,7 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         "Always 1; names the cluster and this node",
         once((labels, 1)),
     );
+
     to.gauge(
         "cluster_is_leader",
         "1 while this node leads",
@@ -43,6 +44,7 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
             status.term,
         );
     }
+
     let help = "The last step of the log that this node has applied";
     to.gauge("cluster_applied_step", help, status.applied_step);
     let help = "The last step of the log that this node has seen in the database";
@@ -59,6 +61,7 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         "1 while this node cannot follow the log",
         diverged.into(),
     );
+
     let is_up = status.database_error.is_empty();
     to.gauge(
         "cluster_database_up",
@@ -69,6 +72,7 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         let help = "1 while the database has a synchronous standby; absent if unknown";
         to.gauge("cluster_database_synchronous", help, is_synchronous.into());
     }
+
     let can_take_over = |node: &&ClusterNode| {
         node.eligible && node.name != status.leader && duration(node.last_seen) < ABSENT_AFTER
     };

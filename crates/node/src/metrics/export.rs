@@ -104,6 +104,7 @@ impl Endpoint for Source {
             anyhow::Ok((bytes_in(&data)?, ends))
         })
         .await??;
+
         let last_backup = access.counts().last_success(Method::MakeBackup.name());
         let scrape = Scrape {
             report: leader
@@ -198,6 +199,7 @@ impl Scrape {
         );
         let customers = self.report.customers.total();
         to.gauge("customers", "Registered customers", customers);
+
         let LookupLogState { waiting, missing } = self.lookup_log;
         to.gauge(
             "lookup_log_waiting",
@@ -209,6 +211,7 @@ impl Scrape {
             "Answered look-ups that could not be logged",
             missing,
         );
+
         let CheckCounts { stored, dropped } = self.checks;
         to.counter(
             "checks_stored",
@@ -220,6 +223,7 @@ impl Scrape {
             "Answered checks that could not be stored",
             dropped,
         );
+
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
         to.gauge(
             "disk_free_bytes",
@@ -233,6 +237,7 @@ impl Scrape {
             "1 while the disk is too full to accept records",
             is_full,
         );
+
         let calls = self.calls.iter().map(|((method, token, code), count)| {
             let labels = [("method", *method), ("token", token), ("code", *code)];
             (
@@ -244,6 +249,7 @@ impl Scrape {
         });
         let help = "Completed API calls, by token name (empty if none) and gRPC code";
         to.counters("api_calls", help, calls);
+
         let help = "Earliest expiry in the API's certificate chain; absent without TLS";
         to.moment(
             "api_certificate_end_timestamp_seconds",

@@ -71,6 +71,7 @@ impl LeaderScrape {
         let writer = &handles.writer;
         let links = &handles.links;
         let at = report.clock.time(handles.read.clock.now());
+
         let read = handles.read.clone();
         // A range from the first key would read the tombstones of all fired timers.
         let next = timer_key(report.due.unwrap_or(at), SubjectTag([0; 32]));
@@ -87,6 +88,7 @@ impl LeaderScrape {
             ))
         })
         .await??;
+
         let members = expected_peers(&report).map(|peer| peer.member);
         let charters = handles.read.charters.now();
         let mailbox = links.mailbox();
@@ -131,6 +133,7 @@ impl LeaderScrape {
             "Records that the breaker has held",
             counters.held,
         );
+
         let quota = self.report.quota;
         if let Some(QuotaUse { flags, used, .. }) = quota {
             let help = "Flags allowed per quota window; absent without a quota";
@@ -138,6 +141,7 @@ impl LeaderScrape {
             let help = "Flags raised in the quota window, including held flags";
             to.gauge("quota_used_flags", help, used);
         }
+
         let help = "Known feed positions with two conflicting records";
         to.counter("equivocations", help, counters.equivocations);
         to.counter(
@@ -152,6 +156,7 @@ impl LeaderScrape {
             "Feeds with an active alarm for late flags",
             alarms,
         );
+
         let not_signing = u64::from(!self.can_sign);
         to.gauge("not_signing", "1 while the node cannot sign", not_signing);
         let clock = self.report.clock;
@@ -166,6 +171,7 @@ impl LeaderScrape {
         let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
         let help = "How far the clock is ahead of the other groups' median; absent if unknown";
         to.seconds("clock_offset", help, ahead.into_iter());
+
         let subjects = (0u32..)
             .zip(&self.report.subjects)
             .filter_map(|(number, subjects)| {
@@ -177,6 +183,7 @@ impl LeaderScrape {
         to.gauges("subjects", "Subjects at each announced measure", subjects);
         let help = "People whose measure the brake is holding for approval";
         to.gauge("brake_waiting", help, self.report.brake.waiting);
+
         let help = "Commands in the writer's queue, at most 8,192";
         to.gauge("writer_waiting_commands", help, whole(self.queued));
         let help = "Expected wait for a new write; writes are rejected above 5 seconds";
@@ -190,12 +197,14 @@ impl LeaderScrape {
             whole(self.timers_due),
         );
         self.loss(to);
+
         let outdated = u64::from(self.report.unreadable_charter.is_some());
         to.gauge(
             "program_outdated",
             "1 while the charter needs a newer program",
             outdated,
         );
+
         let missing = self.report.missing_statements;
         to.gauge(
             "missing_statements",
@@ -204,6 +213,7 @@ impl LeaderScrape {
         );
         let help = "Missing statements whose content no reachable member has";
         to.gauge("unavailable_statements", help, self.unavailable_statements);
+
         let refusals = self.refusals.iter();
         let refusals =
             refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));
@@ -308,6 +318,7 @@ impl LeaderScrape {
         let offsets = clocks.map(|(member, sample)| (peer(*member), seconds(-sample.ahead)));
         let help = "How far the peer's clock is ahead of this node's";
         to.seconds("peer_clock_offset", help, offsets);
+
         let reached = peers().map(|view| (peer(view.member), u64::from(view.dialled)));
         to.gauges(
             "peer_reached",
@@ -320,6 +331,7 @@ impl LeaderScrape {
             "1 while the peer is connected to this node",
             heard,
         );
+
         let behind = peers().map(|view| (peer(view.member), view.behind));
         to.gauges(
             "peer_behind_records",

@@ -45,6 +45,7 @@ pub async fn serve(
     let free = Arc::new(Semaphore::new(MAX_SCRAPES));
     let mut failures = AcceptFailures::of("metrics");
     tokio::pin!(over);
+
     loop {
         let next = async {
             let permit = free.clone().acquire_owned().await.ok()?;
@@ -54,6 +55,7 @@ pub async fn serve(
             () = &mut over => return,
             next = next => next,
         };
+
         match accepted {
             None => return,
             Some((permit, Ok((stream, _)))) => {

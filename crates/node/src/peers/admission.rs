@@ -175,10 +175,12 @@ impl Admission {
     /// A permit for a call with which the member pulls.
     pub(super) fn admit_pull(self: &Arc<Self>, member: MemberId) -> Result<Permit, Rejected> {
         self.reject_if_shut_out(member)?;
-        let permit = self
-            .permit(member, PermitKind::Pull, MAX_PULLS_A_MEMBER)
-            .filter(|_| self.with_account(member, |account, now| account.budget.start_pull(now)));
-        permit.ok_or_else(|| self.too_many(member, "TOO_MANY_PULLS", MAX_PULLS_A_MEMBER))
+        if let Some(permit) = self.permit(member, PermitKind::Pull, MAX_PULLS_A_MEMBER)
+            && self.with_account(member, |account, now| account.budget.start_pull(now))
+        {
+            return Ok(permit);
+        }
+        Err(self.too_many(member, "TOO_MANY_PULLS", MAX_PULLS_A_MEMBER))
     }
 
     fn reject_if_shut_out(&self, member: MemberId) -> Result<(), Rejected> {
@@ -236,7 +238,7 @@ impl Admission {
     /// Counts a refusal of something that a member sent, and charges the member for it.
     pub(super) fn charge_refusal(&self, member: MemberId, code: &'static str, cost: Cost) {
         self.with_account(member, |account, _| {
-            *account.refused.entry(code).or_default() += 1
+            *account.refused.entry(code).or_default() += 1;
         });
         self.charge(member, cost);
     }

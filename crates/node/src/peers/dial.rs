@@ -58,6 +58,7 @@ pub async fn dial_members(context: PeerContext) {
             .filter(|member| !wanted.contains(member))
             .copied()
             .collect();
+
         for member in outdated {
             tasks.remove(&member);
             close_stream(&context, member, LinkKind::Direct).await;
@@ -68,11 +69,13 @@ pub async fn dial_members(context: PeerContext) {
                 AbortOnDrop(tokio::spawn(keep_dialing(context.clone(), member)))
             });
         }
+
         tokio::select! {
             () = charters.changed() => {}
             () = &mut shutdown => break,
         }
     }
+
     for (_, mut task) in tasks {
         let _ = (&mut task.0).await;
     }
@@ -103,6 +106,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
         if was_open {
             back_off = BACK_OFF;
         }
+
         close_stream(&context, member, LinkKind::Direct).await;
         tracing::debug!(peer = %member, why = why.to_string(), "no stream to a peer");
         context.links.set_error(member, why.clone());
@@ -111,6 +115,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
             () = confirm_retirement(&context, member, &why) => {}
             () = &mut shutdown => return,
         }
+
         tries = tries.wrapping_add(1);
         tokio::select! {
             () = tokio::time::sleep(with_jitter(back_off, context.me, member, tries)) => {}
@@ -147,6 +152,7 @@ pub(super) async fn keep_callback(
             },
         }
     };
+
     let mut wait = CALLBACK_AFTER;
     loop {
         tokio::select! {
@@ -223,6 +229,7 @@ async fn push_until_closed(
         was_open: true,
         why,
     };
+
     let Dialled {
         channel,
         peer,
@@ -230,8 +237,12 @@ async fn push_until_closed(
     } = dialled;
     let member = peer.member();
     let node = peer.feed();
+
     let mut hello = context.hello();
-    hello.set_callback(address.map_or(peer::Callback::InUse, |_| peer::Callback::Offered));
+    hello.set_callback(match address {
+        Some(_) => peer::Callback::Offered,
+        None => peer::Callback::InUse,
+    });
     let clock = context.clock.clone();
     let stamp = move |frame| clock.stamp(node, frame);
     let (frames, mut replies, hello) =
@@ -239,10 +250,12 @@ async fn push_until_closed(
             Ok(opened) => opened,
             Err(why) => return not_opened(why),
         };
+
     context.links.greeted(member, &hello);
     if let Some(compared) = context.clock.compare(node, hello.times.as_ref()) {
         let _ = context.writer.submit(compared).await;
     }
+
     let changing = context.links.changing.lock().await;
     if !context
         .links
@@ -256,6 +269,7 @@ async fn push_until_closed(
         }
     }
     drop(changing);
+
     let _offering = AbortOnDrop(tokio::spawn(keep_offering(
         context.clone(),
         channel,
@@ -263,6 +277,7 @@ async fn push_until_closed(
         hello,
     )));
     tracing::info!(peer = %member, address = address.unwrap_or("callback"), "reached a peer");
+
     let mut next_log = Instant::now();
     let mut charters = context.charters.clone();
     loop {
@@ -283,6 +298,7 @@ async fn push_until_closed(
                     .admission
                     .charge_frame(member, frame.encoded_len(), 1);
                 context.links.admission.pace(member).await;
+
                 match frame.kind {
                     Some(reply_frame::Kind::Hello(hello)) => {
                         context.links.greeted(member, &hello);
@@ -349,6 +365,7 @@ async fn open_stream(
     let _ = frames.try_send(peer::PushFrame {
         kind: Some(push_frame::Kind::Hello(hello)),
     });
+
     let mut client = GossipClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let exchange = async {
         let outgoing = ReceiverStream::new(outgoing).map(stamp);
@@ -356,6 +373,7 @@ async fn open_stream(
         let hello = replies.message().await?;
         Ok::<_, Status>((replies, hello))
     };
+
     match timeout(HELLO_TIMEOUT, exchange).await {
         Ok(Ok((
             replies,

@@ -80,13 +80,15 @@ pub async fn ask_members(
         clock: clock.clone(),
     };
     let credentials = Arc::new(Credentials::new(keys.fresh()?));
+
     let members = known
         .newest()
         .active()
         .filter(|(member, _)| *member != feed.member);
     let members: Vec<(MemberId, String)> = members
-        .map(|(member, it)| (member, it.address.clone()))
+        .map(|(id, member)| (id, member.address.clone()))
         .collect();
+
     let roster = Arc::new(KnownMembers(known));
     let transport = Transport {
         network,
@@ -94,6 +96,7 @@ pub async fn ask_members(
         roster,
         clock,
     };
+
     let mut responses = Vec::new();
     let mut failed = Vec::new();
     for (member, address) in members {
@@ -139,6 +142,7 @@ async fn welcome(
     while let Some(version) = versions.message().await? {
         charters.push(SignedCharter::try_from(version).map_err(bad_answer)?);
     }
+
     let mut client = PeppersClient::new(dialled.channel.clone());
     let (peppers, counter_key) = match client
         .fetch_peppers(FetchPeppersRequest { consortium })
@@ -149,18 +153,17 @@ async fn welcome(
             let counter_key = <&[u8; 32]>::try_from(answer.counter_key.as_slice())
                 .ok()
                 .map(CounterKey::new);
-            let peppers = answer.peppers.into_iter().map(|it| {
-                let secret = <[u8; 32]>::try_from(it.pepper.as_slice()).map_err(bad_answer)?;
-                Ok((it.epoch, Pepper::from_bytes(secret)))
+            let peppers = answer.peppers.into_iter().map(|sent| {
+                let secret = <[u8; 32]>::try_from(sent.pepper.as_slice()).map_err(bad_answer)?;
+                Ok((sent.epoch, Pepper::from_bytes(secret)))
             });
-            (
-                Some(peppers.collect::<Result<_, tonic::Status>>()?),
-                counter_key,
-            )
+            let peppers = peppers.collect::<Result<_, tonic::Status>>()?;
+            (Some(peppers), counter_key)
         }
         Err(status) if status.code() == Code::Unimplemented => (None, None),
         Err(status) => return Err(status),
     };
+
     Ok(JoinResponse {
         from,
         charters,

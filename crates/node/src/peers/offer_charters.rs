@@ -93,18 +93,18 @@ impl PeerService {
         let charter = offer.charter.unwrap_or_default();
         let charter = SignedCharter::try_from(charter)
             .map_err(|error| self.refuse(from, "BAD_FRAME", error))?;
+
         let charters = self.context.charters.now();
         let check = move || {
-            (
-                charters
-                    .with("charter", &charter)
-                    .map(|more| more.is_some()),
-                charter,
-            )
+            let is_new = charters
+                .with("charter", &charter)
+                .map(|more| more.is_some());
+            (is_new, charter)
         };
         let checked = run_blocking(check).await;
         let (is_new, charter) =
             checked.map_err(|_| Status::internal("the check was interrupted"))?;
+
         let commit = async |charter| {
             let charters = vec![charter];
             let committed = self

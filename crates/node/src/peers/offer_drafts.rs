@@ -106,6 +106,7 @@ impl DraftOffers for PeerService {
         let _permit = admission
             .admit_pull(member)
             .map_err(|error| self.rejected(error))?;
+
         let mut messages = request.into_inner();
         let read =
             async { Ok::<_, Status>((messages.message().await?, messages.message().await?)) };
@@ -119,6 +120,7 @@ impl DraftOffers for PeerService {
         };
         admission.charge_frame(member, offer.encoded_len(), 1 + offer.votes.len());
         admission.wait_for_turn(member).await?;
+
         let shutting_down = || Status::unavailable("the node is shutting down");
         let offer = run_blocking(move || DraftOffer::try_from(offer))
             .await

@@ -210,6 +210,7 @@ async fn receive_chunks(
                 return Err(refused.into());
             }
         }
+
         if !chunk.confirmed.is_empty() {
             return Ok(chunk.confirmed);
         }

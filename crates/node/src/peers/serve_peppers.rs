@@ -42,6 +42,7 @@ impl PeppersService for PepperService {
         self.peers
             .check_consortium(member, &request.into_inner().consortium)?;
         tracing::info!(peer = %member, "gives the consortium's peppers to a member");
+
         // A pepper is distributed before the version that names it, which may remove the caller.
         let charters = self.peers.context.charters.now();
         // A displaced version's secrets are withheld from the feeds that it would have ended.
@@ -49,19 +50,21 @@ impl PeppersService for PepperService {
             .known()
             .filter(|it| it.feed(feed).is_none_or(|named| named.last.is_none()))
             .collect();
+
         let counter_key = self.peers.context.counter_key.as_ref().filter(|key| {
             versions
                 .iter()
-                .filter_map(|it| it.counter)
-                .any(|it| it.key_check == key.check())
+                .filter_map(|version| version.counter)
+                .any(|counter| counter.key_check == key.check())
         });
         let counter_key = counter_key
             .map(|it| it.reveal().to_vec())
             .unwrap_or_default();
+
         let peppers = self.peppers.all().filter(|(epoch, pepper)| {
-            versions
-                .iter()
-                .any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
+            versions.iter().any(|version| {
+                version.pepper_epoch == *epoch && version.pepper_check == pepper.check()
+            })
         });
         let peppers = peppers.map(|(epoch, pepper)| EpochPepper {
             epoch,

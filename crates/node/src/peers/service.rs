@@ -59,6 +59,7 @@ impl Gossip for PeerService {
         let permit = admission
             .admit_stream(member)
             .map_err(|error| self.rejected(error))?;
+
         let mut frames = request.into_inner();
         let hello = match tokio::time::timeout(HELLO_TIMEOUT, frames.next()).await {
             Ok(Some(Ok(peer::PushFrame {
@@ -69,6 +70,7 @@ impl Gossip for PeerService {
         };
         self.check_hello(member, &hello)?;
         self.context.links.greeted(member, &hello);
+
         let (replies, outgoing) = mpsc::channel(MAX_WAITING_REPLIES);
         if let Some(compared) = self
             .context
@@ -77,6 +79,7 @@ impl Gossip for PeerService {
         {
             self.context.writer.try_submit(compared);
         }
+
         let times = Some(self.context.clock.times(identity.feed()));
         let callback = hello.callback();
         let announced = self.context.links.announced.subscribe();
@@ -85,6 +88,7 @@ impl Gossip for PeerService {
             ..self.context.hello()
         });
         let _ = replies.try_send(peer::ReplyFrame { kind: Some(hello) });
+
         let stream = self
             .context
             .links
@@ -100,6 +104,7 @@ impl Gossip for PeerService {
                 closed,
             ));
         }
+
         let context = self.context.clone();
         let (ended, end) = mpsc::channel(1);
         tokio::spawn(async move {
@@ -107,6 +112,7 @@ impl Gossip for PeerService {
             drop((stream, permit, open));
             let _ = ended.send(status).await;
         });
+
         let end = ReceiverStream::new(end).filter_map(|status| status.map(Err));
         let outgoing = ReceiverStream::new(outgoing).map(Ok).merge(end);
         Ok(Response::new(Box::pin(outgoing)))
@@ -254,6 +260,7 @@ async fn receive_frames(
     if context.writer.submit(Input::Heard(member)).await.is_err() {
         return shutting_down();
     }
+
     let admission = &context.links.admission;
     let shut_out = admission.shut_out(member);
     let shutdown = context.shutdown.begun();
@@ -291,6 +298,7 @@ async fn receive_frames(
             Ok(None) => break None,
             Err(status) => break Some(stream_error(context, member, status)),
         };
+
         let compared = context.clock.compare_by(stream.node, &frame);
         admission.charge_frame(member, frame.encoded_len(), frame_weight(&frame));
         let current = context.charters.now();
@@ -320,6 +328,7 @@ async fn receive_frames(
             }
         }
     };
+
     let _ = context.writer.submit(Input::Unheard(member)).await;
     status
 }

@@ -46,6 +46,7 @@ pub(super) fn verify_frame(
         let detail = format!("expected frames of at most {MAX_FRAME_BYTES} bytes, got {bytes}");
         return Err(FrameRefused::new("FRAME_TOO_LARGE", &detail));
     }
+
     match frame.kind {
         Some(push_frame::Kind::Records(records)) => Ok(Input::Records {
             from,

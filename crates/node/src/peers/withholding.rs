@@ -34,6 +34,7 @@ impl WithholdingLog {
             return;
         }
         self.checked_at = Some(now);
+
         for view in replica.withholding(clock) {
             let before = self
                 .signs

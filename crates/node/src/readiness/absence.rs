@@ -23,11 +23,13 @@ fn of_peers(charter: &Charter, own: FeedId, peers: &[PeerView]) -> v1::Absence {
     if charter.feed(own).is_none_or(|feed| feed.last.is_some()) {
         return v1::Absence::default();
     }
+
     let expected = || peers.iter().filter(|peer| !peer.has_left);
     let absent: BTreeSet<_> = expected()
         .filter(|peer| !peer.dialled && !peer.heard)
         .map(|peer| peer.member)
         .collect();
+
     let is_present = |member| charter.has_active_feed(member) && !absent.contains(&member);
     let voting_groups: BTreeSet<_> = charter
         .active()
@@ -38,6 +40,7 @@ fn of_peers(charter: &Charter, own: FeedId, peers: &[PeerView]) -> v1::Absence {
         .filter(|(id, _)| is_present(*id))
         .map(|(_, it)| &it.group)
         .collect();
+
     // A single group destroys erased content without acknowledgements.
     let needs_witnesses = charter.groups().len() > 1;
     // Acknowledgements can be relayed, but the answers after a start cannot.

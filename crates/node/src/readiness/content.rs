@@ -45,7 +45,8 @@ impl ContentTracker {
 
     /// The node is catching up, so peers must answer for all that is missing now.
     pub(super) const fn catch_up(&mut self, progress: &ContentProgress) {
-        (self.recovery, self.check) = (Some(progress.generation), None);
+        self.recovery = Some(progress.generation);
+        self.check = None;
     }
 
     /// `members` is the number of other active members. While the node `is_behind`, its peers are busy
@@ -66,6 +67,7 @@ impl ContentTracker {
             *self = Self::new(now, progress);
             return;
         }
+
         let elapsed = now - std::mem::replace(&mut self.updated_at, now);
         let elapsed = if is_behind {
             Duration::ZERO
@@ -79,12 +81,15 @@ impl ContentTracker {
             .iter()
             .map(|it| (Some(it.member), it.answered, it.is_stalled));
         let peers = peers.chain(is_alone.then_some((None, 0, true)));
+
         self.stalled
             .retain(|_, (_, last)| now - *last < FORGET_AFTER);
         for (peer, ..) in peers.clone().filter(|(.., is_stalled)| *is_stalled) {
             let (total, last) = self.stalled.entry(peer).or_insert((Duration::ZERO, now));
-            (*total, *last) = (*total + elapsed, now);
+            *total += elapsed;
+            *last = now;
         }
+
         let awaited =
             peers.filter(|(peer, ..)| self.stalled.get(peer).is_none_or(|it| it.0 < PATIENCE));
         let answered = awaited
@@ -101,7 +106,9 @@ impl ContentTracker {
             self.unavailable
         }
         .min(missing);
-        self.check.take_if(|_| is_checked);
+        if is_checked {
+            self.check = None;
+        }
         if std::mem::replace(&mut self.unavailable, statements) == 0 && statements > 0 {
             tracing::warn!(
                 statements,

@@ -169,12 +169,14 @@ impl Readiness {
             .feed(self.feed)
             .is_none_or(|feed| feed.last.is_some());
         let is_outdated = fresh.unreadable_charter.is_some();
+
         let lacks_records = fresh.sync.is_behind
             || fresh.lacks_own_records
             || suspects_old_charter(fresh, &self.links);
         // These two never catch up, and say why instead.
         let is_behind = lacks_records && !is_removed && !is_outdated;
         let is_stalled = fresh.sync.checked_at.elapsed() > sync::MAX_LAG;
+
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
         // Without a leader, a cluster's last step may be of any age.
@@ -189,14 +191,16 @@ impl Readiness {
             && fresh
                 .clock
                 .ahead
-                .is_some_and(|it| Duration::from_micros(it.unsigned_abs()) > sync::MAX_LAG)
+                .is_some_and(|ahead| Duration::from_micros(ahead.unsigned_abs()) > sync::MAX_LAG)
             && charters.newest().groups().len() > 2;
         let is_mistimed = has_jumped || is_disputed || (fresh.has_future_record && !is_removed);
+
         let cannot_connect = !fresh.unheard.is_empty()
             && self
                 .credentials
                 .get()
-                .is_some_and(|it| it.current().is_none());
+                .is_some_and(|credentials| credentials.current().is_none());
+
         let checks = [
             (DegradedReason::Behind, is_behind || is_stalled),
             (
@@ -218,6 +222,7 @@ impl Readiness {
             .into_iter()
             .filter_map(|(reason, fails)| fails.then_some(reason));
         let mut reasons: Vec<_> = failed.collect();
+
         let cluster = self
             .cluster
             .as_ref()

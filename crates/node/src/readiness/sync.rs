@@ -166,6 +166,7 @@ impl SyncTracker {
         self.status.is_isolated =
             seen.peers >= 2 && (seen.heard == 0 || (is_isolated && seen.announced == 0));
         self.status.is_unconfirmed &= seen.announced == 0;
+
         match self.phase {
             _ if seen.peers == 0 => self.phase = Phase::Done,
             _ if was_paused => {
@@ -179,10 +180,12 @@ impl SyncTracker {
             }
             _ => {}
         }
+
         let is_due = now - checked_at >= SAMPLE_INTERVAL;
         if !is_due && !is_behind && !self.is_catching_up() {
             return;
         }
+
         let gaps = gaps();
         if is_due {
             self.status.checked_at = now;
@@ -252,7 +255,8 @@ impl CatchUp {
                 continue;
             };
             if gap.stored > target.stored && gap.stored_at < Some(self.began_at) {
-                (target.stored, self.progressed) = (gap.stored, now);
+                target.stored = gap.stored;
+                self.progressed = now;
             }
             let head = target.claimed.max(target.verified);
             // A false claim must not turn later records into targets.

@@ -110,6 +110,7 @@ impl NodeHandles {
             write: write(),
             summaries: Arc::clone(&summaries),
         };
+
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
             let writer = self.read.writer.clone();
@@ -120,6 +121,7 @@ impl NodeHandles {
                 has_standbys,
             )));
         }
+
         routes
             .add_service(PlatformServer::new(self.platform_service()))
             .add_service(OperatorServer::new(self.operator_service()))

@@ -146,11 +146,13 @@ impl Tasks {
             writer,
             mut writer_ended,
         } = self;
+
         // The writer ends by itself only when the disk fails; nothing can go on then.
         let failed = tokio::select! {
             () = stop => None,
             ended = &mut writer_ended => Some(ended),
         };
+
         // In this order: listeners, peers, writer; the store closes with its last holder.
         shutdown.shut_down();
         close(listeners, "the listeners").await;
@@ -158,6 +160,7 @@ impl Tasks {
         read.checks.flush(&read.writer).await;
         close(peers, "the tasks for peers").await;
         writer.shutdown().await;
+
         let ended = match failed {
             Some(ended) => ended,
             None => writer_ended.await,

@@ -86,6 +86,7 @@ async fn report_on(
     if std::env::var_os(SOCKET).is_none() {
         return;
     }
+
     let mut watchdog = sd_notify::watchdog_enabled().and_then(Watchdog::new);
     let every = watchdog
         .as_ref()
@@ -93,6 +94,7 @@ async fn report_on(
     let mut looks = tokio::time::interval(every);
     let mut last_status = String::new();
     let mut messages = vec![Message::Ready];
+
     while let Some(report) = writer.latest_report() {
         let status = match cluster
             .as_ref()
@@ -111,6 +113,7 @@ async fn report_on(
             Some((None, status)) if status.leader.is_empty() => "standby; no leader".to_owned(),
             Some((None, status)) => format!("standby; {:?} leads", status.leader),
         };
+
         if status != last_status {
             messages.push(Message::Status(status.clone()));
             last_status = status;
@@ -120,6 +123,7 @@ async fn report_on(
         {
             messages.push(Message::KeepAlive);
         }
+
         if !messages.is_empty() {
             tell(std::mem::take(&mut messages)).await;
         }

@@ -87,6 +87,7 @@ impl From<LoadedConfig> for Node {
         let sandbox = materials.sandbox.into();
         let counter = config.counter.clone().zip(materials.counter_key);
         let counter = counter.map(|(config, key)| Arc::new(Counter::new(config, key)));
+
         Self {
             config,
             first,
@@ -169,6 +170,7 @@ impl Node {
             signer,
             start,
         };
+
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
         replica = replica.with_limits(*self.sandbox.limits);
@@ -178,6 +180,7 @@ impl Node {
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
         }
+
         let mut steps = 0u64;
         while let Some(changes) = replica.rebuild(store, self.clock.now())? {
             store.commit(&changes)?;
@@ -186,6 +189,7 @@ impl Node {
         if steps > 0 {
             tracing::info!("the restored ledger is whole again");
         }
+
         warn_of_given_up(&replica);
         Ok(if self.sandbox.unlimited_flags {
             replica.without_flag_limit()
@@ -213,6 +217,7 @@ impl Node {
         warn_of_simulation(&self.settings, clock);
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
+
         let in_cluster = cluster.clone().map(|it| it as Arc<dyn ClusterNode>);
         let sso = config.sso.as_ref().map(Sso::new).transpose()?;
         if let Some(sso) = &sso {
@@ -220,6 +225,7 @@ impl Node {
         }
         let access = Access::open(config.tokens_file())?.with_sso(sso);
         config.local.check_tokens(&access)?;
+
         let checks = Arc::new(CheckLog::new(disk.clone()));
         let counter = CounterState {
             configured: self.counter.clone(),
@@ -234,6 +240,7 @@ impl Node {
             clock: clock.clone(),
             shutdown: shutdown.clone(),
         };
+
         let read = ReadState {
             readiness: Readiness::new(
                 *feed,
@@ -270,6 +277,7 @@ impl Node {
         };
         let read = ReadContext::from(read);
         watch_counter(&read.counter_context, config.counter_marker(), tasks);
+
         Ok(NodeHandles {
             read,
             writer: side.writer,
@@ -311,12 +319,14 @@ impl Node {
             shutdown,
             ..
         } = ReadState::clone(&read);
+
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
             roster: Arc::new(charters.clone()),
             clock: clock.clone(),
         };
+
         links.announce(read.counter_context.capabilities());
         let context = PeerContext {
             me,
@@ -403,6 +413,7 @@ impl Writing {
             clock: node.clock.clone(),
         };
         let ended = writer::spawn(replica, context.store.clone(), disk, queue, parts)?;
+
         tasks.spawn(run_pulls(context.clone(), pulls));
         let dialling = dial_members(context.clone());
         tasks.spawn(async move {
@@ -411,6 +422,7 @@ impl Writing {
             }
             dialling.await;
         });
+
         let every = node
             .config
             .retention_every
@@ -450,6 +462,7 @@ pub(crate) fn spawn_local_tasks(
         shutdown,
         ..
     } = ReadState::clone(&read);
+
     tasks.spawn(keep_connected(read.counter_context.clone()));
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
@@ -525,6 +538,7 @@ pub(crate) fn start_of(
             marker,
         ));
     }
+
     if last_signed.head().is_none()
         && let Some(head) = head_of(store, feed)?
     {
@@ -534,6 +548,7 @@ pub(crate) fn start_of(
         );
         last_signed.remember(head)?;
     }
+
     let start = match last_signed.head() {
         Some(head) if marker.is_some() => SigningPrecondition::Unconfirmed { head },
         last_signed => SigningPrecondition::Careful { last_signed },
@@ -572,6 +587,7 @@ fn open_store(
     let mut store = config.open_store()?;
     config.keep_counter(&store)?;
     config.keep_country(&store, clock.now())?;
+
     let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
     if store.is_replicated()? {
         ensure!(
@@ -589,9 +605,11 @@ fn open_store(
     } else if let Some(last) = last_commit.last() {
         store.compare(&last, random()?, clock.now())?;
     }
+
     store.bind(consortium)?;
     store.note_restore(last_commit.last().as_ref(), clock.now())?;
     last_commit.follow(&store)?;
+
     if let Some(loss) = store.loss()? {
         tracing::error!(
             entries = loss.entries,

@@ -30,6 +30,7 @@ pub(crate) async fn destroy_forever(
         let Ok(done) = run_blocking(move || destroy(&store, &keys, scope)).await else {
             return;
         };
+
         let next = async {
             match done {
                 Ok(report) => {

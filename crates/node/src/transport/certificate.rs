@@ -64,6 +64,7 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
             &element(OCTET_STRING, &[&element(OCTET_STRING, &[binding])]),
         ],
     );
+
     let common_name = element(
         SEQUENCE,
         &[
@@ -72,6 +73,7 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
         ],
     );
     let name = element(SEQUENCE, &[&element(SET, &[&common_name])]);
+
     let body = element(
         SEQUENCE,
         &[
@@ -85,6 +87,7 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
             &element(EXTENSIONS, &[&element(SEQUENCE, &[&extension])]),
         ],
     );
+
     let signature = key.sign(&body)?;
     Ok(element(
         SEQUENCE,

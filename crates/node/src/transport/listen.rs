@@ -129,6 +129,7 @@ impl<L: Listener> OpenListener<L> {
             ready!(pause.as_mut().poll(cx));
             self.pause = None;
         }
+
         match ready!(self.listener.poll_accept(cx)) {
             Ok((stream, remote)) => {
                 self.failures.accepted();

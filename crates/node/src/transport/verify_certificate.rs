@@ -119,6 +119,7 @@ pub fn verify_certificate(
     let transport_key = transport_key_digest(certificate.public_key().raw);
     let binding = signed.binding;
     let feed = binding.feed;
+
     if binding.consortium != roster.consortium() {
         return Err(PeerRefused::WrongConsortium(binding.consortium));
     }
@@ -126,6 +127,7 @@ pub fn verify_certificate(
     if !signed.is_signed_by(&key, transport_key) {
         return Err(PeerRefused::BadBindingSignature(feed));
     }
+
     if now < binding.not_before {
         return Err(PeerRefused::BindingNotYet {
             feed,
@@ -140,6 +142,7 @@ pub fn verify_certificate(
             now,
         });
     }
+
     Ok(PeerIdentity {
         binding,
         transport_key,

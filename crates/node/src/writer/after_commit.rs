@@ -66,6 +66,7 @@ impl EffectRunner {
             marker.remove();
         }
         self.log_unpacking(&after.changes);
+
         // The previous step is freed after the replies.
         let _previous = self.last_commit.send_replace(after.changes);
         for action in after.actions {
@@ -81,6 +82,7 @@ impl EffectRunner {
                 Action::Run(effect) => self.peers.run(effect),
             }
         }
+
         publish(
             &self.journal,
             after.journal,

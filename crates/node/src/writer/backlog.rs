@@ -122,7 +122,9 @@ impl Backlog {
 
     /// A place for a request with so many statements, however long it waits.
     pub(super) fn place(self: &Arc<Self>, statements: usize) -> Place {
-        let (statements, single_writes) = (counted(statements), u64::from(!is_bulk(statements)));
+        let single_writes = u64::from(!is_bulk(statements));
+        let statements = counted(statements);
+
         self.single_writes
             .fetch_add(single_writes, Ordering::Relaxed);
         self.statements.fetch_add(statements, Ordering::Relaxed);

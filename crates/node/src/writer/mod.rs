@@ -26,9 +26,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use interlock_engine::ledger::{Changes, Column, Feature, timer_due};
 use interlock_engine::mailbox::DraftResult;
-use interlock_engine::replica::{
-    BrakeState, Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse,
-};
+use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse};
 use interlock_record::{Span, Time};
 use interlock_store::Store;
 use tokio::sync::{oneshot, watch};
@@ -79,10 +77,12 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     } else {
         sync
     };
+
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let (last_commit_sender, last_commit) = watch::channel(Arc::default());
     let backlog = Arc::new(Backlog::new());
+
     let handle = WriterHandle(WriterView {
         queue: sender,
         backlog: backlog.clone(),
@@ -170,6 +170,7 @@ pub fn spawn(
         last_commit,
         sync,
     } = queue;
+
     let has_packed_loans = Feature::PackedLoans
         .is_used_by(&store)
         .map_err(std::io::Error::other)?;
@@ -183,6 +184,7 @@ pub fn spawn(
         has_packed_loans,
     };
     let (pipeline, commits) = commit::spawn(store, disk, move |after| effects.run(after))?;
+
     threads::spawn_thread("writer", async move {
         let due = replica.next_due(pipeline.ledger())?;
         let writer = Writer {
@@ -252,6 +254,7 @@ impl Writer {
             if !self.queue.has_unfinished_write() {
                 self.backlog.end_step(fill);
             }
+
             let mut batch = Batch {
                 capacity: self.replica.limits().step_commands,
                 ..Batch::default()
@@ -271,6 +274,7 @@ impl Writer {
                 };
                 self.add_to_batch(command, &mut batch);
             }
+
             fill = match &self.divided {
                 Some((_, divided)) if divided.write.items() >= MAX_BATCH_STATEMENTS => Fill::Full,
                 _ => batch.fill(),
@@ -305,6 +309,7 @@ impl Writer {
         if command.is_abandoned() {
             return;
         }
+
         let mut statements = command.statements();
         match command {
             Command::Submit(input) => batch.inputs.push(input),
@@ -360,6 +365,7 @@ impl Writer {
         } = batch;
         let clock = self.clock.now();
         let at = self.replica.time(clock);
+
         let ticks = Instant::now() >= self.next_tick || self.due.is_some_and(|due| due <= at);
         if ticks {
             inputs.push(Input::Tick);
@@ -367,10 +373,12 @@ impl Writer {
             inputs.extend(self.seen_heads(clock)?);
             self.withholding.update(&self.replica, clock);
         }
+
         let idle = inputs.is_empty() && !self.replica.is_revisiting();
         if idle && committed.is_empty() && report_callers.is_empty() {
             return Ok(());
         }
+
         let before = self.replica.counters();
         let was_braked = self.replica.brake().engaged_at;
         let key_was_shared = self.replica.signed_elsewhere().is_some();
@@ -385,13 +393,9 @@ impl Writer {
         // The step may have found that the clock is wrong.
         let at = self.replica.time(clock);
         self.meters.stepped(begun.elapsed());
+
         log_alarms(before, self.replica.counters());
-        if was_braked.is_none()
-            && let BrakeState {
-                engaged_at: Some(_),
-                ..
-            } = self.replica.brake()
-        {
+        if was_braked.is_none() && self.replica.brake().engaged_at.is_some() {
             tracing::warn!(
                 "the brake makes further measures wait for a person: see `interlock review brake --help`"
             );
@@ -402,6 +406,7 @@ impl Writer {
         if !key_was_shared {
             log_shared_key(&self.replica);
         }
+
         let reports = !report_callers.is_empty() || begun >= self.next_report;
         if reports {
             self.next_report = begun + REPORT_EVERY;
@@ -412,12 +417,15 @@ impl Writer {
                     self.replica.gaps()
                 });
         }
+
         let changes = Arc::new(changes);
         let after = AfterCommit {
             changes: changes.clone(),
-            obsolete_marker: self
-                .unconfirmed
-                .take_if(|_| self.replica.is_head_confirmed()),
+            obsolete_marker: if self.replica.is_head_confirmed() {
+                self.unconfirmed.take()
+            } else {
+                None
+            },
             actions: effects
                 .into_iter()
                 .filter_map(|effect| self.with_caller(effect))
@@ -430,6 +438,7 @@ impl Writer {
             report_callers,
         };
         self.pipeline.commit(changes.clone(), signed, after).await?;
+
         if self.due.is_some_and(|due| due <= at) {
             self.due = self.replica.next_due(self.pipeline.ledger())?;
         } else {

@@ -112,18 +112,19 @@ impl Queue {
                 lane.delayed = lane.commands.len();
             }
         }
-        if self
+
+        let may_preview = self
             .lanes
             .iter()
-            .all(|lane| lane.delayed == 0 && lane.unfinished.is_none())
-            && let Ok((preview, _)) = self.previews.try_recv()
-        {
+            .all(|lane| lane.delayed == 0 && lane.unfinished.is_none());
+        if may_preview && let Ok((preview, _)) = self.previews.try_recv() {
             self.has_previewed = true;
             return Some(preview);
         }
         if let Some(command) = self.try_recv() {
             return Some(command);
         }
+
         let [single, node, bulk] = &mut self.lanes;
         tokio::select! {
             biased;

@@ -131,6 +131,7 @@ impl<'a> ErrorBody<'a> {
                 debug,
             }
         };
+
         Self {
             code: code_name(status.code()),
             reason: status

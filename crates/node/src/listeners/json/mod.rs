@@ -58,6 +58,7 @@ impl JsonGateway {
         if head.method == Method::GET && head.uri.path() == openapi::PATH {
             return Ok(json(openapi::OPENAPI.clone()));
         }
+
         let Asked { method, deadline } = Asked::read(&head, self.is_open)?;
         let request = grpc_request(head, body, method.input());
         let mut warnings = HeaderMap::new();
@@ -68,11 +69,13 @@ impl JsonGateway {
                     warnings.insert(name, value.clone());
                 }
             }
+
             // An error that comes before any answer stands in the head.
             let status = Status::from_header_map(response.headers());
             if let Some(status) = status.filter(|status| status.code() != Code::Ok) {
                 return Err(status);
             }
+
             let (head, body) = response.into_parts();
             let decoder = AnswerDecoder(method.output());
             let answers =
@@ -83,12 +86,14 @@ impl JsonGateway {
                 json_answer(answers).await
             }
         };
+
         let answered = match deadline {
             None => answered.await,
             Some(deadline) => timeout_at(deadline, answered)
                 .await
                 .unwrap_or_else(|_| Err(timed_out())),
         };
+
         let mut response =
             answered.unwrap_or_else(|status| HttpError::from(status).into_response());
         diagnostic_codes::replace_in_headers(&mut warnings);

@@ -64,22 +64,20 @@ pub(super) fn add(
     if answers.peek().is_none() {
         return;
     }
-    let caller = caller.into();
-    let purpose = purpose.into();
-    let consent = consent.into();
-    let (subject, apply) = Default::default();
+
     let blank = LogLine {
         at: at.to_string().into(),
-        caller,
-        purpose,
-        consent,
-        subject,
-        apply,
+        caller: caller.into(),
+        purpose: purpose.into(),
+        consent: consent.into(),
+        subject: "".into(),
+        apply: "".into(),
     };
     let text = serde_json::to_string(&blank).expect("it has only text");
     let start = text
         .strip_suffix(r#"","apply":""}"#)
         .expect("these are the last fields");
+
     let empty = || DayBatch {
         lines: String::new(),
         first: *at,
@@ -88,7 +86,9 @@ pub(super) fn add(
     let batch = batches
         .entry(blank.at[..10].to_owned())
         .or_insert_with(empty);
-    (batch.first, batch.last) = (batch.first.min(*at), batch.last.max(*at));
+    batch.first = batch.first.min(*at);
+    batch.last = batch.last.max(*at);
+
     for (subject, apply) in answers {
         batch.lines.extend([
             start,

@@ -80,9 +80,11 @@ pub(super) fn whole_bytes(file: File) -> io::Result<u64> {
         && length > 0
         && next + length <= end
     {
-        (last, next) = (next, next + length);
+        last = next;
+        next += length;
         input.seek(SeekFrom::Start(next))?;
     }
+
     let mut whole = last;
     input.seek(SeekFrom::Start(whole))?;
     while whole < end {

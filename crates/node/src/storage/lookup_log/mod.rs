@@ -204,10 +204,14 @@ impl LookupLog {
         let Some(log) = &self.0 else {
             return Ok(PendingLookup(None));
         };
+
         let answers: Vec<_> = subjects.map(|subject| (subject, 0)).collect();
         let permits = u32::try_from(answers.len()).unwrap_or(u32::MAX);
-        let room = log.room.clone().try_acquire_many_owned(permits).ok();
-        let Some(room) = room.filter(|_| !log.queue.is_closed()) else {
+        let room = match log.room.clone().try_acquire_many_owned(permits) {
+            Ok(room) if !log.queue.is_closed() => Some(room),
+            _ => None,
+        };
+        let Some(room) = room else {
             if log.require.is_empty() {
                 log.miss(answers.len());
                 return Ok(PendingLookup(None));
@@ -219,6 +223,7 @@ impl LookupLog {
                 RETRY_AFTER,
             ));
         };
+
         let name = caller.name().unwrap_or_default();
         let person = caller.person().filter(|person| !name.contains(person));
         let caller = person.map_or_else(|| name.to_owned(), |person| format!("{name}: {person}"));

@@ -127,18 +127,19 @@ impl LogReader {
             self.days.pop_front();
             return Ok(());
         }
+
         let begin = input.stream_position()?;
         let header = header(&mut input)?;
         let end = header.map(|header| begin + header.length);
         let is_unasked = |header: &super::members::MemberHeader| {
             header.last < self.query.from || header.first >= self.query.to
         };
-        self.place = match end.filter(|_| header.as_ref().is_some_and(is_unasked)) {
-            Some(end) => {
+        self.place = match end {
+            Some(end) if header.as_ref().is_some_and(is_unasked) => {
                 input.seek(SeekFrom::Start(end))?;
                 Place::BetweenMembers(input)
             }
-            None => Place::InMember(Box::new(BufReader::new(GzDecoder::new(input))), end),
+            _ => Place::InMember(Box::new(BufReader::new(GzDecoder::new(input))), end),
         };
         Ok(())
     }

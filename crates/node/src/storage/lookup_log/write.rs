@@ -31,6 +31,7 @@ pub(super) async fn write_forever(
         for lookup in &lookups {
             add_lookup(&mut batches, lookup);
         }
+
         let mut is_told = false;
         while let Err(error) = files.append(&mut batches) {
             if !std::mem::replace(&mut is_told, true) {
@@ -45,6 +46,7 @@ pub(super) async fn write_forever(
         if is_told {
             tracing::info!("writes the log of look-ups again");
         }
+
         // Only now there is room for others.
         drop(lookups);
         if let Some(flushed) = flushed {

@@ -44,6 +44,7 @@ fn document() -> Value {
             }
         }
     }
+
     let mut schemas = schemas.finish();
     schemas.insert("Error".to_owned(), error());
     json!({

@@ -88,6 +88,7 @@ impl Approvals for ApprovalsService {
         };
         let after = violations.check("page", after);
         let after = violations.finish(after)?;
+
         let this = self.clone();
         let id = request.id;
         let listed = read_store(move || {
@@ -97,6 +98,7 @@ impl Approvals for ApprovalsService {
             if let Some(borrower) = &borrower {
                 retain_person(&this, &mut rows, borrower)?;
             }
+
             let next_page = (rows.len() > limit).then(|| rows[limit - 1].id().to_string());
             let items = if id == 0 { ITEMS_LISTED } else { usize::MAX };
             let approvals = rows
@@ -110,6 +112,7 @@ impl Approvals for ApprovalsService {
             })
         });
         let mut listed = listed.await?;
+
         if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
             let (recall, ()) =
                 tokio::try_join!(pending_recall(self, id), self.add_current_effect(approval))?;
@@ -180,9 +183,11 @@ impl ApprovalsService {
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, origin, &mut violations);
         let person = violations.finish(person)?;
+
         if origin.method == Method::Approve && signs(self, request.id).await? {
             self.write.check_can_sign()?;
         }
+
         let borrower = borrower_of_approval(self, request.id).await?;
         // A retry is the same call, even if its sender can no longer find the effect.
         let approved = request
@@ -336,6 +341,7 @@ fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approva
     if customers.is_empty() {
         customers.extend(profile.tags.iter().flat_map(TagRows::references));
     }
+
     // A customer who has been removed since can only be named by tags.
     let named = match borrower
         .customer
@@ -355,6 +361,7 @@ fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approva
             customer: String::new(),
         },
     };
+
     let customers = customers.into_iter().cloned().collect();
     Ok(v1::Approval {
         borrower: Some(named),

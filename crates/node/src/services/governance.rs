@@ -182,6 +182,7 @@ impl Governance for GovernanceService {
             violations.add("feed", "expected a feed number from 1");
         }
         let member = violations.finish(member)?;
+
         let feed = FeedId {
             member,
             number: FeedNumber(feed),
@@ -193,11 +194,12 @@ impl Governance for GovernanceService {
         } else {
             None
         };
+
         let more = records.len() == MAX_VOIDED_RECORDS;
-        let records = records.into_iter().map(|it| v1::VoidedRecord {
-            sequence: it.sequence,
-            time: Some(timestamp(it.time)),
-            statements: it
+        let records = records.into_iter().map(|record| v1::VoidedRecord {
+            sequence: record.sequence,
+            time: Some(timestamp(record.time)),
+            statements: record
                 .statements
                 .into_iter()
                 .map(|(kind, n)| (kind.to_owned(), n))
@@ -318,6 +320,7 @@ pub(super) async fn check_revives_nothing(
     if revived.is_empty() {
         return Ok(());
     }
+
     let mut named: Vec<_> = revived
         .iter()
         .take(REVIVED_LISTED)
@@ -382,12 +385,14 @@ impl GovernanceService {
             })
         });
         let feeds = feeds.filter(|feed| after.is_none_or(|(last, _)| *feed >= last));
+
         for feed in feeds.filter(|feed| charters.longest_reach(*feed).is_some()) {
             let Some(head) = self.store.get(Column::Heads, &feed_key(feed))? else {
                 continue;
             };
             let head = decode_row::<HeadRow>(&head)?.head;
             let head = FeedHead::from_bytes(&head).map_or(0, |head| head.sequence);
+
             let next = after
                 .filter(|(last, _)| *last == feed)
                 .map(|(_, sequence)| sequence - 1);

@@ -70,6 +70,7 @@ impl Operator for OperatorService {
             sentence_and_code(self.signing_problem(&report, &self.links).as_ref());
         let (not_listening, not_listening_diagnostic) =
             sentence_and_code(self.links.not_listening().as_ref());
+
         let own = v1::GetStatusResponse {
             member: self.me.to_string(),
             counter: self.counter_context.counter_status(),
@@ -179,11 +180,13 @@ impl Operator for OperatorService {
         }
         requests::free_text(self.country, "reason", &reason, &mut violations);
         violations.finish(Some(()))?;
+
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let lost = report.loss.ok_or_else(|| {
             let why = "the store has lost nothing, or that was acknowledged before";
             refusal(ErrorReason::NoLoss, why)
         })?;
+
         tracing::warn!(
             reason,
             "an operator acknowledged that the store has lost commits"
@@ -196,6 +199,7 @@ impl Operator for OperatorService {
                 AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))),
             )
             .await?;
+
         // Exports read the last snapshot, which still shows the alarm until it is refreshed.
         drop(self.writer.report().await);
         Ok(Response::new(v1::AcknowledgeLossResponse {
@@ -215,7 +219,7 @@ impl Operator for OperatorService {
             .map_err(|_| shutting_down())?
             .clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
-        if let Some(problem) = clock.problem().filter(|_| is_outvoted) {
+        if is_outvoted && let Some(problem) = clock.problem() {
             return Err(refusal(ErrorReason::ClockWrong, problem));
         }
         let time = self.clock.now();
@@ -327,9 +331,13 @@ impl OperatorService {
 
     /// Completes a node's own status with what only the leader of its cluster knows.
     async fn with_leaders_status(&self, own: v1::GetStatusResponse) -> v1::GetStatusResponse {
-        let Some(cluster) = self.cluster.as_ref().filter(|_| self.writer.is_mirror()) else {
+        let Some(cluster) = &self.cluster else {
             return own;
         };
+        if !self.writer.is_mirror() {
+            return own;
+        }
+
         let leaders = timeout(STATUS_TIMEOUT, cluster.leader_status())
             .await
             .ok()
@@ -345,6 +353,7 @@ impl OperatorService {
                 ..own
             };
         };
+
         let counter = leaders
             .counter
             .clone()
@@ -377,10 +386,15 @@ impl OperatorService {
             newest.effective_from.map_or(now, |it| it.max(now)),
         );
         let is_to_come = newest.pepper_epoch != self.epoch();
+        let newest_from = if is_to_come {
+            newest.effective_from
+        } else {
+            None
+        };
         (count > 0).then(|| v1::CustomersStatus {
             count,
             without_newest_tag: peppers.count_outdated(&report.customers),
-            newest_from: newest.effective_from.filter(|_| is_to_come).map(timestamp),
+            newest_from: newest_from.map(timestamp),
         })
     }
 
@@ -437,6 +451,7 @@ impl OperatorService {
             if line.reached_at == line.address {
                 line.reached_at.clear();
             }
+
             let sample = report
                 .clocks
                 .iter()
@@ -445,6 +460,7 @@ impl OperatorService {
                 line.clock_ahead_micros = Some(-sample.ahead);
                 line.clock_round_trip_micros = sample.round_trip.micros().unsigned_abs();
             }
+
             set_account(&mut line, self.links.admission.view(peer.member), now);
             let withholding = report
                 .withholding

@@ -163,17 +163,19 @@ impl ReviewService {
         let acts = self
             .decide(borrower, &profile, Timing::InForce, self.now())
             .actions();
+        if acts.is_empty() {
+            return Ok(None);
+        }
+
         let stored = profile
             .tags
             .iter()
             .find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
-        Ok(stored
-            .filter(|_| !acts.is_empty())
-            .map(|rows| v1::LocalPart {
-                subject: rows.tag.0.to_vec(),
-                acts,
-                customers: Vec::new(),
-            }))
+        Ok(stored.map(|rows| v1::LocalPart {
+            subject: rows.tag.0.to_vec(),
+            acts,
+            customers: Vec::new(),
+        }))
     }
 
     fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerError> {
@@ -218,6 +220,8 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();
     let facts = row.facts();
     let time = |micros| Time::from_micros(micros).map(timestamp);
+    let at = if row.number > 0 { time(row.at) } else { None };
+
     v1::AuditEntry {
         person: row.person.unwrap_or_default(),
         measure: facts
@@ -228,22 +232,19 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         approval: facts.approval.unwrap_or_default(),
         statement: facts.statement,
         import_id: facts.import.unwrap_or_default(),
-        file: facts.file.map(|it| v1::AuditedFile {
-            name: it.name,
-            digest: it.digest,
-            items: it.items,
-            changes: it.changes,
-            refused: it.refused,
+        file: facts.file.map(|file| v1::AuditedFile {
+            name: file.name,
+            digest: file.digest,
+            items: file.items,
+            changes: file.changes,
+            refused: file.refused,
         }),
         group: facts.group,
         requested: facts.requested,
         effect: facts.effect.as_ref().map(super::common::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
         number: number_of_key(key).unwrap_or_default(),
-        at: (row.number > 0)
-            .then(|| Time::from_micros(row.at))
-            .flatten()
-            .map(timestamp),
+        at,
         by: row.by,
         uid: row.uid,
         act: row.act,

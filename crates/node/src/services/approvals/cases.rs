@@ -50,37 +50,37 @@ pub(in crate::services) fn approvals_of(
     caller: &Caller,
 ) -> Result<Vec<v1::Approval>, LedgerError> {
     let mut rows = requests(context)?;
-    let mut approvals = Vec::new();
+
     // A refusal of everything that the brake holds names nobody.
-    let mut of_brake: Vec<_> = rows
-        .extract_if(
-            ..,
-            |it| matches!(it, Request::Change(row) if row.change.keeps_braked),
-        )
-        .collect();
+    let keeps_braked =
+        |request: &mut Request| matches!(request, Request::Change(row) if row.change.keeps_braked);
+    let mut of_brake: Vec<_> = rows.extract_if(.., keeps_braked).collect();
     retain_person(context, &mut rows, borrower)?;
     for tag in evidence.keys() {
         if !of_brake.is_empty()
             && context
                 .queue_item_of(*tag, context.now())?
-                .is_some_and(|it| it.braked)
+                .is_some_and(|item| item.braked)
         {
             rows.append(&mut of_brake);
         }
     }
+
+    let mut approvals = Vec::new();
     for row in &rows {
         // The items of a change may be about other people.
         let mut approval = context.request(row, caller, 0)?;
         if !approval.own && !caller.has_any(&[Role::Review]) {
-            if !approval
+            let may_see = approval
                 .change
                 .as_ref()
-                .is_some_and(|it| could_repeat(caller, it))
-            {
+                .is_some_and(|change| could_repeat(caller, change));
+            if !may_see {
                 continue;
             }
             approval.why.clear();
         }
+
         if let (Request::Change(row), Some(change)) = (row, &mut approval.change) {
             let flags = context.flags_of_request(row, evidence)?;
             change.flags = flags.iter().map(|id| id.0.to_vec()).collect();
@@ -122,7 +122,11 @@ fn copy_of_flag(
             copies.push(place);
         }
     }
-    Ok(copies.pop().filter(|_| copies.is_empty()))
+
+    Ok(match copies[..] {
+        [only] => Some(only),
+        _ => None,
+    })
 }
 
 /// Sets `pending_answer` in the disputes whose answer waits for a second person. Blocks.
@@ -137,6 +141,7 @@ pub(in crate::services) fn add_pending_answers(
             let Some(open) = context.dispute_row_of(id, at)? else {
                 continue;
             };
+
             // One answer closes the disputes under all of a loan's documents.
             let number = own_case_number(&context.store, id)?.unwrap_or_default();
             let loan = context.evidence_reader(&charters).loan(&number)?;
@@ -144,9 +149,10 @@ pub(in crate::services) fn add_pending_answers(
             let has_loan = |tag: &[u8]| {
                 documents
                     .iter()
-                    .flat_map(|it| &it.all)
-                    .any(|it| it.0 == tag)
+                    .flat_map(|document| &document.all)
+                    .any(|known| known.0 == tag)
             };
+
             for dispute in disputes.iter_mut().filter(|it| it.own) {
                 let is_same_loan = dispute.case_ref == number
                     && i64::from(dispute.reason) == i64::from(open.reason)

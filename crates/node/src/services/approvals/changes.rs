@@ -47,6 +47,7 @@ pub(super) fn pending_change(
         .or(stored.undo)
         .map(|id| ImportRow::find(&context.store, id))
         .transpose()?;
+
     let mut items = Vec::new();
     for (mut item, identifiers) in pending_items(context, row, limit)? {
         if let Some(borrower) = borrower(identifiers) {
@@ -57,6 +58,7 @@ pub(super) fn pending_change(
         }
         items.push(item);
     }
+
     let change = v1::PendingChange {
         act: write.map(|it| it.name()).unwrap_or_default(),
         items,
@@ -66,7 +68,8 @@ pub(super) fn pending_change(
         recall: None,
         flags: Vec::new(),
     };
-    let borrower = first_borrower(context, row)?.filter(|_| count == 1);
+    let first = first_borrower(context, row)?;
+    let borrower = if count == 1 { first } else { None };
     Ok(v1::Approval {
         change: Some(change),
         expires_at: Time::from_micros(row.due_at).map(timestamp),
@@ -135,31 +138,25 @@ fn pending_items(
         Some(Write::Customers(CustomersChange::Remove(references, _))) => {
             let removal = |reference: String| {
                 let identifiers = registered_identifiers(context, &reference)?;
-                Ok((
-                    v1::PendingItem {
-                        customers: vec![reference],
-                        ..Default::default()
-                    },
-                    identifiers,
-                ))
+                let item = v1::PendingItem {
+                    customers: vec![reference],
+                    ..Default::default()
+                };
+                Ok((item, identifiers))
             };
             references.into_iter().take(limit).map(removal).collect()
         }
         Some(Write::Counter(write)) => {
-            let items = write.items.into_iter().take(limit).map(|it| {
-                let term = Outcome::Upheld.to_string();
-                let reference = it.loan.unwrap_or_default();
-                let tag = SubjectTag::from_slice(&it.subject)
+            let items = write.items.into_iter().take(limit).map(|written| {
+                let item = v1::PendingItem {
+                    term: Outcome::Upheld.to_string(),
+                    reference: written.loan.unwrap_or_default(),
+                    issuer: context.me.to_string(),
+                    ..Default::default()
+                };
+                let tag = SubjectTag::from_slice(&written.subject)
                     .map(|tag| IdentifierTags::of_tag(tag, None));
-                (
-                    v1::PendingItem {
-                        term,
-                        reference,
-                        issuer: context.me.to_string(),
-                        ..Default::default()
-                    },
-                    Vec::from_iter(tag),
-                )
+                (item, Vec::from_iter(tag))
             });
             Ok(items.collect())
         }
@@ -193,6 +190,7 @@ fn pending_statement(
     let mut item = v1::PendingItem::default();
     let mut subject = statement.subject();
     let mut id_type = None;
+
     if let Some(id) = statement.target()
         && let Some(tag) = subject_of(&context.store, id)?
     {
@@ -200,7 +198,8 @@ fn pending_statement(
         let known = subject_evidence(&context.store, &context.charters.now(), tag)?.statements;
         if let Some(named) = known.iter().find(|it| it.id == id) {
             if let Statement::Flag(flag) = &named.statement {
-                (item, id_type) = (of_flag(flag), Some(flag.id_type));
+                item = of_flag(flag);
+                id_type = Some(flag.id_type);
             }
             item.issuer = named.position.member.to_string();
             if named.position.member == context.me {
@@ -208,6 +207,7 @@ fn pending_statement(
             }
         }
     }
+
     match statement {
         Statement::Flag(flag) => {
             item = v1::PendingItem {
@@ -225,28 +225,31 @@ fn pending_statement(
                 ..of_flag(&flag)
             };
         }
-        Statement::Recall(it) => {
-            (item.from, item.until) = (it.from.map(timestamp), it.to.map(timestamp));
-            (item.term, item.reference) =
-                (it.cause.to_string(), it.rule_version.unwrap_or_default());
-            item.set_reason(it.reason.map(Into::into).unwrap_or_default());
+        Statement::Recall(recall) => {
+            item.from = recall.from.map(timestamp);
+            item.until = recall.to.map(timestamp);
+            item.term = recall.cause.to_string();
+            item.reference = recall.rule_version.unwrap_or_default();
+            item.set_reason(recall.reason.map(Into::into).unwrap_or_default());
         }
-        Statement::Cure(it) => {
-            (item.term, item.reference) = (it.kind.to_string(), it.case_ref.unwrap_or_default());
+        Statement::Cure(cure) => {
+            item.term = cure.kind.to_string();
+            item.reference = cure.case_ref.unwrap_or_default();
         }
         Statement::Withdraw(it) => item.term = it.cause.to_string(),
-        Statement::Dispute(it) => {
-            item.term = it.ground.map(|it| it.to_string()).unwrap_or_default();
+        Statement::Dispute(dispute) => {
+            item.term = dispute.ground.map(|it| it.to_string()).unwrap_or_default();
         }
         Statement::Resolve(it) => item.term = it.outcome.to_string(),
         Statement::Erase(it) => item.term = it.ground.to_string(),
         Statement::Receipt(it) => item.measure = Some(measure_number(it.measure)),
-        Statement::Release(it) => {
-            (item.issuer, item.reference) =
-                (it.feed.member.to_string(), format!("#{}", it.sequence));
+        Statement::Release(release) => {
+            item.issuer = release.feed.member.to_string();
+            item.reference = format!("#{}", release.sequence);
         }
         Statement::Activity(_) | Statement::Seen(_) => {}
     }
+
     if borrower.is_empty() {
         borrower.extend(subject.map(|tag| IdentifierTags::of_tag(tag, id_type)));
     }
@@ -275,6 +278,7 @@ fn pending_report(
     } else {
         report.borrower
     };
+
     let item = v1::PendingItem {
         reference: report.loan,
         term: term.to_owned(),

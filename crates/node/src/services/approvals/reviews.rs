@@ -55,9 +55,13 @@ impl PendingReviews {
                 || local
                     .customers
                     .iter()
-                    .any(|it| item.customers.contains(&it.reference))
+                    .any(|customer| item.customers.contains(&customer.reference))
         });
-        let braked = self.of_brake.filter(|_| local.braked.is_some());
+        let braked = if local.braked.is_some() {
+            self.of_brake
+        } else {
+            None
+        };
         Ok(named.map(|(id, _)| *id).or(braked).unwrap_or(0))
     }
 }

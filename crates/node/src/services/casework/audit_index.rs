@@ -69,8 +69,11 @@ impl Summary for AuditIndex {
         for (key, value) in &rows {
             let entry = audit_entry(key, value);
             self.last = self.last.max(entry.number);
-            self.acts.extend(entry.at.map(|_| entry.act.clone()));
+            if entry.at.is_some() {
+                self.acts.insert(entry.act.clone());
+            }
             self.decisions.add(&entry, context)?;
+
             let Some(subject) = SubjectTag::from_slice(&entry.subject) else {
                 continue;
             };
@@ -84,6 +87,7 @@ impl Summary for AuditIndex {
                 self.remedied.extend(ended.map(|ended| (ended, subject)));
             }
         }
+
         let start = context.now().minus(WINDOW);
         while self
             .remedied
@@ -92,6 +96,7 @@ impl Summary for AuditIndex {
         {
             self.remedied.pop_first();
         }
+
         Ok(if rows.len() < ROWS_PER_STEP {
             Progress::CaughtUp
         } else {

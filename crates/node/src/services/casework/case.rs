@@ -62,22 +62,25 @@ impl CaseworkService {
         };
         let identifiers = loan.identifiers();
         let profile = Profile::read(&self.store, &identifiers, None, self.epoch())?;
+
         let whole = profile.customers.iter().find(|(_, customer)| {
             profile
                 .identifiers
                 .iter()
-                .all(|it| it.all.iter().any(|tag| customer.has(*tag)))
+                .all(|identifier| identifier.all.iter().any(|tag| customer.has(*tag)))
         });
         if let Some((reference, _)) = whole {
             return Ok(Some(by_customer(reference)));
         }
+
         let current = identifiers.iter().map(|it| (it.id_type, it.current));
-        let others = identifiers.iter().flat_map(|it| {
-            it.all
+        let others = identifiers.iter().flat_map(|identifier| {
+            identifier
+                .all
                 .iter()
                 .rev()
-                .filter(|tag| **tag != it.current)
-                .map(|tag| (it.id_type, *tag))
+                .filter(|tag| **tag != identifier.current)
+                .map(|tag| (identifier.id_type, *tag))
         });
         let tags = current
             .chain(others)
@@ -112,6 +115,7 @@ impl CaseworkService {
         let language = language.map(|code| code.parse::<Language>()).transpose();
         let language = violations.check("notice_language", language);
         let (borrower, language) = violations.finish(borrower.zip(language))?;
+
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
         let tags: Vec<SubjectTag> = borrower.tags().collect();
@@ -120,6 +124,7 @@ impl CaseworkService {
         let logged =
             self.lookup_log
                 .begin(&caller, texts, once(Some(borrower.preferred().current)))?;
+
         let (at, freshness) = self.freshness();
         let this = self.clone();
         let may_review = caller.has_any(&[Role::Review]);
@@ -129,14 +134,16 @@ impl CaseworkService {
             case.notice = language
                 .map(|it| this.notice(&borrower, (&counted, None), at, it))
                 .transpose()?;
+
             // A look-up alone tells how many applications and loans there are, but not which.
             if !caller.has_any(&[Role::Review, Role::Flag]) {
                 case.loans.clear();
             }
             if !caller.has_any(&[Role::Review, Role::Apply]) {
                 case.activities.clear();
-                let of_activities = case.disputes.iter_mut().filter(|it| it.activities > 0);
-                of_activities.for_each(|it| it.case_ref.clear());
+                for dispute in case.disputes.iter_mut().filter(|it| it.activities > 0) {
+                    dispute.case_ref.clear();
+                }
             }
             if !caller.has_any(&[Role::Flag, Role::Dispute]) {
                 case.preferred_identifier = None;
@@ -148,10 +155,12 @@ impl CaseworkService {
             Ok((case, search))
         });
         let (mut case, search) = read.await?;
+
         case.unapproved_requests = self.unapproved_requests(&search.tags, at).await?;
         if may_review {
             case = self.with_review_part(case, search, at).await?;
         }
+
         if let Some(explanation) = &mut case.explanation {
             explanation.freshness = Some(freshness);
             let apply = explanation
@@ -176,6 +185,7 @@ impl CaseworkService {
         let mut explanation = self.explanation(borrower, at, (None, MAX_LISTED))?;
         counted.explain(&mut explanation, None);
         explanation.borrower.iter_mut().for_each(remove_reporters);
+
         let profile = self.profile(borrower)?;
         let person = self.decide(borrower, &profile, Timing::InForce, at);
         if let Some(decision) = &mut explanation.decision {
@@ -188,6 +198,7 @@ impl CaseworkService {
                 decision.customers = self.customers_sharing(&profile, at)?;
             }
         }
+
         let evidence = self.evidence(&profile)?;
         let (found, search) = self.person_history(&profile, &person, &evidence, counted)?;
         let flags = evidence.values().flat_map(|known| &known.evidence.flags);
@@ -212,6 +223,7 @@ impl CaseworkService {
             overdue_days: self.charters.now().policy_at(at).overdue_days.to_vec(),
             ..Default::default()
         };
+
         case.truncated = keep_counting_and_latest(&mut case.flags)
             | keep_latest(&mut case.disputes, |it| it.since)
             | keep_latest(&mut case.follow_ups, |it| it.at)
@@ -307,6 +319,7 @@ impl CaseworkService {
             .collect();
         case.truncated |= index.is_truncated || progress == Progress::Behind;
         drop(index);
+
         numbers.extend(search.actions.keys());
         read_store(move || {
             for key in numbers.into_iter().map(number_key) {
@@ -318,6 +331,7 @@ impl CaseworkService {
                     .extend(entry.and_then(|it| search.action(it)).map(with_terms));
             }
             case.truncated |= keep_latest(&mut case.actions, |it| it.entry.as_ref()?.at);
+
             for tag in &search.tags {
                 let Some(item) = this.queue_item_of(*tag, at)? else {
                     continue;
@@ -389,7 +403,8 @@ fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
         .as_ref()
         .filter(|it| ManualAction::NAMES.contains(&&*it.act))
     {
-        (action.measure, action.until) = (entry.measure, entry.until);
+        action.measure = entry.measure;
+        action.until = entry.until;
     }
     action
 }

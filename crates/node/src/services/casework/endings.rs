@@ -162,6 +162,7 @@ impl Endings {
             self.recorded.clone_from(&entry.wrongful);
             self.judge_again(context, subject)?;
         }
+
         let changed = match &entry.event {
             &JournalEvent::Local(LocalEvent::Applied {
                 subject,
@@ -174,27 +175,25 @@ impl Endings {
                 let crosses = (from >= Measure::Lock) != (to >= Measure::Lock);
                 let lock_day = (crosses && day >= first_day).then_some(day);
                 if let Some(counts) = lock_day.map(|day| self.days.entry(day).or_default()) {
-                    *if to > from {
-                        &mut counts.begun
+                    if to > from {
+                        counts.begun += 1;
                     } else {
-                        &mut counts.lifted
-                    } += 1;
+                        counts.lifted += 1;
+                    }
                 }
+
                 if to < from
                     && from >= MILDEST_RESTRICTION
                     && (lock_day.is_some() || !context.references(subject)?.is_empty())
                 {
-                    let number = entry.number;
-                    self.judge(
-                        context,
-                        Lifted {
-                            number,
-                            subject,
-                            measure: from,
-                            at,
-                            lock_day,
-                        },
-                    )?;
+                    let lifted = Lifted {
+                        number: entry.number,
+                        subject,
+                        measure: from,
+                        at,
+                        lock_day,
+                    };
+                    self.judge(context, lifted)?;
                 }
                 return Ok(());
             }
@@ -225,6 +224,7 @@ impl Endings {
             Some(&(_, recorded)) => Verdict::Wrongful(recorded),
             None => verdict(&context.store, &context.charters.now(), key, context.now())?,
         };
+
         match verdict {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
@@ -247,14 +247,12 @@ impl Endings {
                     counts.lifted_as_wrong += 1;
                 }
                 let customers = relieved_customers(context, &lifted)?;
-                self.add(
-                    Wrongful {
-                        lifted,
-                        ending,
-                        customers,
-                    },
-                    corrected_at,
-                );
+                let wrongful = Wrongful {
+                    lifted,
+                    ending,
+                    customers,
+                };
+                self.add(wrongful, corrected_at);
             }
         }
         Ok(())
@@ -265,6 +263,7 @@ impl Endings {
         let Some(first) = wrongful.customers.first() else {
             return;
         };
+
         // Erasing another identifier's flags removes the decision that `relieved_customers` would read.
         let of_customer = (first.clone(), Time::MIN)..=(first.clone(), Time::MAX);
         let mut superseded = Vec::new();
@@ -279,6 +278,7 @@ impl Endings {
             self.by_correction.remove(&key);
             self.wrongful.remove(&number);
         }
+
         let key = (first.clone(), corrected_at);
         let rank = |it: &Wrongful| (it.lifted.measure, Reverse(it.lifted.number));
         match self
@@ -291,6 +291,7 @@ impl Endings {
             None if self.wrongful.len() >= MAX_KEPT => return self.overflow(wrongful.lifted),
             None => {}
         }
+
         self.by_correction.insert(key, wrongful.lifted.number);
         self.wrongful.insert(wrongful.lifted.number, wrongful);
     }

@@ -102,22 +102,22 @@ impl Cause {
             mistakes: 1,
             ..Counts::default()
         };
+
         let id = match self {
             Self::Statement(id) => id,
             Self::Recall { flag, time } => {
-                return Some((
-                    index(flag).filter(|flag| is_mistake(*flag, time))?,
-                    mistake,
-                    None,
-                ));
+                let flag = index(flag).filter(|flag| is_mistake(*flag, time))?;
+                return Some((flag, mistake, None));
             }
         };
+
         let placed = known.statements.iter().find(|it| it.id == id)?;
         let flag = index(placed.statement.target()?)?;
         let position = placed.position;
         if matches!(placed.statement, Statement::Withdraw(_)) {
             return is_mistake(flag, position.time).then_some((flag, mistake, None));
         }
+
         let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
         let effect = disputes.all().find_map(|dispute| {
             let opened_by = dispute.opened_by.position;
@@ -183,16 +183,13 @@ impl MemberTally {
         else {
             return Ok(());
         };
+
         let day = date_of(context, entry.recorded_at);
         match kind {
             "flag" => self.of(day, feed.member).flags += 1,
             "withdraw" | "dispute" | "resolve" => {
-                self.count(
-                    context,
-                    &evidence_around(context, id, subject)?,
-                    Cause::Statement(id),
-                    day,
-                )?;
+                let known = evidence_around(context, id, subject)?;
+                self.count(context, &known, Cause::Statement(id), day)?;
             }
             "recall" => {
                 let place = (feed, sequence, place.index);
@@ -226,6 +223,7 @@ impl MemberTally {
         let Some((flag, mut counts, dispute)) = cause.effect(context, known) else {
             return Ok(());
         };
+
         let id = known.ids.flags[flag];
         let member = known.evidence.flags[flag].position.member;
         let placed = known.statements.iter().find(|it| it.id == id);
@@ -239,9 +237,13 @@ impl MemberTally {
             counts = Counts::default();
         }
         self.of(day, member).add(counts);
-        let Some(subject) = subject.filter(|_| self.subjects.len() < MAX_REACTIONS) else {
+
+        let Some(subject) = subject else {
             return Ok(());
         };
+        if self.subjects.len() >= MAX_REACTIONS {
+            return Ok(());
+        }
         self.subjects
             .extend([id, cause.statement()].map(|id| (id, subject)));
         self.reactions.entry(subject).or_default().push(Reaction {
@@ -310,17 +312,14 @@ impl MemberTally {
                 && feed.member == scan.member
             {
                 let known = evidence_around(context, id, subject)?;
-                self.count(
-                    context,
-                    &known,
-                    Cause::Recall {
-                        flag: id,
-                        time: scan.time,
-                    },
-                    scan.day,
-                )?;
+                let cause = Cause::Recall {
+                    flag: id,
+                    time: scan.time,
+                };
+                self.count(context, &known, cause, scan.day)?;
             }
         }
+
         if progress == Progress::Behind && entries.last().is_some_and(|it| it.number < scan.end) {
             self.recalls.push_front(scan);
         }
@@ -342,21 +341,19 @@ impl CaseworkService {
         let start = start.await?;
         let now = self.now();
         let since = start.unwrap_or(now).max(now.minus(WINDOW));
+
         let charters = self.charters.now();
         let records = charters.newest().members.iter().map(|(id, member)| {
-            let name = member.name.clone();
-            let group = member.group.clone();
-            (
-                *id,
-                v1::MemberRecord {
-                    member: id.to_string(),
-                    name,
-                    group,
-                    ..Default::default()
-                },
-            )
+            let record = v1::MemberRecord {
+                member: id.to_string(),
+                name: member.name.clone(),
+                group: member.group.clone(),
+                ..Default::default()
+            };
+            (*id, record)
         });
         let mut records: BTreeMap<_, _> = records.collect();
+
         let (tally, progress) = self.summaries.members.read(self).await?;
         for ((_, member), counts) in &tally.counts {
             let Some(record) = records.get_mut(member) else {
@@ -367,6 +364,7 @@ impl CaseworkService {
             record.disputes += counts.disputes;
             record.upheld += counts.upheld;
         }
+
         Ok(v1::ListMembersResponse {
             members: records.into_values().collect(),
             since: Some(timestamp(since)),

@@ -97,6 +97,7 @@ impl CaseworkService {
 
     async fn mark_once(&self, id: u64, origin: &Origin, person: Actor) -> Result<(), Status> {
         let _marking = self.summaries.marking.lock().await;
+
         let (endings, of_journal) = self.summaries.endings.read(self).await?;
         let start = self.now().minus(WINDOW);
         let found = endings
@@ -105,6 +106,7 @@ impl CaseworkService {
             .map(|it| it.lifted)
             .filter(|it| it.at >= start);
         drop(endings);
+
         let (audit, of_audit) = self.summaries.audit.read(self).await?;
         if of_audit == Progress::Behind || (found.is_none() && of_journal == Progress::Behind) {
             let why = "the node is still reading its journal and audit log";
@@ -129,6 +131,7 @@ impl CaseworkService {
             return Err(refusal(ErrorReason::AlreadyRemedied, why));
         }
         drop(audit);
+
         let detail = remedy_detail(measure, at);
         let entry = AuditEntry {
             person,

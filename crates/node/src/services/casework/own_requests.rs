@@ -92,6 +92,7 @@ impl CaseworkService {
         let (audit, progress) = self.summaries.audit.read(self).await?;
         let numbers = audit.decisions.of(&caller, self.now());
         drop(audit);
+
         read_store(move || {
             let mut decided = Vec::new();
             for number in numbers.iter().take(MAX_LISTED) {
@@ -108,6 +109,7 @@ impl CaseworkService {
                     at: entry.at,
                 });
             }
+
             let pending = own_approvals(&this, &caller)?.into_iter();
             Ok(v1::ListOwnRequestsResponse {
                 pending: pending.map(|it| visible(it, &caller)).collect(),

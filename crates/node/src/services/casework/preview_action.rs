@@ -47,6 +47,7 @@ impl CaseworkService {
         let mut request = call.into_inner();
         let texts = (take(&mut request.purpose), take(&mut request.consent));
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
+
         let mut violations = Violations::default();
         let shown = match request.borrower.as_mut() {
             None => None,
@@ -65,12 +66,14 @@ impl CaseworkService {
             // The role `govern` must not reveal which customers exist.
             violations = Violations::default();
         }
+
         let shows_decisions = caller.may_look_up() && !request.effect_only;
         let ValidatedAction {
             write,
             drafts,
             borrower,
         } = Box::pin(self.validate(request, &origin, violations)).await?;
+
         // There may be no activity left to dispute, which is not an error.
         let is_empty = matches!(&write, Write::Statements { drafts, .. } if drafts.is_empty());
         let WritePreview {
@@ -80,9 +83,12 @@ impl CaseworkService {
         } = self.write.preview(write, WriteMode::Preview).await?;
         let after = self.with_store(self.store.with_changes(state.changes));
         let now = self.now();
-        let mut response = v1::PreviewActionResponse::default();
-        response.needs_approval = state.needs_approval;
-        response.effect = Some(self.effect(&effect, !caller.may_look_up()));
+
+        let mut response = v1::PreviewActionResponse {
+            needs_approval: state.needs_approval,
+            effect: Some(self.effect(&effect, !caller.may_look_up())),
+            ..Default::default()
+        };
         let then = state.at.map_or(now, |at| at.max(now));
         let disputed = drafts.iter().find_map(|draft| match &draft.statement {
             Statement::Dispute(dispute) => Some(dispute.flag),
@@ -91,7 +97,8 @@ impl CaseworkService {
         if !is_empty && let WriteOutcome::Statements(published) = self.outcome(result)? {
             response.outcomes = previewed_outcomes(&after, drafts, published).await?;
         }
-        if let Some(borrower) = shown.or(borrower).filter(|_| shows_decisions) {
+        let borrower = shown.or(borrower);
+        if shows_decisions && let Some(borrower) = borrower {
             let before = decision_on(self, borrower.clone(), now).await?;
             let view = View::new(&caller, &texts, &borrower);
             if !self.summaries.views.covers(&view, before.apply, now) {
@@ -100,12 +107,14 @@ impl CaseworkService {
                 self.summaries.views.log(logged, view, before.apply, now);
             }
             response.before = Some(before);
+
             if let Some(flag) = disputed {
                 let after = after.clone();
                 let borrower = borrower.clone();
                 let may_extend = move || issuer_may_extend(&after, flag, &borrower, then);
                 response.issuer_may_extend = read_store(may_extend).await?;
             }
+
             let decision = decision_on(&after, borrower.clone(), then).await?;
             let delayed = decision
                 .own
@@ -135,6 +144,7 @@ impl CaseworkService {
             effect_only,
             ..
         } = request;
+
         let given = [
             action.as_ref().map(method),
             erase.as_ref().map(|_| Method::Erase),
@@ -162,6 +172,7 @@ impl CaseworkService {
         };
         let method = violations.check("action", method);
         require_role_of(violations.finish(method)?, &Caller::require()?)?;
+
         if let Some(action) = action {
             self.read_write(action, origin).await
         } else if let Some(erase) = erase {
@@ -250,6 +261,7 @@ impl CaseworkService {
                 (requests::withdraw(&request)?, None)
             }
         };
+
         if let Some(write) = self.write.counter_write(&statement, None).await? {
             let subject = write
                 .items
@@ -262,6 +274,7 @@ impl CaseworkService {
                 borrower,
             });
         }
+
         let identifiers = borrower
             .as_ref()
             .map(|it| it.identifiers.clone())
@@ -343,9 +356,11 @@ impl CaseworkService {
 
     /// The subject of the real or simulated flag that a statement names.
     async fn subject_of_target(&self, statement: &Statement) -> Result<Option<SubjectTag>, Status> {
-        let (store, Some(id)) = (self.store.clone(), statement.target()) else {
+        let Some(id) = statement.target() else {
             return Ok(None);
         };
+
+        let store = self.store.clone();
         read_store(move || match store.get(Column::Simulated, &id.0)? {
             Some(tag) => Ok(SubjectTag::from_slice(&tag)),
             None => subject_of(&store, id),
@@ -372,7 +387,7 @@ fn issuer_may_extend(
             let kind = (flag.position.member, flag.reason);
             match dispute_state(&setting, &known.evidence, index, at) {
                 DisputeState::Open { .. } if known.ids.flags[index] == disputed => {
-                    open = Some((tag, kind)).filter(|_| flag.position.member != context.me);
+                    open = (flag.position.member != context.me).then_some((tag, kind));
                 }
                 DisputeState::Quiet if !accounts[index].standing.has_ended() => {
                     undisputed.push((tag, kind));
@@ -404,6 +419,7 @@ async fn previewed_outcomes(
     ) {
         return Ok(all.outcomes);
     }
+
     let mut outcomes = Vec::new();
     for (((statement, named), id), outcome) in
         statements.into_iter().zip(all.statements).zip(all.outcomes)

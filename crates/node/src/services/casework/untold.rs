@@ -70,6 +70,7 @@ impl Summary for Untold {
                 .range_from(Column::Audit, &number_key(self.last + 1), ROWS_PER_STEP)?;
         // A dispute opens well before its result.
         let start = context.now().minus(WINDOW).minus(WINDOW);
+
         for entry in rows.iter().map(|(key, value)| audit_entry(key, value)) {
             self.last = self.last.max(entry.number);
             let at = entry
@@ -79,6 +80,7 @@ impl Summary for Untold {
             let Some((subject, at)) = SubjectTag::from_slice(&entry.subject).zip(at) else {
                 continue;
             };
+
             match entry.act.as_str() {
                 BORROWER_TOLD => _ = self.told.insert(id(subject, &entry.detail), at),
                 "DISPUTE" => _ = self.cases.insert(entry.number, (subject, Kind::Dispute)),
@@ -92,6 +94,7 @@ impl Summary for Untold {
                 self.is_truncated = true;
             }
         }
+
         if !rows.is_empty() {
             self.told.retain(|_, at| *at >= start);
         }
@@ -116,6 +119,7 @@ impl Untold {
         let mut seen = BTreeSet::new();
         let mut finished = Vec::new();
         let start = context.now().minus(WINDOW);
+
         for (&number, &(subject, kind)) in &self.cases {
             let results = match kind {
                 Kind::Dispute => disputes(context, subject, opened)?,
@@ -127,6 +131,7 @@ impl Untold {
                 }
                 Kind::Approval => continue,
             };
+
             // A dispute is audited before it reaches the counter.
             let mut is_finished = kind == Kind::Approval
                 || (opened.is_some() && !(context.uses_counter() && is_recent(context, number)?));
@@ -138,23 +143,22 @@ impl Untold {
                 is_finished = false;
                 if closed_at.is_some() && seen.insert(id) {
                     let customers = context.references(subject)?;
-                    let subject = subject.0.to_vec();
-                    found.push((
-                        v1::UntoldResult {
-                            id,
-                            subject,
-                            customers,
-                            ..result
-                        },
-                        detail,
-                    ));
+                    let result = v1::UntoldResult {
+                        id,
+                        subject: subject.0.to_vec(),
+                        customers,
+                        ..result
+                    };
+                    found.push((result, detail));
                 }
             }
+
             finished.extend(is_finished.then_some(number));
             if enough(&found) {
                 break;
             }
         }
+
         for number in finished {
             self.cases.remove(&number);
         }
@@ -187,6 +191,7 @@ fn disputes(
         .configured
         .as_ref()
         .and_then(|it| opened?.get(&it.key.pseudonym(subject)));
+
     // Describing a dispute reads its flag's record, and an open one has no result yet.
     let of_flags = Disputes::new(charters.policies(), &known.evidence);
     let now = context.now();
@@ -195,12 +200,13 @@ fn disputes(
             .evidence
             .activities
             .iter()
-            .all(|it| it.disputes.is_empty())
+            .all(|activity| activity.disputes.is_empty())
         && of_flags.all().all(|it| it.is_open(now))
     {
         // A placeholder without a closing time keeps the case from being forgotten.
         return Ok(of_flags.all().map(|_| Default::default()).collect());
     }
+
     let role = |opened_by| {
         context
             .evidence_reader(&charters)
@@ -227,16 +233,12 @@ fn disputes(
             None => format!(", lapsed at {at}"),
         });
         let detail = format!("dispute of {about}{}", end.unwrap_or_default());
-        (
-            closed_at,
-            (
-                v1::UntoldResult {
-                    dispute: Some(dispute),
-                    ..Default::default()
-                },
-                detail,
-            ),
-        )
+
+        let result = v1::UntoldResult {
+            dispute: Some(dispute),
+            ..Default::default()
+        };
+        (closed_at, (result, detail))
     });
     Ok(results.collect())
 }
@@ -313,6 +315,7 @@ impl CaseworkService {
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person)?;
         let id = request.id;
+
         let _marking = self.summaries.marking.lock().await;
         let (mut untold, progress) = self.summaries.untold.read(self).await?;
         if progress == Progress::Behind {
@@ -326,6 +329,7 @@ impl CaseworkService {
         if untold.told.contains_key(&id) {
             return Ok(());
         }
+
         let this = self.clone();
         let caller = Caller::require()?;
         let opened = opened_disputes(self).await.ok();
@@ -339,6 +343,7 @@ impl CaseworkService {
             .await?
             .into_iter()
             .find(|(result, _)| result.id == id);
+
         let mut violations = Violations::default();
         let found = violations.check("id", found.ok_or("expected the id of a listed result"));
         let (result, detail) = violations.finish(found)?;

@@ -99,10 +99,13 @@ fn hash(bytes: &[u8], violations: &mut Violations) -> Option<Digest> {
 
 fn listed(draft: OpenDraft, caller: &Caller) -> v1::CharterDraft {
     // Whoever reads the signatures can have the draft applied at any node.
-    let signatures = draft
-        .signatures
-        .iter()
-        .filter(|_| caller.has_any(&[v1::Role::Govern]));
+    let signatures = match &draft.signatures {
+        Some(signatures) if caller.has_any(&[v1::Role::Govern]) => {
+            signatures.iter().map(Into::into).collect()
+        }
+        _ => Vec::new(),
+    };
+
     v1::CharterDraft {
         hash: draft.charter.id().0.to_vec(),
         version: draft.charter.version,
@@ -111,7 +114,7 @@ fn listed(draft: OpenDraft, caller: &Caller) -> v1::CharterDraft {
         own: draft.signatures.is_some(),
         expires_at: Some(timestamp(draft.expires_at)),
         signers: draft.signers.iter().map(ToString::to_string).collect(),
-        signatures: signatures.flatten().map(Into::into).collect(),
+        signatures,
         quorums: draft.quorums.into_iter().map(Into::into).collect(),
         awaits_signature: draft.awaits_signature,
         vote_undelivered: draft.vote_undelivered,

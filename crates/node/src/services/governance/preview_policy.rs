@@ -38,6 +38,7 @@ pub(super) fn policy_preview(
     let examples = examples_for_caller(MAX_EXAMPLES)?;
     let charters = context.charters.now();
     let at = context.now();
+
     let mut violations = Violations::default();
     let policy = violations.check("policy", Policy::from_toml("policy", policy));
     if policy.as_ref().is_some_and(|it| !it.groups.is_empty()) {
@@ -46,14 +47,15 @@ pub(super) fn policy_preview(
             "groups: expected none, because the charter's members name theirs",
         );
     }
-    let proposed = policy.map(|it| {
+    let proposed = policy.map(|policy| {
         charters
             .policies()
             .clone()
             .before(at)
-            .then(at, charters.newest().adopt(it))
+            .then(at, charters.newest().adopt(policy))
     });
     let proposed = proposed.and_then(|it| violations.check("policy", it));
+
     let preview = Preview {
         comparison: AnnouncedComparison::of_policies(&charters, violations.finish(proposed)?, at),
         context: context.clone(),
@@ -73,23 +75,23 @@ impl Preview {
     ) -> Result<(), Status> {
         let readiness = Some(self.context.readiness.verdict().into());
         self.context.checks.flush(&self.context.writer).await;
+
         loop {
             let has_more;
             (has_more, self) = read_for_stream(move || Ok((self.read_page()?, self))).await?;
             if !has_more {
                 break;
             }
-            if sender
-                .send(Ok(Message {
-                    subjects: self.comparison.subjects,
-                    ..Message::default()
-                }))
-                .await
-                .is_err()
-            {
+
+            let progress = Message {
+                subjects: self.comparison.subjects,
+                ..Message::default()
+            };
+            if sender.send(Ok(progress)).await.is_err() {
                 return Ok(());
             }
         }
+
         let mut customers = AnnouncedMoves::default();
         for (reference, measures) in self.customers {
             customers.add(measures, &reference);
@@ -100,6 +102,7 @@ impl Preview {
             (unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)),
             self.comparison.borrowers.changed_checks(),
         ];
+
         let last = Message {
             subjects: self.comparison.subjects,
             at: Some(timestamp(self.at)),

@@ -82,6 +82,7 @@ fn run_review(
         bytes: MAX_REVIEW_BYTES,
         may_continue: &mut may_continue,
     };
+
     let result: Result<_, ReviewError> = context.store.with_long_snapshot(|ledger| {
         let charters = context.charters.now();
         let readiness = context.readiness.verdict();
@@ -93,6 +94,7 @@ fn run_review(
             now: context.now(),
         };
         let review = node.review(draft, &mut budget)?;
+
         let change = |KeyChange { key, before, after }| v1::CharterKeyChange { key, before, after };
         let warnings = draft.policy_warnings().into_iter().map(|it| it.to_string());
         let gaps = draft.protection_gaps().into_iter().map(|it| it.to_string());
@@ -109,6 +111,7 @@ fn run_review(
             ..figures(&review, examples)
         })
     });
+
     match result {
         Ok(review) => Ok(Ok(Message {
             progress,

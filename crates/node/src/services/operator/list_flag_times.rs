@@ -47,6 +47,7 @@ async fn send_flags(
     if sender.send(Ok(first)).await.is_err() {
         return Ok(());
     }
+
     let mut scan = SubjectScan::new(&context.store, Column::Evidence, SUBJECTS_AT_ONCE);
     loop {
         let store = context.store.clone();
@@ -61,6 +62,7 @@ async fn send_flags(
         })
         .await?;
         let Some(flags) = flags else { return Ok(()) };
+
         for message in messages(flags) {
             if sender.send(Ok(message)).await.is_err() {
                 return Ok(());

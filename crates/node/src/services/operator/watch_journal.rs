@@ -37,6 +37,7 @@ pub(super) async fn watch_journal(
         ("", Some(since)) => last_before(context, since).await?,
         (cursor, _) => Cursor::read(cursor, &context.store, end)?.number,
     };
+
     let skipped = if request.latest == 0 {
         0
     } else {
@@ -51,6 +52,7 @@ pub(super) async fn watch_journal(
         }
     }
     let after = after.max(skipped).max(floor.through);
+
     let kinds = request.kinds;
     let is_statement = |kind: &String| kind.ends_with("_ACCEPTED") || kind == "STATEMENT_INERT";
     let entries = if kinds.is_empty() || kinds.iter().any(is_statement) {
@@ -63,6 +65,7 @@ pub(super) async fn watch_journal(
         entries,
         through: request.until_now.then_some(end),
     };
+
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let messages = |page: Arc<JournalPage>| {
@@ -78,6 +81,7 @@ pub(super) async fn watch_journal(
                     .collect()
             })
         };
+
         let verdict = context.readiness.verdict();
         let heartbeat = Heartbeat {
             verdict,

@@ -84,6 +84,7 @@ impl AuditSearch {
             act,
             mut borrower,
         } = filter.unwrap_or_default();
+
         let mut audited = None;
         if borrower.is_some() {
             let mut violations = Violations::default();
@@ -98,6 +99,7 @@ impl AuditSearch {
             let context = context.clone();
             audited = Some(read_store(move || AuditedBorrower::read(&context, tags)).await?);
         }
+
         Ok(Self {
             period,
             by: by.to_lowercase(),
@@ -127,7 +129,10 @@ impl AuditSearch {
             && [&entry.by, &entry.person]
                 .iter()
                 .any(|it| it.to_lowercase().contains(&self.by));
-        if let Some(subject) = subject.filter(|_| matches && self.with_customers) {
+        if matches
+            && self.with_customers
+            && let Some(subject) = subject
+        {
             entry.customers = context.references(subject)?;
         }
         Ok(matches.then_some(entry))
@@ -151,6 +156,7 @@ pub(in crate::services) async fn audit_page(
     let mut violations = Violations::default();
     let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
     let limit = violations.finish(Some(limit))?;
+
     let context = context.clone();
     read_store(move || {
         let head = context.audit_head()?.number;
@@ -159,16 +165,15 @@ pub(in crate::services) async fn audit_page(
             next_start: start,
             ..Default::default()
         };
+
         while page.next_start > start.saturating_sub(MAX_SEARCHED) {
             let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
             let from = number_key(below + 1);
             let to = number_key(page.next_start + 1);
-            for row in context
+            let rows = context
                 .store
-                .range(Column::Audit, &from, &to, ROWS_PER_STEP)?
-                .iter()
-                .rev()
-            {
+                .range(Column::Audit, &from, &to, ROWS_PER_STEP)?;
+            for row in rows.iter().rev() {
                 let Some(entry) = search.select(&context, row)? else {
                     continue;
                 };

@@ -183,19 +183,16 @@ fn activity_dispute_histories(
         let opened_here = activity.disputes.iter().any(|it| it.member == context.me);
         let mut history = course.history(subject, ground_of(known, *id));
         history.opened_here = opened_here;
+
         if activity.position.member == context.me {
             history.issuer_name = member_name(context, context.me);
             history.case_ref = own_case_number(&context.store, *id)?.unwrap_or_default();
-            own.push((
-                course,
-                v1::DisputeHistory {
-                    own: true,
-                    activities: 1,
-                    ..history
-                },
-            ));
+            history.own = true;
+            history.activities = 1;
+            own.push((course, history));
             continue;
         }
+
         let key = (
             course.since,
             course.closed.map(|(_, outcome)| outcome),
@@ -206,6 +203,7 @@ fn activity_dispute_histories(
         last.closed = last.closed.max(course.closed);
         group.closed_at = last.closed.map(|(at, _)| timestamp(at));
     }
+
     own.extend(others.into_values());
     Ok(own)
 }

@@ -195,6 +195,7 @@ impl Reports for ReportsService {
             &mut violations,
         );
         let borrower = violations.finish(borrower)?;
+
         let requester = or_account(&request.by, &request.why, &origin)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
@@ -203,11 +204,13 @@ impl Reports for ReportsService {
         let logged = self
             .lookup_log
             .begin(&Caller::require()?, texts, once(Some(subject)))?;
+
         let this = self.clone();
         let mut counted = self.counted_person(&borrower).await;
         // An answer to an access request must be complete.
         counted.error.take().map_or(Ok(()), Err)?;
         let file = read_store(move || this.person_file(borrower, &counted)).await?;
+
         self.audit_disclosure(
             &origin,
             requester,

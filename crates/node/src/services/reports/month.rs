@@ -56,10 +56,11 @@ impl Month {
                     .as_microsecond(),
             )
         };
-        let first = format!("{text}-01")
-            .parse::<Date>()
-            .ok()
-            .filter(|_| text.len() == 7);
+        let first = if text.len() == 7 {
+            format!("{text}-01").parse::<Date>().ok()
+        } else {
+            None
+        };
         let period = first.and_then(|first| {
             Some(Period {
                 from: start(first)?,
@@ -90,13 +91,15 @@ struct Tally {
 pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
     let context = &scanner.context;
     let mut disputes = counted_disputes(context).await?;
-    disputes.retain(|it| {
-        let [since, closed_at] = [it.since, it.closed_at].map(|at| interlock_wire::time(&at?).ok());
+    disputes.retain(|dispute| {
+        let [since, closed_at] =
+            [dispute.since, dispute.closed_at].map(|at| interlock_wire::time(&at?).ok());
         since < Some(period.to) && closed_at.is_none_or(|at| period.from <= at)
     });
     scanner
         .send(chunked(disputes, |part: &mut Part| &mut part.disputes))
         .await?;
+
     let first = last_before(context, period.from).await? + 1;
     let tally = Tally {
         period,
@@ -112,6 +115,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     // Read to the end: after the clock was set back, later entries can belong to the month.
     let end = *context.writer.watch_journal().borrow() + 1;
     let tally = scanner.journal(first..end, tally, read_entries).await?;
+
     // Retention may have reached the month meanwhile.
     check_retained(floor(context).await?, period.from)?;
     let source = tally.losses.is_affected.then(|| source_after_loss(context));
@@ -128,6 +132,7 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
     let mut disputes = Vec::new();
     let charters = context.charters.now();
     let reader = context.evidence_reader(&charters);
+
     for subject in involving_me(context, rows) {
         let (subject, known) = subject?;
         let counts = |at: Position| at.member == context.me && period.contains(at.time);
@@ -144,6 +149,7 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
                 tally.repayments += u64::from(!is_copy_of_cure(context, subject, cure)?);
             }
         }
+
         mistakes.extend(find_mistakes(context, subject, &known, period)?);
         let role = |opened_by| reader.dispute_role(subject, opened_by);
         for (course, dispute) in context.dispute_histories(subject, &known, role)? {
@@ -154,6 +160,7 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
             }
         }
     }
+
     let mut parts = chunked(mistakes, |part: &mut Part| &mut part.mistakes);
     parts.extend(chunked(disputes, |part: &mut Part| &mut part.disputes));
     Ok(parts)
@@ -223,28 +230,23 @@ fn find_mistakes(
 ) -> Result<Vec<v1::Mistake>, LedgerError> {
     let charters = context.charters.now();
     let mut mistakes = Vec::new();
-    'cases: for (
-        key,
-        MistakenFlags {
+    'cases: for (key, flags) in mistaken_flags(context, known, period)? {
+        let MistakenFlags {
             first,
             latest,
             number,
-        },
-    ) in mistaken_flags(context, known, period)?
-    {
+        } = flags;
         let tags = context
             .evidence_reader(&charters)
             .loan_tags(known.ids.flags[latest])?;
         for tag in tags.into_iter().filter(|tag| *tag != subject) {
-            let other = mistaken_flags(
-                context,
-                &subject_evidence(&context.store, &charters, tag)?,
-                period,
-            )?;
+            let evidence = subject_evidence(&context.store, &charters, tag)?;
+            let other = mistaken_flags(context, &evidence, period)?;
             if other.get(&key).is_some_and(|it| it.first < first) {
                 continue 'cases;
             }
         }
+
         let (lifted, because, reason, _) = key;
         mistakes.push(v1::Mistake {
             subject: subject.0.to_vec(),
@@ -282,6 +284,7 @@ fn mistaken_flags(
             case.or_insert((flag.position, index)).1 = index;
         }
     }
+
     let mut cases = BTreeMap::new();
     for ((at, because, reason, digest), (first, latest)) in signed {
         let number = context.own_case(known, latest)?;

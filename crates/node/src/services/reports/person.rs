@@ -148,11 +148,11 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
     let mut changes = Vec::new();
     for entry in entries {
         let (change, scope, why, (subject, from, to, at)) = match &entry.event {
-            JournalEvent::Effective(it) if !it.own => (
+            JournalEvent::Effective(decided) if !decided.own => (
                 Change::Effective,
                 Scope::Consortium,
                 None,
-                (it.subject, it.from, it.to, it.at),
+                (decided.subject, decided.from, decided.to, decided.at),
             ),
             &JournalEvent::Local(LocalEvent::Applied {
                 subject,
@@ -191,6 +191,7 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
             }
             _ => continue,
         };
+
         if search.tags.contains(&subject) {
             changes.push(v1::DecisionEvent {
                 number: entry.number,
@@ -336,11 +337,13 @@ impl ReportsService {
         if borrower.identifiers.iter().any(IdentifierTags::is_document) {
             borrower.customer = None;
         }
+
         let profile = self.profile(&borrower)?;
         let all = self.evidence(&profile)?;
         let at = self.now();
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
         let (_, decision) = person.overall(&all);
+
         let count = |kind| {
             let activities = all.values().flat_map(|known| &known.evidence.activities);
             number(
@@ -366,6 +369,7 @@ impl ReportsService {
             other_loans: count(ActivityKind::Granted),
             void_statements: self.void_statements(&all)?,
         };
+
         let (found, search) = self.person_history(&profile, &person, &all, counted)?;
         let checks = counted.checks.iter().map(recorded_check).collect();
         Ok(PersonFile {
@@ -417,6 +421,7 @@ impl ReadContext {
                 .activities
                 .extend(recorded_activities(&self.store, self.me, *subject, known)?);
         }
+
         // After the switch to a counter, the feed may have a copy of the same activity.
         found.activities.retain(|old| {
             old.case_ref.is_empty()
@@ -430,6 +435,7 @@ impl ReadContext {
         for rows in &profile.tags {
             found.flags.extend(simulated_flags(self, rows)?);
         }
+
         let flags = found
             .flags
             .iter()
@@ -459,19 +465,18 @@ fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> 
         .map(|it| it.position.member)
         .chain([context.me])
         .collect();
+
     let mut found = Vec::new();
     for (subject, known) in all {
-        let cures = known.evidence.cures.iter().map(|it| {
-            let kind = v1::follow_up::Kind::Cure(v1::CureKind::from(it.kind).into());
-            (it.position, kind, it.withdrawn_at)
+        let cures = known.evidence.cures.iter().map(|cure| {
+            let kind = v1::follow_up::Kind::Cure(v1::CureKind::from(cure.kind).into());
+            (cure.position, kind, cure.withdrawn_at)
         });
-        let receipts = known.evidence.receipts.iter().map(|it| {
-            (
-                it.position,
-                v1::follow_up::Kind::Receipt(measure_number(it.measure)),
-                None,
-            )
+        let receipts = known.evidence.receipts.iter().map(|receipt| {
+            let kind = v1::follow_up::Kind::Receipt(measure_number(receipt.measure));
+            (receipt.position, kind, None)
         });
+
         found.extend(cures.chain(receipts).map(|(position, kind, withdrawn_at)| {
             let issuer = named.get(&position.member);
             v1::FollowUp {

@@ -46,6 +46,7 @@ pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<BadLoa
             valid.ok_or_else(|| format!("expected 1 to {most} days, got {given}")),
         )
     };
+
     let window = days(
         "window_days",
         request.window_days,
@@ -58,6 +59,7 @@ pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<BadLoa
         defaults.bad_days,
         window.unwrap_or(longest),
     );
+
     let (window_days, bad_days) = violations.finish(window.zip(bad))?;
     Ok(BadLoanCriteria {
         window_days,

@@ -121,22 +121,18 @@ pub(in crate::services) async fn read_action(
     let Some((borrower, act)) = borrower.zip(request.act(violations)) else {
         return Ok((resolver, None));
     };
+
     let target = ActTarget {
         identifiers: borrower.identifiers.clone(),
         customer: borrower.customer.clone(),
     };
     let borrower = context.affected_by(&act, borrower).await?;
-    Ok((
-        resolver,
-        Some((
-            borrower,
-            Action::Take {
-                target,
-                act,
-                unchanged_since,
-            },
-        )),
-    ))
+    let action = Action::Take {
+        target,
+        act,
+        unchanged_since,
+    };
+    Ok((resolver, Some((borrower, action))))
 }
 
 /// A person's overall decision.

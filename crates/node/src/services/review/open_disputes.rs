@@ -85,10 +85,8 @@ impl ReviewService {
                 .transpose()
         };
         let (rows, next_page) = if let Some(flag) = filter.flag {
-            (
-                keep(self.dispute_row_of(flag, at)?)?.into_iter().collect(),
-                String::new(),
-            )
+            let rows = keep(self.dispute_row_of(flag, at)?)?.into_iter().collect();
+            (rows, String::new())
         } else {
             let (from, to) = match filter.whose {
                 None => (from, &KEYS_END[..]),
@@ -100,6 +98,7 @@ impl ReviewService {
             };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
+
         let listed = rows
             .into_iter()
             .map(|(row, role)| listed_dispute(self, row, role, at));
@@ -107,6 +106,7 @@ impl ReviewService {
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
         add_pending_answers(self, &mut disputes, at)?;
+
         let as_of = Some(timestamp(at));
         Ok(v1::ListDisputesResponse {
             disputes,
@@ -132,6 +132,7 @@ impl ReadContext {
         let Some(subject) = subject_of(&self.store, id)? else {
             return Ok(None);
         };
+
         let known = self.evidence_with(id)?;
         let charters = self.charters.now();
         let disputes = Disputes::new(charters.policies(), &known.evidence);
@@ -142,24 +143,20 @@ impl ReadContext {
             .map_or(at, |placed| placed.position.time.max(at));
         let covering = |id: &[u8]| {
             let index = known.ids.flags.iter().position(|flag| flag.0 == id)?;
-            Some(
-                disputes
-                    .open_for(&known.evidence.flags[index], at)?
-                    .opened_by
-                    .position,
-            )
+            let dispute = disputes.open_for(&known.evidence.flags[index], at)?;
+            Some(dispute.opened_by.position)
         };
         let wanted = covering(&id.0);
+
         let mut rows = self
             .row::<LocalRow>(subject)?
             .unwrap_or_default()
             .disputes
             .into_iter();
-        Ok(
-            rows.find(|row| {
-                row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)
-            }),
-        )
+        let is_wanted = |row: &DisputeRow| {
+            row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)
+        };
+        Ok(rows.find(is_wanted))
     }
 }
 

@@ -58,10 +58,11 @@ pub(in crate::services) fn filtered_page<T>(
                 return Ok((selected, hex(key)));
             }
         }
-        let Some((last, _)) = rows.last().filter(|_| rows.len() == count) else {
-            break;
-        };
-        from = [last.as_slice(), &[0]].concat();
+
+        match rows.last() {
+            Some((last, _)) if rows.len() == count => from = [last.as_slice(), &[0]].concat(),
+            _ => break,
+        }
     }
     Ok((selected, String::new()))
 }
@@ -71,12 +72,15 @@ pub(super) fn acts_page(rows: &[Row], limit: usize) -> Result<v1::ListLocalRespo
     let mut listed = v1::ListLocalResponse::default();
     for (read, (key, value)) in (1..).zip(rows) {
         let local = decode_row::<LocalRow>(value)?;
-        if let Some(subject) = SubjectTag::from_slice(key).filter(|_| local.has_acts()) {
+        if let Some(subject) = SubjectTag::from_slice(key)
+            && local.has_acts()
+        {
             let part = responses::local_part(subject, &local);
-            listed
-                .subjects
-                .extend((!part.acts.is_empty()).then_some(part));
+            if !part.acts.is_empty() {
+                listed.subjects.push(part);
+            }
         }
+
         let full = listed.subjects.len() == limit && read < rows.len();
         if full || read == MAX_SCANNED {
             listed.next_page = hex(key);

@@ -28,6 +28,7 @@ impl ReviewService {
             .measure
             .and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(()))?;
+
         let this = self.clone();
         let customers_only = request.customers_only;
         let answered_only = request.answered_only;
@@ -57,6 +58,7 @@ impl ReviewService {
                     select,
                 )?
             };
+
             let mut items = Vec::with_capacity(rows.len());
             for (subject, measure, since) in rows {
                 let Some(item) = queue_item(&this, subject, measure, since, at)? else {
@@ -67,6 +69,7 @@ impl ReviewService {
                     ..item
                 });
             }
+
             let as_of = Some(timestamp(at));
             Ok(v1::ListQueueResponse {
                 items,
@@ -120,10 +123,13 @@ pub(super) fn document_queued_earlier(
     };
     let customer = context.customer(&only.reference)?.unwrap_or_default();
     let tags: Vec<_> = customer.documents().collect();
-    let own = queued(&context.store, subject, &local)?.filter(|_| tags.contains(&subject));
-    let Some((since, measure)) = own else {
+    let Some((since, measure)) = queued(&context.store, subject, &local)? else {
         return Ok(None);
     };
+    if !tags.contains(&subject) {
+        return Ok(None);
+    }
+
     for tag in tags.into_iter().filter(|tag| *tag != subject) {
         let other = context.row::<LocalRow>(tag)?.unwrap_or_default();
         if queued(&context.store, tag, &other)?
@@ -159,12 +165,14 @@ fn queue_item(
     let decided = context.row::<DecisionRow>(subject)?.unwrap_or_default();
     let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
     let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
+
     let view = context.own_view();
     let setting = EvaluationContext::member(context.me, &view.policies, &charters);
     let explanation = explain(&setting, &known.evidence, at);
     let mut flags = responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
     context.show_cases(subject, &mut flags)?;
     let (flags, flag_count) = weightiest(flags, measure);
+
     let mut people: Vec<Borrower> = local
         .customers
         .iter()
@@ -173,6 +181,7 @@ fn queue_item(
     if people.is_empty() {
         people.push(Borrower::of_tag(subject));
     }
+
     let mut customers = Vec::new();
     let mut apply = 0;
     let mut waits = local.stranger_waits || local.customers.is_empty();
@@ -188,6 +197,7 @@ fn queue_item(
                 .map(|it| person.of_customer(it, &context.required_peppers())),
         );
     }
+
     Ok(waits.then(|| v1::QueueItem {
         subject: subject.0.to_vec(),
         measure: responses::measure_number(measure),

@@ -13,11 +13,11 @@ use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
 use crate::rows::RowId;
 use crate::status::DAY;
 
-/// From so many days overdue, no lender grades a loan as normal.
+/// Beyond this many days overdue, no lender grades a loan as normal.
 const MAX_NORMAL_DAYS: u16 = 90;
 /// How far a date may be from the days overdue, since lenders count grace periods differently.
 const SLACK: Span = Span::from_days(31);
-/// The days of one bucket: M2 is 31 to 60 days overdue.
+/// The days in one delinquency bucket, such as M2, which is 31 to 60 days overdue.
 const BUCKET_DAYS: u16 = 30;
 /// From this bucket on, some lenders put all longer arrears into it.
 const FIRST_OPEN_BUCKET: u16 = 3;
@@ -27,10 +27,10 @@ const LAST_BUCKET: u16 = 7;
 const MIN_FILLER_ROWS: u64 = 20;
 pub(super) const IMPERSONATED: &str = "the person may not be the real borrower";
 
-/// What a row is about to report.
+/// The state that a row is about to report, before it is checked against the other cells.
 pub(super) struct Claim<'a> {
     pub status: LoanStatus,
-    /// The cell that the status rests on.
+    /// The cell from which the status follows.
     pub basis: &'a Cell<'a>,
     /// The largest count of days overdue.
     pub days: &'a Stated<'a, u16>,
@@ -38,8 +38,8 @@ pub(super) struct Claim<'a> {
     pub as_of: Time,
 }
 
-/// Finds the columns that have one amount in all rows, whether their loans are overdue or not. Such
-/// an amount says nothing about a particular loan.
+/// Finds *fillers*: columns that have the same amount in all rows, whether their loans are overdue
+/// or not. Such an amount says nothing about a particular loan.
 #[derive(Debug, Default)]
 pub(super) struct Fillers {
     rows: u64,
@@ -50,25 +50,29 @@ pub(super) struct Fillers {
     pub has_refused_row: bool,
 }
 
-/// Finds out whether negative amounts are debts or overpayments, by the loans in arrears.
+/// Finds out whether the list's negative amounts are debts or overpayments. They are debts if most
+/// amounts of the overdue loans are negative.
 #[derive(Debug, Default)]
 pub(super) struct NegativeAmounts {
-    /// How many more of their amounts are negative than positive.
+    /// Among the overdue loans' amounts, the number of negative ones minus that of positive ones.
     majority: i64,
-    /// The current and repaid loans that would still owe money.
+    /// The current and repaid loans that have a negative amount, in file order.
     eased: Vec<RowId>,
 }
 
 impl NegativeAmounts {
     pub(super) fn add(&mut self, id: RowId, row: &Fields<'_>, status: LoanStatus) {
-        let balances = row
-            .all(Field::Balance)
-            .filter(|_| status != LoanStatus::Current);
-        for cell in row
-            .all(Field::OverdueAmount)
-            .chain(balances)
-            .filter(|it| row.is_confirmed && it.has_figure())
-        {
+        if !row.is_confirmed {
+            return;
+        }
+
+        // A current loan may have any balance.
+        let fields: &[Field] = match status {
+            LoanStatus::Current => &[Field::OverdueAmount],
+            _ => &[Field::OverdueAmount, Field::Balance],
+        };
+        let cells = fields.iter().flat_map(|field| row.all(*field));
+        for cell in cells.filter(|it| it.has_figure()) {
             match status {
                 LoanStatus::Overdue => self.majority += if cell.is_negative() { 1 } else { -1 },
                 LoanStatus::Current | LoanStatus::Settled if cell.is_negative() => {
@@ -79,14 +83,16 @@ impl NegativeAmounts {
         }
     }
 
-    /// Whether a row, which has been added, eases a loan that has a debt.
+    /// Whether a row reports its loan as current or repaid, although its negative amount is a debt.
+    /// All rows must have been added.
     pub(super) fn is_owing(&self, id: RowId) -> bool {
         self.majority > 0 && self.eased.binary_search(&id).is_ok()
     }
 }
 
 impl Claim<'_> {
-    /// Gives a warning about a cell that is not understood, or a contradiction that changes nothing.
+    /// Refuses a row whose other cells contradict its state. Returns a warning about a cell that is
+    /// not understood or is doubtful, or about a contradiction that does not affect the flag.
     pub(super) fn check(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         match self.status {
             LoanStatus::Current | LoanStatus::Settled => {
@@ -98,7 +104,7 @@ impl Claim<'_> {
                 self.check_days(row)?;
                 self.check_arrears(row).map(|()| None)
             }
-            // Its flag does not depend on the days overdue.
+            // A written-off loan's flag does not depend on the days overdue, so dates only warn.
             LoanStatus::WrittenOff => self
                 .check_arrears(row)
                 .map(|()| self.check_dates(row).err()),
@@ -108,12 +114,15 @@ impl Claim<'_> {
         }
     }
 
+    /// Fails if there is a `cell`, with a cause that says that it contradicts the status.
     pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: &str) -> Result<(), Cause> {
         cell.map_or(Ok(()), |cell| Err(contradiction(self.basis, cell, why)))
     }
 
+    /// Refuses a current or repaid loan if another cell shows a debt, a sale or a write-off.
     fn check_easing(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let is_settled = self.status == LoanStatus::Settled;
+
         // A current loan may have any balance.
         if let Some((_, cause)) = row
             .damaged_checks()
@@ -121,28 +130,31 @@ impl Claim<'_> {
         {
             return Err(cause.clone());
         }
+
         let has_current_days = self.has_current_days();
         let mut arrears = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
-        let owed = arrears.find(|it| {
-            self.shows_arrears(it)
-                && !self.may_be_loan_age(it)
-                && !(has_current_days && it.is(Qualifier::Days))
+        let owed = arrears.find(|cell| {
+            self.shows_arrears(cell)
+                && !self.may_be_loan_age(cell)
+                && !(has_current_days && cell.is(Qualifier::Days))
         });
         self.refuse(owed, "the loan is still in arrears")?;
+
         let balance = row.all(Field::Balance).find(|it| it.is_positive());
-        self.refuse(
-            balance.filter(|_| is_settled),
-            "a repaid loan has no balance",
-        )?;
-        // Beside a status, the date may be that of earlier arrears.
-        let has_begun = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(DAY) < self.as_of);
-        let since = row
-            .all(Field::OverdueSince)
-            .find(has_begun)
-            .filter(|_| self.rests_on_days());
-        self.refuse(since, "the loan is still in arrears")?;
+        if is_settled {
+            self.refuse(balance, "a repaid loan has no balance")?;
+        }
+
+        // If the row states its status, the date may be that of earlier arrears.
+        if self.rests_on_days() {
+            let has_begun = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(DAY) < self.as_of);
+            let since = row.all(Field::OverdueSince).find(has_begun);
+            self.refuse(since, "the loan is still in arrears")?;
+        }
+
         let pending = row.all(Field::WrittenOff).find(|it| it.says(Fact::Pending));
         self.refuse(pending, "the loan is about to be written off")?;
+
         let mut warning = self.doubt(row);
         for cell in row.all(Field::Classification) {
             match cell.reading.grade {
@@ -161,6 +173,7 @@ impl Claim<'_> {
                 }
             }
         }
+
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Classification));
         let debt = if is_settled {
             Fact::StillOwed
@@ -178,12 +191,13 @@ impl Claim<'_> {
             remark,
             "a sale, write-off or payment by a guarantor is not a repayment",
         )?;
+
         let is_past = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(SLACK) < self.as_of);
-        let matured = row
-            .all(Field::MaturesAt)
-            .find(is_past)
-            .filter(|_| balance.is_some() && !self.is_extended(row));
-        self.refuse(matured, "the loan has matured, and still has a balance")?;
+        let matured = row.all(Field::MaturesAt).find(is_past);
+        if matured.is_some() && balance.is_some() && !self.is_extended(row) {
+            self.refuse(matured, "the loan has matured, and still has a balance")?;
+        }
+
         Ok(warning)
     }
 
@@ -191,27 +205,27 @@ impl Claim<'_> {
     fn doubt(&self, row: &Fields<'_>) -> Option<Cause> {
         let is_settled = self.status == LoanStatus::Settled;
         // A negative amount is an overpayment in some ledgers, and a debt in others.
-        let owed = row
+        let negative = |field| row.all(field).find(|it| it.is_negative());
+
+        let mut owed = row
             .all(Field::Owed)
-            .find(|it| it.is_positive() && !it.is(Qualifier::Total));
-        let owed = owed.or_else(|| {
-            let balances = row
-                .all(Field::Balance)
-                .filter(|_| is_settled && row.is_confirmed);
-            row.all(Field::OverdueAmount)
-                .chain(balances)
-                .find(|it| it.is_negative())
-        });
+            .find(|it| it.is_positive() && !it.is(Qualifier::Total))
+            .or_else(|| negative(Field::OverdueAmount));
+        if is_settled && row.is_confirmed {
+            owed = owed.or_else(|| negative(Field::Balance));
+        }
         let owed = owed.or_else(|| {
             row.all(Field::Interest)
                 .find(|it| it.is_positive() && (is_settled || it.is(Qualifier::Unpaid)))
         });
-        let mut warning = owed.map(|it| {
-            cause!(NotZero, "this is not zero, although nothing is overdue").under(it.title())
+        let mut warning = owed.map(|cell| {
+            cause!(NotZero, "this is not zero, although nothing is overdue").under(cell.title())
         });
-        if let Some(cell) = row
-            .all(Field::Remark)
-            .find(|it| !is_settled && it.says(Fact::InCollection))
+
+        if !is_settled
+            && let Some(cell) = row
+                .all(Field::Remark)
+                .find(|it| it.says(Fact::InCollection))
         {
             let cause = cause!(
                 InCollection,
@@ -219,9 +233,9 @@ impl Claim<'_> {
             );
             warning = Some(cause.under(cell.title()));
         }
-        if let Some(age) = row
-            .all(Field::Arrears)
-            .find(|it| warning.is_none() && self.may_be_loan_age(it))
+
+        if warning.is_none()
+            && let Some(age) = row.all(Field::Arrears).find(|it| self.may_be_loan_age(it))
         {
             let cause = cause!(
                 LoanAge,
@@ -229,6 +243,7 @@ impl Claim<'_> {
             );
             warning = Some(cause.under(age.title()));
         }
+
         if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
             let cause = cause!(
                 UnsoldBuyer,
@@ -239,6 +254,7 @@ impl Claim<'_> {
         warning
     }
 
+    /// Refuses an overdue or written-off loan if another cell shows that the person owes nothing.
     fn check_arrears(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Arrears));
         self.refuse(
@@ -248,19 +264,21 @@ impl Claim<'_> {
         )?;
         let ended = remarks.find(|it| it.says(Fact::Repaid));
         self.refuse(ended, "they disagree on whether the loan has been repaid")?;
+
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
-        let normal = row
-            .all(Field::Classification)
-            .find(|it| it.reading.grade == Some(Grade::Normal));
-        self.refuse(
-            normal.filter(|_| is_long),
-            "the loan is classified as normal",
-        )?;
+        if is_long {
+            let normal = row
+                .all(Field::Classification)
+                .find(|it| it.reading.grade == Some(Grade::Normal));
+            self.refuse(normal, "the loan is classified as normal")?;
+        }
+
         // A write-off takes the amounts off the books.
         if is_written_off {
             return Ok(());
         }
+
         let sums = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
         let is_denial =
             |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
@@ -268,33 +286,34 @@ impl Claim<'_> {
             sums.clone().find(is_denial),
             "the loan is marked as not overdue",
         )?;
-        if sums
+        let has_arrears = sums
             .clone()
-            .any(|it| it.amount().is_some_and(|sum| sum > 0) && it.is_sum())
-        {
+            .any(|it| it.amount().is_some_and(|sum| sum > 0) && it.is_sum());
+        if has_arrears {
             return Ok(());
         }
+
         let is_zero = |it: &&Cell<'_>| it.is_zero() && it.is_sum();
-        let mut zeros = row.all(Field::Arrears).filter(is_zero);
-        let has_no_interest = zeros.clone().any(|it| it.is(Qualifier::Interest));
-        let principal = zeros.find(|it| it.is(Qualifier::Principal));
-        // Interest can be owed after the principal has been repaid.
-        let owes_interest =
-            self.basis.is(Qualifier::Interest) || row.all(Field::Interest).any(Cell::is_positive);
-        let balance = row
-            .all(Field::Balance)
-            .find(is_zero)
-            .filter(|_| !owes_interest);
-        let nothing = row
+        let nothing_overdue = row
             .all(Field::OverdueAmount)
             .filter(is_zero)
             .find(|it| !it.is(Qualifier::Part) || row.nothing_overdue().is_some());
-        self.refuse(
-            nothing
-                .or(principal.filter(|_| has_no_interest))
-                .or(balance),
-            "nothing is owed",
-        )
+        self.refuse(nothing_overdue, "nothing is owed")?;
+
+        let mut zeros = row.all(Field::Arrears).filter(is_zero);
+        let has_no_interest = zeros.clone().any(|it| it.is(Qualifier::Interest));
+        if has_no_interest {
+            let principal = zeros.find(|it| it.is(Qualifier::Principal));
+            self.refuse(principal, "nothing is owed")?;
+        }
+
+        // Interest can be owed after the principal has been repaid.
+        let owes_interest =
+            self.basis.is(Qualifier::Interest) || row.all(Field::Interest).any(Cell::is_positive);
+        if owes_interest {
+            return Ok(());
+        }
+        self.refuse(row.all(Field::Balance).find(is_zero), "nothing is owed")
     }
 
     /// Whether the loan runs beyond its original maturity date.
@@ -305,6 +324,7 @@ impl Claim<'_> {
         if let Some(end) = ends.filter_map(Cell::date).max() {
             return self.as_of <= end.plus(SLACK);
         }
+
         let has_happened = |it: &Cell<'_>| {
             it.has_happened(self.as_of) == Some(true)
                 || (it.is(Qualifier::Count) && it.is_positive())
@@ -326,6 +346,7 @@ impl Claim<'_> {
         else {
             return false;
         };
+
         let start = self
             .as_of
             .minus(Span::from_days(months * BUCKET_DAYS + months / 2));
@@ -338,32 +359,37 @@ impl Claim<'_> {
                 })
     }
 
-    /// Beside "current days overdue", a plainer count is that of earlier arrears.
+    /// Whether the days come from a column of *current* days overdue. Any other count of days is
+    /// then that of earlier arrears.
     fn has_current_days(&self) -> bool {
         self.days
             .as_ref()
             .is_some_and(|(_, it)| it.is(Qualifier::Current))
     }
 
-    /// Compares the days overdue with buckets and other counts, since they decide the severity.
+    /// Compares the days overdue with buckets and other counts, since the days decide the severity.
     fn check_days(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let Some((days, cell)) = self.days else {
             return Ok(());
         };
+
         let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
-        let disagrees = |it: &&Cell<'_>| {
-            if let Some(months) = it.bucket().filter(|_| !self.may_be_loan_age(it)) {
-                let is_open = months >= FIRST_OPEN_BUCKET || it.text.ends_with('+');
+        let disagrees = |other: &&Cell<'_>| {
+            if let Some(months) = other.bucket()
+                && !self.may_be_loan_age(other)
+            {
+                let is_open = months >= FIRST_OPEN_BUCKET || other.text.ends_with('+');
                 return is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
                     || (!is_open && is_far_below(months * BUCKET_DAYS, *days));
             }
-            let other = it
-                .days()
-                .filter(|_| it.is(Qualifier::Days) && !self.has_current_days());
-            other
-                .or_else(|| it.least_days())
-                .is_some_and(|other| is_far_below(*days, other))
+
+            let is_comparable = other.is(Qualifier::Days) && !self.has_current_days();
+            let count = if is_comparable { other.days() } else { None };
+            count
+                .or_else(|| other.least_days())
+                .is_some_and(|count| is_far_below(*days, count))
         };
+
         match row
             .all(Field::Arrears)
             .chain(row.all(Field::Classification))
@@ -378,11 +404,13 @@ impl Claim<'_> {
         }
     }
 
+    /// Refuses days overdue that the loan date or the start of the arrears does not allow.
     fn check_dates(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let Some((days, cell)) = self.days else {
             return Ok(());
         };
         let began = self.as_of.minus(Span::from_days(*days));
+
         // A date without a time stands for its whole day, and some lenders count the first day too.
         if let Some((_, granted)) = self
             .granted_at
@@ -395,6 +423,7 @@ impl Claim<'_> {
                 "the arrears are older than the loan",
             ));
         }
+
         let starts = row
             .all(Field::OverdueSince)
             .filter_map(|it| Some((it.date()?, it)));
@@ -406,7 +435,7 @@ impl Claim<'_> {
         }
     }
 
-    /// Whether a sum, a count, a mark or a bucket such as `M2` or `31-60` is other than nothing.
+    /// Whether a sum, a count, a mark or a bucket such as `M2` or `31-60` shows any arrears.
     fn shows_arrears(&self, cell: &Cell<'_>) -> bool {
         cell.amount()
             .map(|sum| sum > 0 || cell.is_positive())

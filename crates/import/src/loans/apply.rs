@@ -62,13 +62,15 @@ impl Plan {
                 .start(node, self.item_tree(), plan, self.measures.as_ref())
                 .await?;
         }
+
         if let Some(first) = self.queue.first() {
-            // Other flags may have been raised, or have left the window, since the last answer.
+            // Since the last answer, other flags may have been raised or have left the quota's window.
             let answer = node
                 .call(&PreviewLoans(self.request([first.id].into_iter())))
                 .await?;
             self.update_quota(&answer);
         }
+
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
         let mut postponed = Vec::new();
         let mut room_at = None;
@@ -78,8 +80,9 @@ impl Plan {
         if is_grouped {
             self.group_by_borrower();
         }
+
         let result = loop {
-            // A repayment never waits for the quota.
+            // If the quota is short, return to the order of urgency, so that no repayment waits.
             if is_grouped && (is_full || !self.has_room_for_all()) {
                 is_grouped = false;
                 self.queue.sort_unstable();
@@ -92,16 +95,18 @@ impl Plan {
             if size == 0 {
                 break Ok(());
             }
+
             let (answered, result) = self.send(node, size).await;
             meter.advance(answered.len());
             for (queued, outcome) in answered {
-                let at = match (outcome.result(), code(&outcome)) {
+                let retry_at = match (outcome.result(), code(&outcome)) {
                     (LoanResult::Refused, DiagnosticCode::OverQuotaRefused) => {
                         is_full = true;
                         outcome.room_at.and_then(|at| time(&at).ok())
                     }
                     (LoanResult::Refused, DiagnosticCode::OverDailyLimit) => next_midnight(now),
-                    // Only the quota gives a time. Current flags may still fit.
+                    // `room_at` is set for the quota, but not for the daily limit. Outside a
+                    // back-fill, other flags may still fit although a history flag does not.
                     _ if history_waits(&outcome) => {
                         is_full |= self.options.backfill && outcome.room_at.is_some();
                         outcome
@@ -111,9 +116,11 @@ impl Plan {
                     }
                     _ => None,
                 };
-                if at.is_some() {
-                    room_at = room_at.max(at);
-                    // The daily limit holds up cures and withdrawals too.
+
+                if retry_at.is_some() {
+                    room_at = room_at.max(retry_at);
+                    // The node has signed the cures and withdrawals, so only the flags still
+                    // wait, unless the daily limit has held up the whole report.
                     let is_relieved =
                         queued.flags > 0 && code(&outcome) != DiagnosticCode::OverDailyLimit;
                     let turn = if is_relieved {
@@ -124,6 +131,7 @@ impl Plan {
                     postponed.push(Queued { turn, ..queued });
                     continue;
                 }
+
                 self.note(queued.id, &outcome);
                 let is_applied =
                     self.input.rows.fate(self.items.get(queued.id).row) == RowOutcome::Applied;
@@ -133,10 +141,12 @@ impl Plan {
                     LoanResult::Held | LoanResult::NotInEffect
                 ));
             }
+
             if result.is_err() {
                 break result;
             }
         };
+
         self.queue.append(&mut postponed);
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
@@ -147,7 +157,8 @@ impl Plan {
         }
     }
 
-    /// How many reports to send next from the sorted queue. It is more than one batch only if their order does not matter.
+    /// How many reports to send next from the sorted queue. It exceeds one batch only if their
+    /// order does not matter.
     fn next_size(&self, is_approved: bool, is_full: bool) -> usize {
         let leading = |turn, most| {
             self.queue
@@ -157,8 +168,10 @@ impl Plan {
                 .count()
         };
         let urgent = leading(Turn::AtOnce, MAX_BATCH);
+
         match self.queue.first().map(|it| it.turn) {
-            // Easings that have to wait may exceed the approved effect, and must not hold up repayments.
+            // A milder flag that has to wait may exceed the approved effect. It must not share a
+            // batch with repayments, which would then be held up too.
             Some(Turn::First) if is_approved => leading(Turn::First, MAX_BATCH),
             _ if is_full => urgent,
             Some(turn) if !is_approved && self.has_room_for_all() => {
@@ -185,7 +198,7 @@ impl Plan {
         self.queue = placed.into_iter().map(|(_, it)| it).collect();
     }
 
-    /// The largest batch of at most this size that does not end within a borrower's reports.
+    /// The largest batch size, up to `size`, that does not split a borrower's reports.
     fn whole_borrowers(&self, size: usize) -> usize {
         let borrower = |at: usize| {
             self.queue
@@ -197,8 +210,8 @@ impl Plan {
             .unwrap_or(size)
     }
 
-    /// Whether an import of exactly these rows waits for approval. It shows an approver that
-    /// the request is for the file in front of them.
+    /// Whether an import of exactly these rows waits for approval. An approver can thus check that
+    /// the request is for the file that they have.
     ///
     /// # Errors
     /// [`Error::Node`].
@@ -206,8 +219,9 @@ impl Plan {
         find_pending(node, || self.item_tree()).await
     }
 
-    /// Release 0.3.0 does not send the grant dates of unshared loans, and an approval admits
-    /// only the same items. So an import that it began continues without them. Returns whether it finished one.
+    /// Lets an import continue that release 0.3.0 began. That release sends a loan date only if the
+    /// loan's activity is recorded, and an approval covers only identical items. So the other dates
+    /// are left out while such an import is pending or open. Returns whether one has finished.
     pub(super) async fn match_released_import(&mut self, node: &Client) -> Result<bool, Error> {
         let mut omitted = Vec::new();
         for id in self.items.ids() {
@@ -219,11 +233,12 @@ impl Plan {
         if omitted.is_empty() {
             return Ok(false);
         }
+
         let states = import_states(node, &self.item_tree()).await?;
-        if !states
+        let is_under_way = states
             .iter()
-            .any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open))
-        {
+            .any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open));
+        if !is_under_way {
             for (id, date) in omitted {
                 self.items.data_mut(id).stated_grant = Some(date);
             }
@@ -231,7 +246,8 @@ impl Plan {
         Ok(states.contains(&v1::ImportState::Finished))
     }
 
-    /// Includes the unchanged loans, so that an interrupted import has the same items when it continues.
+    /// The hash tree of the reports, by which the node recognises this import. It includes the
+    /// unchanged loans, so that an interrupted import has the same items when it continues.
     pub(super) fn item_tree(&self) -> ItemTree {
         let loans = self.items.groups().map(|group| group[0]);
         let accepted =
@@ -239,7 +255,7 @@ impl Plan {
         item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 
-    /// Sends this many reports from the front of the queue, and takes out those that were answered.
+    /// Sends `size` reports from the front of the queue, and removes those that were answered.
     async fn send(
         &mut self,
         node: &Client,
@@ -251,6 +267,7 @@ impl Plan {
         let patient = &node.with_timeout(batch_timeout(node.timeout(), size));
         let (answers, failure) =
             send_together(&batches, |batch| this.send_batch(patient, batch)).await;
+
         let mut result = match failure {
             Some(error) => Err(self.input.send_error(node, error).await),
             None => Ok(()),
@@ -282,14 +299,16 @@ impl Plan {
         self.input.send(node, request).await
     }
 
+    /// Takes the feed and the quota from an answer, and warns if the node ignores details.
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {
         if !answer.reads_details {
             self.warn_of_ignored_details();
         }
-        // A node that is shutting down omits both.
+
+        // A node that is shutting down omits both the feed and the quota.
         if !answer.feed.is_empty() {
-            let quota = answer.quota.map(|it| Quota::from_wire(it, &self.options));
-            (self.feed, self.quota) = (answer.feed.clone(), quota);
+            self.feed.clone_from(&answer.feed);
+            self.quota = answer.quota.map(|it| Quota::from_wire(it, &self.options));
         }
     }
 
@@ -313,41 +332,46 @@ impl Plan {
         })
     }
 
+    /// How many of the first `most` reports in the queue fit now.
     fn fitting_of(&self, most: usize) -> usize {
         let mut flags = 0;
         let queue = self.queue.iter().take(most);
         let fits = |flags: u64, queued: &Queued| {
-            self.quota.is_none_or(|it| {
-                let is_urgent = queued.turn == Turn::AtOnce && !it.is_backfill;
+            self.quota.is_none_or(|quota| {
+                // Flags that come with a cure or a withdrawal may use the reserved part too.
+                let is_urgent = queued.turn == Turn::AtOnce && !quota.is_backfill;
                 let room = if is_urgent {
-                    it.flags.saturating_sub(it.used)
+                    quota.flags.saturating_sub(quota.used)
                 } else {
-                    it.room()
+                    quota.room()
                 };
-                // A report with more flags than the whole share would otherwise wait forever.
-                flags <= room || (it.used == 0 && flags == u64::from(queued.flags))
+                // A report with more flags than the import's whole share would otherwise wait forever.
+                flags <= room || (quota.used == 0 && flags == u64::from(queued.flags))
             })
         };
+
         queue
-            .take_while(|it| {
-                flags += u64::from(it.flags);
-                it.turn <= Turn::Easing || fits(flags, it)
+            .take_while(|queued| {
+                flags += u64::from(queued.flags);
+                queued.turn <= Turn::Easing || fits(flags, queued)
             })
             .count()
     }
 
-    /// Marks the queue from `first` on as waiting. `room_at` is set if the node has refused something until then.
+    /// Marks the queue from `first` on as waiting, and sets [`Self::remaining`]. `room_at` is when
+    /// the node will accept the reports that it has refused, if there are any.
     pub(super) fn defer(&mut self, first: usize, now: Time, room_at: Option<Time>) {
         let waiting = &self.queue[first..];
         for queued in waiting {
             let row = self.items.get(queued.id).row;
-            // The plan's warning about a row is worth more than the reminder that it waits.
+            // The row's cause already says that it waits, followed by any warning of the plan.
             if self.input.rows.class(row).is_some_and(|it| it.is_waiting) {
                 continue;
             }
             let cause = waiting_cause(queued, self.input.rows.typed_cause(row));
             self.input.rows.set(row, RowOutcome::Skipped, &cause);
         }
+
         let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();
         let by = |flags| self.quota.map_or(now, |it| it.fits_by(flags, now));
         let next_at = room_at.unwrap_or_else(|| by(1));
@@ -365,7 +389,7 @@ fn next_midnight(now: Time) -> Option<Time> {
     Time::from_micros((now.micros().div_euclid(DAY.micros()) + 1) * DAY.micros())
 }
 
-/// Says that a loan waits, followed by the warning that its row already has.
+/// The cause of a row whose loan waits, followed by the warning that the row already has.
 fn waiting_cause(queued: &Queued, warning: Option<Cause>) -> Cause {
     let mut cause = WAITING;
     if queued.has_relief && queued.flags > 0 {

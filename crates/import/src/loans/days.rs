@@ -20,6 +20,7 @@ pub(super) fn days_overdue<'a>(
     if days.is_some() || !matches!(status, None | Some(Status::Running | Status::Overdue)) {
         return Ok(days);
     }
+
     let zero = if status == Some(Status::Overdue) {
         None
     } else {
@@ -28,6 +29,7 @@ pub(super) fn days_overdue<'a>(
     if row.has(Field::Days) || row.has(Field::OtherDays) {
         return Ok(zero);
     }
+
     let Some(title) = row.start_of_arrears() else {
         return Ok(None);
     };
@@ -51,6 +53,7 @@ fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>
     let counts = row
         .all(Field::OverdueSince)
         .filter_map(|it| Some((it.days_until(as_of)?, *it)));
+
     let Some((days, cell)) = counts.max_by_key(|it| it.0) else {
         return Ok(None);
     };
@@ -84,13 +87,14 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
         }
         Err(cause.in_field(name.to_string()))
     };
+
     let mut largest = row
         .get(Field::Days)?
         .map(|it| count(it, &Field::Days.name()))
         .transpose()?;
     for cell in row.all(Field::OtherDays) {
         let (days, cell) = count(*cell, cell.title())?;
-        // No overdue interest does not mean no overdue principal.
+        // A count of 0 for the interest does not show that the principal is not overdue.
         let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
         if largest
             .as_ref()
@@ -102,7 +106,8 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
     Ok(largest)
 }
 
-/// The counted days, or else those that the status stands for.
+/// The counted days, or else those that the map gives for the status. Refuses a count that is much
+/// lower than those.
 fn with_days_of_status<'a>(
     counted: Stated<'a, u16>,
     status: Stated<'a, Status>,

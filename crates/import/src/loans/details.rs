@@ -1,6 +1,7 @@
 //! The optional parts of a report: its amounts, its buyer and its application.
 //!
-//! A small overdue amount can lift a flag, so an amount is sent only if the whole row supports it.
+//! An overdue amount below the node's minimum ends a flag, so an amount is sent only if the rest of
+//! the row agrees with it.
 
 use interlock_record::MAX_CASE_REF_BYTES;
 use interlock_tables::{Cause, CauseKind, cause};
@@ -13,7 +14,8 @@ use crate::items::Items;
 use crate::mapping::{Cell, Fields};
 use crate::notation::Unit;
 
-/// In hundredths. Hardly any loan is smaller in yuan, and few personal loans are larger in 万元.
+/// An amount of 100, in hundredths. Hardly any loan is smaller in yuan, and few personal loans are
+/// larger in units of 10,000 yuan (万元).
 const SMALL_AMOUNT: u64 = 10_000;
 /// How many overdue amounts a list needs before their size says anything about their unit.
 const MIN_AMOUNTS: usize = 10;
@@ -48,25 +50,33 @@ impl Amounts {
         if may_have_other_unit(row) {
             return (Self::default(), warning(DOUBTFUL_UNIT));
         }
+
         let sums = |field| {
             row.all(field)
                 .filter(|it| it.is_sum())
                 .filter_map(Cell::amount)
         };
         let balance = only(row, Field::Balance).and_then(exact);
-        // The node compares a written-off loan's balance with its minimum too, if it is sent.
-        let due = sums(Field::WrittenOff).chain(sums(Field::Balance).filter(|_| balance.is_none()));
-        let due = due.filter(|_| status == LoanStatus::WrittenOff);
-        let largest_part = sums(Field::Arrears)
+        let mut largest_part = sums(Field::Arrears)
             .chain(sums(Field::Owed))
-            .chain(due)
             .chain(possible_arrears(row))
             .max();
-        // The node refuses an overdue loan of which nothing is overdue.
-        let stated = stated_overdue(row)
-            .filter(|it| Some(*it) >= largest_part && (*it > 0 || status != LoanStatus::Overdue));
-        let stated = stated.filter(|_| row.check_readable(|it| !it.is_date()).is_ok());
+        if status == LoanStatus::WrittenOff {
+            largest_part = largest_part.max(sums(Field::WrittenOff).max());
+            // If the balance is sent, the node itself compares it with its minimum.
+            if balance.is_none() {
+                largest_part = largest_part.max(sums(Field::Balance).max());
+            }
+        }
+
+        let stated = stated_overdue(row).filter(|&amount| {
+            let covers_parts = Some(amount) >= largest_part;
+            // The node refuses an overdue loan of which nothing is overdue.
+            let fits_status = amount > 0 || status != LoanStatus::Overdue;
+            covers_parts && fits_status && row.check_readable(|it| !it.is_date()).is_ok()
+        });
         let overdue = stated.map(|it| with_charges(it, row));
+
         let warning = match overdue {
             None if overdue_cell(row).is_some_and(Cell::is_positive) => warning(cause!(
                 PartialAmount,
@@ -82,6 +92,7 @@ impl Amounts {
     }
 }
 
+/// A cell's amount, unless it is ambiguous, negative or in an unknown unit.
 fn exact(cell: &Cell<'_>) -> Option<u64> {
     if cell.is_ambiguous() || cell.unit() == Some(Unit::Unknown) {
         return None;
@@ -89,7 +100,8 @@ fn exact(cell: &Cell<'_>) -> Option<u64> {
     cell.amount().filter(|it| *it > 0 || cell.is_zero())
 }
 
-/// The row's only overdue amount, or the sum of its parts. An empty part may be the largest, so it leaves the sum unknown.
+/// The row's only overdue amount, or the sum of its parts. An empty part may be the largest, so it
+/// leaves the sum unknown.
 fn stated_overdue(row: &Fields<'_>) -> Option<u64> {
     let cell = overdue_cell(row)?;
     if !cell.is(Qualifier::Part) {
@@ -116,17 +128,18 @@ fn overdue_cell<'c, 'a>(row: &'c Fields<'a>) -> Option<&'c Cell<'a>> {
     only(row, Field::OverdueAmount)
 }
 
-/// Why an amount that [`Amounts::of`] has not taken is left out; nothing if the row states none.
+/// Why [`Amounts::of`] has left an amount out; `None` if the row states none.
 pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     // Accounting formats show zero as `$ -`.
     let is_stated =
         |it: &&Cell<'_>| it.has_figure() || (it.amount().is_none() && !it.text.ends_with('-'));
     let cell = row.all(field).find(is_stated);
     let has_unknown_unit = cell.is_some_and(|it| it.unit() == Some(Unit::Unknown));
-    // With that unit, a map asks for the amount to be left out.
+    // With `amount_unit = "unknown"`, the map itself asks for the amount to be left out.
     if (cell.is_none() && row.get(field).is_ok()) || (has_unknown_unit && row.is_confirmed) {
         return None;
     }
+
     let title = cell.map(Cell::title).or_else(|| row.title(field))?;
     let because = |why: &str| {
         cause!(
@@ -172,6 +185,7 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
     if is_total(row) {
         return stated;
     }
+
     let parts = || {
         row.all(Field::Arrears)
             .chain(row.all(Field::Owed))
@@ -189,6 +203,7 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
     let charges = charges
         .filter_map(Cell::amount)
         .fold(0, u64::saturating_add);
+
     let principal = parts().find(|it| !has_interest && it.is(Qualifier::Principal));
     match principal.and_then(Cell::amount) {
         Some(principal) => stated.max(principal.saturating_add(charges)),
@@ -206,6 +221,7 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
     let Some(amount) = overdue.amount().filter(|it| is_bare && *it > 0) else {
         return false;
     };
+
     // Longer fractions are the rounding errors of a spreadsheet.
     let decimals = overdue
         .text
@@ -223,7 +239,7 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
 }
 
 /// Removes all amounts of a list whose caption, or whose amounts as a whole, suggest another unit.
-/// `doubted` rows have lost theirs for that reason already.
+/// `doubted` is the number of rows whose amounts are already left out for that reason.
 pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, doubted: usize) {
     let overdue = || {
         items
@@ -233,10 +249,8 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
     };
     let count = overdue().count();
     let large = overdue().filter(|it| *it >= SMALL_AMOUNT).count();
-    let note = input
-        .mapping
-        .unexplained_note()
-        .filter(|_| count > 0 && large == 0);
+    let are_all_small = count > 0 && large == 0;
+
     let warning = match (input.mapping.other_unit(), input.mapping.amount_without_unit()) {
         (Some(note), _) => cause!(OtherUnit, "{note:?}: amounts in such a unit are checked, but not sent"),
         (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => cause!(
@@ -245,10 +259,16 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
         ).under(title),
         (None, Some(title)) if doubted >= count.max(1) => DOUBTFUL_UNIT.under(title),
         _ => {
-            input.warnings.extend(note.map(|it| cause!(CaptionUnit, "{it:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map")));
+            if are_all_small && let Some(note) = input.mapping.unexplained_note() {
+                input.warnings.push(cause!(
+                    CaptionUnit,
+                    "{note:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map"
+                ));
+            }
             return;
         }
     };
+
     let mut has_amounts = false;
     for id in items.ids() {
         has_amounts |= std::mem::take(&mut items.data_mut(id).amounts) != Amounts::default();
@@ -258,9 +278,11 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
 
 /// Who bought a sold loan; empty if the row does not say.
 pub(super) fn buyer(row: &Fields<'_>, status: LoanStatus) -> String {
-    let named = only(row, Field::Buyer).filter(|it| it.reading.mark.is_none());
-    named
-        .filter(|_| status == LoanStatus::Sold)
+    if status != LoanStatus::Sold {
+        return String::new();
+    }
+    only(row, Field::Buyer)
+        .filter(|it| it.reading.mark.is_none())
         .map(|it| it.text.to_owned())
         .unwrap_or_default()
 }
@@ -274,7 +296,8 @@ pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
     let Some(number) = numbers.next() else {
         return Some(String::new());
     };
-    // A word such as "online" would keep the loan from matching any check.
+
+    // A word such as "online" is no application number, and would keep the loan from matching its check.
     let is_number = row.is_confirmed || number.contains(|it: char| it.is_ascii_digit());
     let is_usable =
         is_number && number.len() <= MAX_CASE_REF_BYTES && numbers.all(|it| it == number);
@@ -288,8 +311,9 @@ pub(super) fn decimal(hundredths: Option<u64>) -> String {
         .unwrap_or_default()
 }
 
+/// The field's cell, if the row has exactly one.
 fn only<'c, 'a>(row: &'c Fields<'a>, field: Field) -> Option<&'c Cell<'a>> {
-    row.all(field)
-        .next()
-        .filter(|_| row.all(field).count() == 1)
+    let mut cells = row.all(field);
+    let first = cells.next()?;
+    cells.next().is_none().then_some(first)
 }

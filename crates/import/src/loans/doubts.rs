@@ -14,11 +14,12 @@ use crate::field::Field;
 use crate::items::ItemId;
 use crate::node::MAX_BATCH;
 
-/// From so many loans under one identifier, it may be a placeholder.
+/// An identifier with at least this many loans may be a placeholder.
 const MANY_LOANS: usize = 8;
 
 impl Plan {
-    /// Amounts under `arrears` are not sent, because they may be only a part of the debt, or a number of instalments.
+    /// Warns if the list has amounts under `arrears`, but no `overdue_amount`. Such amounts are not
+    /// sent, because they may be only a part of the debt, or a number of instalments.
     pub(super) fn warn_of_unsent_arrears(&mut self) {
         let mapping = &self.input.mapping;
         let arrears = mapping
@@ -37,7 +38,8 @@ impl Plan {
         }
     }
 
-    /// Warns about the arrears of identifiers with many loans. A batch has each borrower's loans next to each other.
+    /// Warns about loans in arrears whose identifier has many loans. In `batch`, each borrower's
+    /// loans must be next to each other.
     pub(super) fn warn_of_many_loans(&mut self, batch: &[ItemId]) {
         let warning = cause!(
             ManyLoans,
@@ -55,17 +57,18 @@ impl Plan {
         }
     }
 
-    /// Stops a list that has a borrower's flagged loan under a number with other leading zeros. If the node
-    /// already has both numbers, stopping would prevent nothing, so the row gets a warning.
+    /// Stops a list whose number for a flagged loan differs only in leading zeros, such as `401` for
+    /// `000401`. If the node already has both numbers, stopping would prevent nothing, so the row
+    /// gets a warning.
     pub(super) async fn check_leading_zeros(
         &mut self,
         node: &Client,
         standing: &StandingFlags,
     ) -> Result<(), Error> {
-        let absent = standing.loans().filter(|it| {
-            it.bytes().all(|byte| byte.is_ascii_digit())
-                && self.items.find(it).is_empty()
-                && !self.input.has_unread_row(it)
+        let absent = standing.loans().filter(|number| {
+            number.bytes().all(|byte| byte.is_ascii_digit())
+                && self.items.find(number).is_empty()
+                && !self.input.has_unread_row(number)
         });
         let absent: BTreeMap<_, _> = absent
             .map(|it| (it.trim_start_matches('0'), it.to_owned()))
@@ -73,13 +76,16 @@ impl Plan {
         if absent.is_empty() {
             return Ok(());
         }
+
         let mut renamed = Vec::new();
         for id in self.items.ids() {
             if let Some(flagged) = absent.get(self.items.key(id).trim_start_matches('0')) {
                 renamed.push((id, flagged.clone()));
             }
         }
+
         for batch in renamed.chunks(MAX_BATCH) {
+            // A preview under the flagged number shows whether the borrower is the same.
             let mut request = self.request(batch.iter().map(|it| it.0));
             request.ignore_quota = true;
             for (report, (_, flagged)) in request.loans.iter_mut().zip(batch) {
@@ -91,6 +97,7 @@ impl Plan {
                 .map(|it| self.items.key(it.0).to_owned())
                 .collect();
             let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
+
             for ((id, flagged), outcome) in batch.iter().zip(outcomes) {
                 // Another borrower's loan has a similar number by chance.
                 if outcome.borrower_corrected
@@ -98,6 +105,7 @@ impl Plan {
                 {
                     continue;
                 }
+
                 let listed = self.items.key(*id);
                 let row = self.items.get(*id).row;
                 let cause = cause!(

@@ -1,4 +1,14 @@
 //! Imports a list of loans, such as the monthly overdue list, as loan reports.
+//!
+//! An import has three steps:
+//!
+//! 1. [`LoanList::read`] turns rows into loan states, without a node (`read`).
+//! 2. [`LoanList::plan`] previews the reports at the node, and orders them (`plan`).
+//! 3. [`Plan::apply`] sends as many as the feed's flag quota allows (`apply`).
+//!
+//! To *ease* a flag is to end it or to make it milder. *Relief* is a cure, or the withdrawal of a
+//! mistake. A report's *details* are its amounts and its buyer. The *map* says what the file's
+//! columns and codes mean; `docs/reference/imports.md` describes it.
 
 mod agreement;
 mod apply;
@@ -39,7 +49,7 @@ const IN_DOUBT: Cause = Cause::fixed(
     "a row that was not read may be about the same loan",
 );
 
-/// What holds for all rows.
+/// The options of an import, which apply to all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct Options {
@@ -87,7 +97,7 @@ pub struct Changes {
     pub renewals: u64,
 }
 
-/// What has to wait for the quota or the daily limit.
+/// The loans that have to wait for the quota or the daily limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Remaining {
     /// How many loans.
@@ -107,15 +117,16 @@ pub struct Plan {
     pub planned: Changes,
     /// The changes that [`Self::apply`] has made.
     pub sent: Changes,
-    /// How the announced measures change once the whole list is sent; `None` if the node cannot or may not tell.
+    /// How the announced measures change once the whole list is sent; `None` if the node cannot
+    /// compute that, or hides measures from the caller.
     pub measures: Option<Measures>,
     /// Loans with an unpaid OVERDUE flag that are not in the list. They are left as they are.
     pub missing: Vec<String>,
-    /// The quota; `None` if there is none, or the node does not tell.
+    /// The quota; `None` if there is none, or the node does not report it.
     pub quota: Option<Quota>,
-    /// The node's feed, as `MEMBER/NUMBER`; empty if the node does not tell.
+    /// The node's feed, as `MEMBER/NUMBER`; empty if the node does not report it.
     pub feed: String,
-    /// What does not fit now.
+    /// The loans that do not fit the quota or the daily limit now.
     pub remaining: Option<Remaining>,
     /// How many stored reports have a flag or cure that does not count.
     pub not_in_effect: u64,
@@ -123,22 +134,22 @@ pub struct Plan {
     withheld: BTreeSet<ItemId>,
     items: Items<Loan>,
     options: Options,
-    /// What is still to be sent, in order.
+    /// The reports that are still to be sent, in order.
     queue: Vec<Queued>,
 }
 
-/// A report to send. The order of the fields is the order of sending.
+/// A report to send. The queue is sorted by these fields, from first to last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Queued {
     turn: Turn,
     class: Class,
     severity: std::cmp::Reverse<i32>,
     id: ItemId,
-    /// How much of the quota it needs.
+    /// How many flags it raises, each of which needs room in the quota.
     flags: u8,
     /// Whether it has cures or withdrawals of mistakes, which the node signs even if its flags must wait.
     has_relief: bool,
-    /// Whether it has a current flag for the loan's known borrower.
+    /// Whether it raises a flag other than a history flag, and keeps the loan's borrower.
     replaces_flag: bool,
 }
 
@@ -147,13 +158,16 @@ struct Queued {
 enum Turn {
     /// It needs no room in the quota.
     First,
-    /// Its flag is milder. Without room, the node withdraws the old one and signs the new one later.
+    /// Its flag is milder than the loan's present one. If the quota is full, the node withdraws
+    /// the old flag at once and signs the new one later.
     Easing,
-    /// It is sent even without room, for its cures and withdrawals.
+    /// It is sent even if the quota is full, because its cures and withdrawals must not wait.
     AtOnce,
+    /// It waits until the quota has room for its flags.
     WithRoom,
 }
 
+/// What a report does to the loan's flag. Each class has its count in [`Changes`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
     Repayment,
@@ -190,7 +204,9 @@ impl LoanList {
             omitted: Vec::new(),
         };
         let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
-        // Fillers are known only at the end of the file, so it is read again without them.
+
+        // Columns with the same amount in every row (fillers) are known only at the end of the file,
+        // which is then read again without them.
         reader.omitted = reader.fillers.titles();
         if !reader.omitted.is_empty() && !map.is_confirmed() {
             drop((input, items));
@@ -209,6 +225,8 @@ impl LoanList {
             input.warnings.push(warning.under(titles));
         }
         reader.unread.warn(&mut input.rows);
+
+        // A loan is sent only if all of its rows agree, and then only its first row is sent.
         let mut repeated = Vec::new();
         for group in items.groups() {
             let key = items.key(group[0]);
@@ -224,8 +242,12 @@ impl LoanList {
                     items.text(id).borrower(),
                 )
             };
-            repeated.extend((group.len() > 1).then(|| group.to_vec()));
-            let refusal = if group[1..].iter().any(|id| facts(*id) != facts(group[0])) {
+            if group.len() > 1 {
+                repeated.push(group.to_vec());
+            }
+
+            let rows_disagree = group[1..].iter().any(|id| facts(*id) != facts(group[0]));
+            let refusal = if rows_disagree {
                 let rows = input.rows.name(items.rows(group));
                 cause!(
                     Disagree,
@@ -251,10 +273,12 @@ impl LoanList {
                 .rows(group)
                 .for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
         }
+
         for group in repeated {
             keep_common_details(&mut input, &mut items, &group);
         }
         withhold_other_units(&mut input, &mut items, reader.doubted_units);
+
         Ok(Self {
             input,
             items,
@@ -263,8 +287,8 @@ impl LoanList {
     }
 }
 
-/// Of a loan with several rows, sends only the details on which they agree. Rows for instalments have a
-/// part of its amounts each, even if equal.
+/// Reduces a loan with several rows to the optional values on which they agree. Amounts are left
+/// out even if they are equal, because each row may be one instalment with a part of them.
 fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[ItemId]) {
     let first = items.text(group[0]);
     let has_one_buyer = group.iter().all(|id| items.text(*id).buyer == first.buyer);
@@ -275,6 +299,7 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let grant = loans().find_map(|it| it.stated_grant);
     let has_one_grant = loans().all(|it| it.stated_grant.is_none() || it.stated_grant == grant);
     let has_amounts = loans().any(|it| it.amounts != Amounts::default());
+
     let warnings = [
         (!has_one_application).then_some(BAD_APPLICATION),
         (!has_one_grant).then_some(
@@ -292,9 +317,10 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     for warning in warnings.into_iter().flatten() {
         input.rows.warn(items.get(group[0]).row, &warning);
     }
+
     let loan = items.data_mut(group[0]);
     *loan = Loan {
-        stated_grant: grant.filter(|_| has_one_grant),
+        stated_grant: if has_one_grant { grant } else { None },
         has_buyer: loan.has_buyer && has_one_buyer,
         has_application: loan.has_application && has_one_application,
         ..loan.without_details()
@@ -343,18 +369,19 @@ impl Plan {
         self.queue.len()
     }
 
-    /// How many loans' current arrears get no flag, because the list dates from before the node lost data.
+    /// How many loans in arrears get no flag, because the list dates from before the node lost data.
     pub fn withheld(&self) -> u64 {
         self.withheld.len() as u64
     }
 
-    /// The hourly quota to propose, if the list takes more than a day at the current one.
+    /// The hourly quota to propose, if the import takes more than a day at the current quota.
     pub fn quota_to_propose(&self) -> Option<u64> {
         let in_arrears = self
             .items
             .groups()
             .filter(|it| self.items.get(it[0]).data.is_in_arrears());
         let loans = in_arrears.count() as u64 - self.planned.exempt;
+
         let quota = self.quota?;
         let is_slow = self.remaining.is_some() && quota.is_too_small_for(loans);
         is_slow.then(|| quota.hourly_for(loans))
@@ -365,6 +392,7 @@ impl Plan {
         self.options.backfill
     }
 
+    /// A request with the reports of these loans.
     fn request(&self, ids: impl Iterator<Item = ItemId>) -> v1::ReportLoansRequest {
         let report = |id| {
             let text = self.items.text(id);
@@ -397,6 +425,7 @@ impl Plan {
                 ..Default::default()
             }
         };
+
         let mut request = v1::ReportLoansRequest::default();
         let list = if self.options.backfill {
             &mut request.backfill
@@ -412,7 +441,7 @@ impl Plan {
     }
 }
 
-/// `classes` has the class of each item that is sent.
+/// Picks example rows. `classes` is indexed by item, and has the class of each one that is sent.
 fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Vec<Example> {
     let describe = |id: ItemId| {
         let effect = classes
@@ -437,6 +466,7 @@ fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Ve
             effect,
         )
     };
+
     pick(&input.rows, items, describe, |loan, example| {
         let amount = loan.amounts.overdue.filter(|it| *it > 0);
         example.days_overdue = loan.days_overdue;

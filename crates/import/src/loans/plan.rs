@@ -49,7 +49,7 @@ const PAST_LIST: Cause = Cause::fixed(
     CauseKind::PastList,
     "this looks like a past list: --backfill loads it as history, without changing any current flag",
 );
-/// From this age on, a monthly list has a successor.
+/// A monthly list of this age has been followed by a newer one, so it is probably a past list.
 const MAX_CURRENT_AGE: Span = Span::from_days(45);
 
 impl LoanList {
@@ -71,6 +71,7 @@ impl LoanList {
         } = self;
         input.check_columns()?;
         input.check_confirmation(node).await?;
+
         let mut plan = Plan {
             input,
             planned: Changes::default(),
@@ -92,6 +93,7 @@ impl LoanList {
             backfill,
             ..
         } = plan.options;
+
         // A back-fill neither renews a flag nor says which loans are missing today.
         let standing = async {
             if backfill {
@@ -111,23 +113,30 @@ impl LoanList {
             }
             standing => standing?,
         };
+
         plan.check_leading_zeros(node, &standing).await?;
         plan.warn_of_unsent_arrears();
         plan.order(&standing);
         plan.accept_known_repayments(node).await?;
+
+        // Without the list of flags, milder flags are not recognised, so any report may ease one.
         if lacks_flags || plan.queue.iter().any(Queued::eases) {
             plan.input.mapping.check_easing(plan.input.name())?;
         }
+
+        // A file of refused rows is only part of a list, so it cannot show which loans are missing.
         if !plan.input.is_refused_rows() {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);
-            // A correction also stands for the list that it replaces.
+            // A correction also replaces the list with the same date, so that list's flags count too.
             let before = if correction {
                 as_of.plus(Span::from_millis(1))
             } else {
                 as_of
             };
             plan.missing = standing.missing(node, before, is_listed).await?;
+
+            // A flag whose loan number the node has lost is listed under a hash.
             let unnamed = plan
                 .missing
                 .extract_if(.., |it| it.starts_with("sha256:"))
@@ -136,12 +145,14 @@ impl LoanList {
                 plan.input.warnings.push(cause!(UnnamedFlags, "this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
             }
         }
+
         plan.defer(plan.fitting(), now, None);
         Ok(plan)
     }
 }
 
 impl Plan {
+    /// Previews every usable row at the node, sets its outcome, and queues the reports to send.
     async fn preview(
         &mut self,
         node: &Client,
@@ -157,6 +168,7 @@ impl Plan {
         for batch in &batches {
             self.warn_of_many_loans(batch);
         }
+
         let listed: usize = batches.iter().map(|it| it.len()).sum();
         let mut meter = Meter::start(Stage::Planning, listed, progress);
         let mut superseded = 0;
@@ -174,13 +186,15 @@ impl Plan {
                     _ => error.into(),
                 });
             }
+
             for (batch, mut answer) in answers {
                 self.update_quota(&answer);
-                // A refusal names only a report's first problem.
+                // A refusal names only a report's first problem, so the preview may have to be repeated.
                 while self.drop_refused_details(batch, &answer.outcomes) {
                     answer = self.preview_batch(node, batch).await?;
                 }
                 meter.advance(batch.len());
+
                 let kept = self.refuse_moves(batch, &answer.outcomes);
                 let batch = kept.as_deref().unwrap_or(batch);
                 if batch.is_empty() {
@@ -189,12 +203,15 @@ impl Plan {
                 if kept.is_some() {
                     answer = self.preview_batch(node, batch).await?;
                 }
+
                 let results = answer.outcomes.iter().map(v1::LoanOutcome::result);
                 superseded += results.filter(|it| *it == LoanResult::Superseded).count();
                 self.add_preview(batch, answer)?;
             }
         }
+
         let is_finished = self.match_released_import(node).await?;
+        // Rows that other imports have sent need not be sent again if this file was imported before.
         if self.input.repeats_others
             && (is_finished || is_imported(node, &self.item_tree()).await?)
         {
@@ -203,16 +220,19 @@ impl Plan {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
             });
         }
+
         let Options {
             as_of,
             correction,
             backfill,
             ..
         } = self.options;
-        let is_past = as_of.plus(MAX_CURRENT_AGE) < now || superseded * 2 > listed;
+        let is_mostly_superseded = superseded * 2 > listed;
+        let is_past = as_of.plus(MAX_CURRENT_AGE) < now || is_mostly_superseded;
         if is_past && !(backfill || correction) {
             self.input.warnings.push(PAST_LIST);
         }
+
         if self.feed.is_empty() && !self.queue.is_empty() {
             let warning = cause!(
                 UnknownQuota,
@@ -235,6 +255,7 @@ impl Plan {
         node.call(&PreviewLoans(request)).await
     }
 
+    /// Adds the preview of a batch to the plan's measures, warnings and queue.
     fn add_preview(
         &mut self,
         batch: &[ItemId],
@@ -242,14 +263,16 @@ impl Plan {
     ) -> Result<(), Error> {
         let outcomes = one_each(answer.outcomes, batch.len())?;
         let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
-        if let Some(problem) = problems.find(|it| {
-            it.arg("field")
+        if let Some(problem) = problems.find(|problem| {
+            problem
+                .arg("field")
                 .is_some_and(|field| field.ends_with("].as_of"))
         }) {
             return Err(Error::InvalidDate(
                 problem.arg("description").unwrap_or_default().to_owned(),
             ));
         }
+
         if answer.measures_hidden {
             self.measures = None;
         }
@@ -270,20 +293,22 @@ impl Plan {
             }
             (None, _) => {}
         }
+
         for (&id, outcome) in batch.iter().zip(outcomes) {
+            let moves_loan =
+                outcome.borrower_corrected && code(&outcome) != DiagnosticCode::LoanBorrowerChanged;
             self.input.warn_approver(
                 DiagnosticCode::ImportMovesLoan,
                 &OTHER_BORROWER,
-                (outcome.borrower_corrected
-                    && code(&outcome) != DiagnosticCode::LoanBorrowerChanged)
-                    .into(),
+                moves_loan.into(),
             );
             self.enqueue(id, &outcome);
         }
         Ok(())
     }
 
-    /// Refuses the rows that would move their loans to other people, or ease a stranger's. If there are any, returns the rest.
+    /// Refuses the rows that would move a loan to another person, and the rows without arrears that
+    /// do not identify their loan's borrower. Returns the rest of the batch if any row was refused.
     fn refuse_moves(
         &mut self,
         batch: &[ItemId],
@@ -292,6 +317,7 @@ impl Plan {
         if self.options.correction || !self.input.map().is_confirmed() {
             return None;
         }
+
         let mut refused = Vec::new();
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let cause = match code(outcome) {
@@ -304,6 +330,7 @@ impl Plan {
             self.set(id, RowOutcome::Refused, &cause);
             refused.push(id);
         }
+
         (!refused.is_empty()).then(|| {
             batch
                 .iter()
@@ -313,7 +340,7 @@ impl Plan {
         })
     }
 
-    /// Leaves out the optional fields for which reports may have been refused. Returns whether there were any.
+    /// Leaves out the optional fields that may have caused refusals. Returns whether it left any out.
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {
@@ -323,8 +350,10 @@ impl Plan {
                 .and_then(|it| it.arg("field"));
             let is_about = |suffix: &str| field.is_some_and(|it| it.ends_with(suffix));
             let loan = self.items.get(id).data;
+
             let (reduced, warning) = match code(outcome) {
-                // Without its details, a correction that was overruled would pass for a new one.
+                // A correction keeps its details. If it has been corrected since, the node would
+                // not recognise it without them, and would accept it as a new one.
                 DiagnosticCode::LoanConflict if !self.options.correction => {
                     (loan.without_details(), DETAILS_DIFFER)
                 }
@@ -338,6 +367,7 @@ impl Plan {
                 ),
                 _ => continue,
             };
+
             if loan != reduced {
                 *self.items.data_mut(id) = reduced;
                 has_dropped = true;
@@ -347,6 +377,7 @@ impl Plan {
         has_dropped
     }
 
+    /// Classifies a report by its preview and queues it, unless there is nothing to send.
     fn enqueue(&mut self, id: ItemId, outcome: &v1::LoanOutcome) {
         let is_over_limit = code(outcome) == DiagnosticCode::OverDailyLimit;
         if !is_over_limit {
@@ -357,19 +388,21 @@ impl Plan {
                 return;
             }
         }
+
         let flags = || {
             outcome
                 .statements
                 .iter()
                 .filter(|it| it.kind() == DerivedKind::Flag)
         };
-        // A report over the daily limit has no statements yet.
+        // A report that has to wait has no flag in its preview yet, but arrears will need one.
         let waits = is_over_limit || history_waits(outcome);
         let is_in_arrears = self.items.get(id).data.is_in_arrears();
         let expected = u8::from(waits && is_in_arrears);
         let count = u8::try_from(flags().count())
             .unwrap_or(u8::MAX)
             .max(expected);
+
         let ends = |it: &v1::DerivedStatement| {
             matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
         };
@@ -377,6 +410,7 @@ impl Plan {
             .statements
             .iter()
             .any(|it| it.kind() == DerivedKind::Cure || it.cause() == v1::WithdrawCause::Error);
+
         let class = match outcome.result() {
             // Another import has sent the row too, and the node must keep it if that import is undone.
             LoanResult::Unchanged if !outcome.imports.is_empty() => {
@@ -392,6 +426,7 @@ impl Plan {
             _ if is_in_arrears && count > 0 && (has_relief || outcome.borrower_corrected) => {
                 Class::Change
             }
+            // `order` turns this into a change if the flag differs from the loan's present one.
             _ if count > 0 && !has_relief => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
             _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
@@ -404,6 +439,7 @@ impl Plan {
             }
             _ => Class::Other,
         };
+
         let severity = Reverse(flags().map(|it| it.severity).max().unwrap_or_default());
         let turn = match (count, has_relief) {
             (0, _) => Turn::First,
@@ -422,12 +458,14 @@ impl Plan {
         });
     }
 
-    /// Tells changes from renewals, and sorts the queue.
+    /// Compares the queued reports with the loans' present flags, to find the milder flags and to
+    /// separate changes from renewals. Then counts each class, and sorts the queue.
     fn order(&mut self, standing: &StandingFlags) {
         for queued in &mut self.queue {
             let item = self.items.get(queued.id);
             let loan = self.items.key(queued.id);
             let applied = item.data.applied_measure.map_or(0, wire);
+
             if queued.replaces_flag && standing.is_easing(loan, queued.severity.0, applied) {
                 queued.turn = Turn::Easing;
             }
@@ -437,11 +475,11 @@ impl Plan {
             {
                 queued.class = Class::Change;
             }
+
             let rows = &mut self.input.rows;
-            if (queued.class, item.data.status) == (Class::Other, LoanStatus::Settled)
-                && rows.cause(item.row).is_none()
-                && !self.options.backfill
-            {
+            let repays_nothing =
+                queued.class == Class::Other && item.data.status == LoanStatus::Settled;
+            if repays_nothing && rows.cause(item.row).is_none() && !self.options.backfill {
                 let cause = if standing.has(loan) {
                     cause!(
                         FlaggedElsewhere,
@@ -452,12 +490,14 @@ impl Plan {
                 };
                 rows.set(item.row, RowOutcome::Applied, &cause);
             }
+
             *self.planned.of(queued.class) += u64::from(rows.fate(item.row) == RowOutcome::Applied);
         }
+
         self.queue.sort_unstable();
     }
 
-    /// Sets a row's fate from the outcome of its report.
+    /// Sets a row's outcome and cause from the node's answer to its report.
     pub(super) fn note(&mut self, id: ItemId, outcome: &v1::LoanOutcome) {
         let is_history = self.options.backfill || outcome.result() == LoanResult::Superseded;
         if code(outcome) == DiagnosticCode::LoanBeforeRestore && !is_history {
@@ -465,6 +505,7 @@ impl Plan {
         } else {
             self.withheld.remove(&id);
         }
+
         let why = &node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
         match outcome.result() {
             LoanResult::Refused | LoanResult::Unspecified => {
@@ -476,7 +517,6 @@ impl Plan {
                 );
             }
             LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
-
             LoanResult::Superseded
                 if !outcome.statements.is_empty()
                     || code(outcome) == DiagnosticCode::LoanHistoryWaits =>
@@ -497,6 +537,7 @@ impl Plan {
     }
 }
 
+/// The code of the node's explanation of an outcome; the default if it gave none.
 pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
     outcome
         .why_diagnostic
@@ -505,7 +546,8 @@ pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
         .unwrap_or_default()
 }
 
-/// Whether the report is stored, and has to be sent again for its history flag.
+/// Whether the report is stored, but its history flag has to wait for the quota or the daily
+/// limit. The import then sends the report again later.
 pub(super) fn history_waits(outcome: &v1::LoanOutcome) -> bool {
     (outcome.result(), code(outcome)) == (LoanResult::NotInEffect, DiagnosticCode::LoanHistoryWaits)
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::Options;
 use crate::status::DAY;
 
-/// An import leaves one part in this many free, for urgent flags.
+/// An import leaves `1 / PARTS` of the quota free, for urgent flags.
 const PARTS: u64 = 5;
 const HOURS_PER_DAY: u64 = 24;
 
@@ -25,7 +25,7 @@ pub struct Quota {
     pub is_backfill: bool,
 }
 
-/// The flags per hour with which importing a list of this many overdue loans takes a day.
+/// The hourly quota that is needed to import this many overdue loans in one day.
 pub const fn hourly_quota(loans: u64) -> u64 {
     loans
         .div_ceil(HOURS_PER_DAY)
@@ -46,7 +46,7 @@ impl Quota {
         }
     }
 
-    /// The most flags in a window up to which an import sends.
+    /// The import's share of the quota: it stops sending when a window has this many flags.
     pub fn share(self) -> u64 {
         let free = if self.is_backfill {
             self.flags / 2
@@ -56,7 +56,7 @@ impl Quota {
         (self.flags - free).max(1)
     }
 
-    /// The flags per hour with which this import takes a day, if it has this many overdue loans.
+    /// The hourly quota that this import needs to send this many overdue loans in one day.
     pub(super) const fn hourly_for(self, loans: u64) -> u64 {
         if self.is_backfill {
             loans.div_ceil(HOURS_PER_DAY) * 2

@@ -1,4 +1,4 @@
-//! What the rows of a list of loans mean.
+//! Turns each row of a list of loans into a loan state, or into the cause of its refusal.
 
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Cause, CauseKind, cause};
@@ -31,7 +31,7 @@ const FUTURE_GRANT: Cause = Cause::of_field(
 );
 pub(super) const MONTH: Span = Span::from_days(31);
 
-/// What a row says.
+/// The loan state in a row. Its strings, such as the loan number, are in the item's [`Text`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Loan {
     pub status: LoanStatus,
@@ -40,25 +40,26 @@ pub(super) struct Loan {
     pub applied_measure: Option<Measure>,
     /// Set if the activity is to be recorded.
     pub granted_at: Option<Time>,
-    /// The grant date, even if the activity is not recorded.
+    /// The loan date, even if the activity is not recorded.
     pub stated_grant: Option<Time>,
     pub amounts: Amounts,
-    /// Whether the buyer in its text is sent.
+    /// Whether [`Text::buyer`] is sent.
     pub has_buyer: bool,
-    /// Whether the application in its text is sent.
+    /// Whether [`Text::application`] is sent.
     pub has_application: bool,
 }
 
+/// Reads the rows, and collects the facts for the checks that need the whole file.
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
-    /// Whether the days overdue of loans that have ended are left out.
+    /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
     pub has_days_of_running_loans: bool,
     pub fillers: Fillers,
     pub negatives: NegativeAmounts,
     pub unread: UnreadColumns,
     /// How many rows have amounts that may not be in yuan.
     pub doubted_units: usize,
-    /// The titles of amounts that do not count against a row's status.
+    /// The titles of the columns that are [`Fillers`]. They are not checked against a row's status.
     pub omitted: Vec<Title>,
 }
 
@@ -102,10 +103,12 @@ impl Reader for LoanReader<'_> {
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
         self.fillers.add(row);
+
         let key = number(row)?;
         let as_of = self.options.as_of;
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
+
         let grant = row.date(Field::GrantedAt);
         let unread_grant = match &grant {
             Ok(date) => date
@@ -114,6 +117,7 @@ impl Reader for LoanReader<'_> {
             Err(_) => Some(UNREAD_GRANT),
         };
         let granted_at = grant.as_ref().ok().copied().flatten();
+
         if status.is_some() {
             row.omit(|it| self.omitted.contains(it.title()));
         }
@@ -121,6 +125,7 @@ impl Reader for LoanReader<'_> {
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
+
         let stated_grant = granted_at
             .map(|it| it.0)
             .filter(|at| *at <= self.end_of_day())
@@ -136,6 +141,7 @@ impl Reader for LoanReader<'_> {
             }
             _ => None,
         };
+
         let usage = if is_in_arrears {
             IdentifierUse::Record
         } else {
@@ -151,6 +157,7 @@ impl Reader for LoanReader<'_> {
         }
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
+
         row.omit(|it| self.omitted.contains(it.title()));
         let amounts = self.amounts(row, status, &mut warnings);
         let buyer = buyer(row, status);
@@ -158,12 +165,14 @@ impl Reader for LoanReader<'_> {
         let application = application.unwrap_or_default();
         let has_buyer = !buyer.is_empty();
         let has_application = !application.is_empty();
+
         let note = if is_in_arrears {
             row.value(Field::Notice)?.unwrap_or_default()
         } else {
             warnings.extend(unreadable_extras(row, status));
             row.value(Field::Notice).ok().flatten().unwrap_or_default()
         };
+
         let text = Text {
             key,
             note,
@@ -194,7 +203,7 @@ impl LoanReader<'_> {
         self.options.as_of.plus(DAY).just_before()
     }
 
-    /// A row's amounts. Adds a warning for each that is changed or left out.
+    /// Reads a row's amounts. Adds a warning for each that is changed or left out.
     fn amounts(
         &mut self,
         row: &Fields<'_>,
@@ -202,7 +211,9 @@ impl LoanReader<'_> {
         warnings: &mut Vec<Cause>,
     ) -> Amounts {
         let (amounts, doubt) = Amounts::of(row, status);
+
         if matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff) {
+            // A doubtful unit concerns the balance too, so the balance needs no warning of its own.
             let covers_both = doubt
                 .as_ref()
                 .is_some_and(|it| it.kind() == CauseKind::DoubtfulUnit);
@@ -215,21 +226,26 @@ impl LoanReader<'_> {
                 return amounts;
             }
         }
+
         if amounts.balance.is_none() {
             warnings.extend(why_left_out(row, Field::Balance));
         }
         amounts
     }
 
-    /// Compares the import's date with the columns that date the row. Gives a warning if the column may
-    /// mean another day, such as that of the export.
+    /// Refuses a row whose own date is too far from `as_of`. It only warns with `trust_as_of`, or
+    /// if the column may hold another day, such as that of the export. The column `as_of` must
+    /// always fit.
     fn check_date(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let Options {
             as_of, trust_as_of, ..
         } = *self.options;
-        let is_away =
+        let is_too_far =
             |first: Time, last: Time, slack| last.plus(slack) < as_of || as_of.plus(slack) < first;
-        if let Some((_, cell)) = row.date(Field::AsOf)?.filter(|it| is_away(it.0, it.0, DAY)) {
+
+        if let Some((date, cell)) = row.date(Field::AsOf)?
+            && is_too_far(date, date, DAY)
+        {
             let cause = cause!(
                 OtherDate,
                 "{cell}: the row is dated more than a day away from the date of this import"
@@ -237,6 +253,7 @@ impl LoanReader<'_> {
             return Err(cause.quoting(cell.title()));
         }
         row.check_readable(|it| matches!(it, Field::ListDay | Field::ListMonth))?;
+
         let mut warning = None;
         for cell in [Field::ListDay, Field::ListMonth, Field::ReportDate]
             .into_iter()
@@ -251,7 +268,8 @@ impl LoanReader<'_> {
                 Field::ListMonth => (first.plus(MONTH), MONTH, "more than a month away"),
                 _ => (last, MONTH, "more than a month away"),
             };
-            if is_away(first, last, slack) {
+
+            if is_too_far(first, last, slack) {
                 let kind = if slack == DAY {
                     CauseKind::OtherDate
                 } else {
@@ -272,7 +290,7 @@ impl LoanReader<'_> {
         Ok(warning)
     }
 
-    /// The status and the days overdue that all cells agree on, and a warning.
+    /// The status and the days overdue on which all of the row's cells agree, and any warning.
     fn state<'a>(
         &mut self,
         id: RowId,
@@ -288,6 +306,7 @@ impl LoanReader<'_> {
             Err(_) if is_settled && row.is_confirmed => None,
             date => date?,
         };
+
         // A mistyped loan date must not count against a repayment.
         let is_mistyped = closed_at.is_some() && granted_at.is_some_and(|it| it.0 > until);
         let ending = Ending {
@@ -300,16 +319,19 @@ impl LoanReader<'_> {
             closed_at,
         };
         let ended = ending.status(until)?;
-        match ended.filter(|_| self.has_days_of_running_loans) {
-            None | Some((Status::Running | Status::Current | Status::Overdue, _)) => {}
-            Some(_) => {
-                row.omit(Cell::counts_days);
-                row.omit_damaged(Field::Days);
-                row.omit_damaged(Field::OtherDays);
-            }
+
+        let has_ended = !matches!(
+            ended,
+            None | Some((Status::Running | Status::Current | Status::Overdue, _))
+        );
+        if self.has_days_of_running_loans && has_ended {
+            row.omit(Cell::counts_days);
+            row.omit_damaged(Field::Days);
+            row.omit_damaged(Field::OtherDays);
         }
         let days = days_overdue(row, status, ended.map(|it| it.0), self.options.as_of)?;
         let (status, basis) = reported(&ended, &days)?;
+
         if ended.is_none() {
             check_name(row, status, basis)?;
         }
@@ -319,6 +341,7 @@ impl LoanReader<'_> {
             ended.as_ref().map(|it| it.0)
         };
         row.check_end(meaning, basis)?;
+
         let Options { as_of, .. } = *self.options;
         let claim = Claim {
             status,
@@ -331,16 +354,19 @@ impl LoanReader<'_> {
             .check(row)
             .inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
         let warning = warning.or(claim.check_signs(row)?);
+
         self.unread.count(id, row, status);
         self.negatives.add(id, row, status);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 
+    /// The measure applied to a loan in arrears: that of its row, or else that of the options.
     fn measure(&self, row: &Fields<'_>) -> Result<Measure, Unusable> {
         let cell = row.get(Field::Measure)?;
         if let Some(measure) = cell.and_then(|it| it.reading.measure) {
             return Ok(measure);
         }
+
         match (cell.map(|it| it.text), self.options.applied_measure) {
             (Some(text), _) => Err(cause!(
                 BadMeasure,
@@ -359,7 +385,8 @@ impl LoanReader<'_> {
     }
 }
 
-/// Checks a state that rests on the days overdue alone against the name of the list.
+/// Refuses a status that follows from the days overdue alone, if the name or a caption of the list
+/// contradicts it: a current loan among written-off ones, or an overdue loan among repaid ones.
 fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), Cause> {
     let (subject, why) = if status == LoanStatus::Current {
         (
@@ -377,6 +404,7 @@ fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(
         .map_or(Ok(()), |name| Err(contradiction(days, name, why)))
 }
 
+/// The loan number, or else the contract number.
 fn number(row: &Fields<'_>) -> Result<String, Cause> {
     match row.value(Field::Loan)? {
         Some(number) => Ok(number),
@@ -386,7 +414,8 @@ fn number(row: &Fields<'_>) -> Result<String, Cause> {
     }
 }
 
-/// The status to report, and the cell that it rests on. An empty row never stands for a repayment.
+/// The status to report, and the cell from which it follows. A row with neither a status nor days
+/// overdue is refused, so that empty cells never count as a repayment.
 fn reported<'r, 'a>(
     status: &'r Stated<'a, Status>,
     days: &'r Stated<'a, u16>,

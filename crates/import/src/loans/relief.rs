@@ -1,5 +1,5 @@
-//! Which fields a row without arrears needs. Refusing such a row leaves its borrower flagged, so an
-//! unusable value refuses it only if that value could have shown a debt.
+//! Which fields must be readable in a row without arrears. Refusing such a row leaves its borrower
+//! flagged, so an unusable value refuses it only if that value could have shown a debt.
 
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
@@ -7,7 +7,7 @@ use interlock_wire::v1::LoanStatus;
 use crate::field::Field;
 use crate::mapping::Fields;
 
-/// Whether a field must be readable in a row with this status, which is not one of arrears.
+/// Whether a field must be readable in a row with this status, which is not overdue or written off.
 pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> bool {
     let is_current = status == LoanStatus::Current;
     let is_settled = status == LoanStatus::Settled;
@@ -32,7 +32,8 @@ pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> b
     }
 }
 
-/// A warning for each unreadable field that is not needed. The loan date and the balance have their own.
+/// A warning for each unreadable field that is not needed, except for the loan date and the
+/// balance, which have their own warnings.
 pub(super) fn unreadable_extras(row: &Fields<'_>, status: LoanStatus) -> Vec<Cause> {
     let is_extra =
         |it| !matches!(it, Field::GrantedAt | Field::Balance) && !is_needed(it, status, row);

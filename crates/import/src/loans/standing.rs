@@ -1,4 +1,4 @@
-//! The member's unpaid OVERDUE flags: what a list renews, and what it leaves out.
+//! The member's unpaid OVERDUE flags, which show what a list renews and which loans it lacks.
 
 use std::collections::BTreeMap;
 
@@ -30,6 +30,7 @@ impl StandingFlags {
             limit: 1_000,
             ..Default::default()
         };
+
         let mut pages = node.pages(request);
         let mut flags = BTreeMap::new();
         while let Some(page) = pages.next().await? {
@@ -38,11 +39,10 @@ impl StandingFlags {
                 break;
             }
             for flag in page.flags {
-                if flag.reason() == v1::Reason::Overdue
+                let is_unpaid_overdue = flag.reason() == v1::Reason::Overdue
                     && flag.standing() != v1::Standing::Echo
-                    && flag.cured >= UNCURED_PERCENT
-                    && !flag.case_ref.is_empty()
-                {
+                    && flag.cured >= UNCURED_PERCENT;
+                if is_unpaid_overdue && !flag.case_ref.is_empty() {
                     let v1::FlagAccount {
                         severity,
                         applied_measure,
@@ -94,19 +94,22 @@ impl StandingFlags {
             .into_iter()
             .filter(|(loan, flag)| flag.observed_at < Some(before) && !is_listed(loan));
         let absent: Vec<String> = absent.map(|(loan, _)| loan).collect();
+
         let mut missing = Vec::new();
         for batch in absent.chunks(MAX_BATCH) {
-            // A sold loan keeps its flag, and is rightly absent. A flag may also cover later reports.
+            // A sold loan may keep its flag, but is rightly absent from the list. And an old flag may
+            // cover later reports, so the date of the stored report decides.
             let stored = node
                 .call(&v1::GetLoansRequest {
                     loans: batch.to_vec(),
                 })
                 .await?
                 .loans;
-            let is_accounted_for = |it: &&v1::Loan| {
-                it.status() == v1::LoanStatus::Sold
-                    || (it.days_overdue > 0 || it.status() == v1::LoanStatus::WrittenOff)
-                        && it.as_of.and_then(|at| time(&at).ok()) >= Some(before)
+            let is_accounted_for = |loan: &&v1::Loan| {
+                let is_in_arrears =
+                    loan.days_overdue > 0 || loan.status() == v1::LoanStatus::WrittenOff;
+                loan.status() == v1::LoanStatus::Sold
+                    || (is_in_arrears && loan.as_of.and_then(|at| time(&at).ok()) >= Some(before))
             };
             let known: Vec<_> = stored.iter().filter(is_accounted_for).collect();
             missing.extend(
@@ -127,12 +130,14 @@ impl Plan {
         if !self.input.map().is_confirmed() {
             return Ok(());
         }
+
         let mut ids: Vec<_> = self.queue.iter().map(|it| it.id).collect();
         ids.retain(|id| {
             self.input
                 .rows
                 .is(self.items.get(*id).row, CauseKind::NoMatch)
         });
+
         for batch in ids.chunks(MAX_BATCH) {
             let loans = batch
                 .iter()

@@ -1,7 +1,8 @@
-//! Checks a loan's state against the lesser signs of a debt, and against the columns that are not read.
+//! Checks a loan's state against weaker signs of a debt, and against the columns that are not read.
 //!
-//! No vocabulary is complete. A column whose title is not understood is judged by its numbers
-//! instead: if they follow the arrears in nearly all rows, the exceptions get a warning.
+//! No list of known titles is complete, so a column with an unknown title is judged by its numbers.
+//! If it is above zero almost only for overdue loans, the current loans that are exceptions get a
+//! warning.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields, Title};
 use crate::rows::RowId;
 
-/// For so long after a due date, lenders may still count 0 days overdue.
+/// For this long after a due date, lenders may still count 0 days overdue.
 const GRACE: Span = Span::from_days(5);
 /// How many overdue rows, and how many current ones, must follow a pattern before it counts.
 const MIN_PATTERN_ROWS: usize = 5;
@@ -83,7 +84,8 @@ impl Column {
 }
 
 impl Claim<'_> {
-    /// Refuses a row that one of the lesser signs contradicts, or gives a warning.
+    /// Refuses a row that a weaker sign contradicts, such as a lawsuit or an unpaid due date. Warns
+    /// if a repayment may be that of one instalment.
     pub(super) fn check_signs(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         let stating = |fact| row.all(Field::Unread).find(|it| it.says(fact));
         match self.status {
@@ -95,15 +97,16 @@ impl Claim<'_> {
                 )?;
             }
             LoanStatus::Current => {
-                // Beside a status, the date may be that of earlier arrears.
-                let is_past = |it: &&Cell<'_>| {
-                    (self.rests_on_days() || it.is(Qualifier::Unpaid))
-                        && it.date().is_some_and(|at| at.plus(GRACE) < self.as_of)
+                // If the row states its status, the date may be that of earlier arrears.
+                let is_past = |cell: &&Cell<'_>| {
+                    (self.rests_on_days() || cell.is(Qualifier::Unpaid))
+                        && cell.date().is_some_and(|at| at.plus(GRACE) < self.as_of)
                 };
                 self.refuse(
                     row.all(Field::UnpaidSince).find(is_past),
                     "the loan is still in arrears",
                 )?;
+
                 self.refuse(
                     stating(Fact::Defaulted),
                     "the loan is not classified as performing",
@@ -114,12 +117,16 @@ impl Claim<'_> {
             LoanStatus::Settled => {
                 let sum = row.all(Field::Remaining).find(|it| it.is_positive());
                 self.refuse(sum, "a repaid loan has no balance")?;
-                let instalment = row
-                    .all(Field::Instalment)
-                    .find(|_| !self.basis.is(Qualifier::OfLoan));
-                return Ok(instalment.map(Cell::title).map(|title| {
-                    cause!(OneInstalment, "the row may be about one instalment, but the whole loan is reported as repaid").under(title)
-                }));
+
+                if !self.basis.is(Qualifier::OfLoan)
+                    && let Some(instalment) = row.all(Field::Instalment).next()
+                {
+                    let warning = cause!(
+                        OneInstalment,
+                        "the row may be about one instalment, but the whole loan is reported as repaid"
+                    );
+                    return Ok(Some(warning.under(instalment.title())));
+                }
             }
             _ => {}
         }

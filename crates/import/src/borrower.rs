@@ -40,6 +40,7 @@ pub(crate) fn identifiers(
             .as_ref()
             .is_ok_and(|value| is_valid(cell.id_type, value))
     };
+
     let may_choose = usage == IdentifierUse::Relief && cells.len() > 1;
     let preferred = cells.iter().min_by_key(|cell| {
         (
@@ -49,6 +50,7 @@ pub(crate) fn identifiers(
     });
     let are_others_optional = cells.len() > 1
         && preferred.is_some_and(|it| (may_choose || it.id_type.is_document()) && is_valid(it));
+
     let mut identifiers = Vec::new();
     let mut warnings = Vec::new();
     if let Some(IdentifierCell {
@@ -60,6 +62,7 @@ pub(crate) fn identifiers(
         let written = clean(row.cells().nth(*place).unwrap_or_default());
         warnings.extend(check_country(row, &plain_number(written.into_owned()))?);
     }
+
     for cell in cells {
         if are_others_optional && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
@@ -117,6 +120,7 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
     let Ok(read) = read_in(row.country) else {
         return Ok(None);
     };
+
     let is_other = |it: &Country| it.has_mobile(phone) && read_in(*it).is_ok_and(|it| it != read);
     for country in Country::with_schemes().filter(is_other) {
         let is_id_number = |cell: &str| {
@@ -135,6 +139,7 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
             };
             is_evidence && normalise_in(country, IdType::IdNumber, &text, NEWEST_RULES).is_ok()
         };
+
         if row.spare_cells().any(is_id_number) {
             return Err(cause!(
                 ForeignPhone,
@@ -144,15 +149,15 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
             .in_field("phone"));
         }
     }
-    Ok(
-        (row.country == Country::CHINA && may_be_foreign_mobile(phone)).then(|| {
-            cause!(
+
+    let may_be_foreign = row.country == Country::CHINA && may_be_foreign_mobile(phone);
+    Ok(may_be_foreign.then(|| {
+        cause!(
             ForeignPhone,
             "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
         )
         .in_field("phone")
-        }),
-    )
+    }))
 }
 
 /// Whether an identity number that only its length validates looks like another column's value.

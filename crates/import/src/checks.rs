@@ -16,18 +16,21 @@ impl<'a> Fields<'a> {
     /// Skips or refuses a row that is not the borrower's.
     pub(crate) fn check_role(&self) -> Result<(), Unusable> {
         self.get(Field::Role)?;
+
         let is_borrower = |field| {
             self.all(field)
                 .any(|it| it.reading.role == Some(Role::Borrower))
         };
-        let relationship = self
-            .all(Field::Relationship)
-            .next()
-            .filter(|_| !is_borrower(Field::Role));
+        let relationship = if is_borrower(Field::Role) {
+            None
+        } else {
+            self.all(Field::Relationship).next()
+        };
         let skipped = |cell: &Cell<'_>| {
             let cause = cause!(OtherRole, "{cell}: the row is not about the borrower");
             Unusable::Skipped(cause.quoting(cell.title()))
         };
+
         for cell in self.all(Field::Role).chain(relationship) {
             let cause = match cell.reading.role {
                 Some(Role::Borrower | Role::Unstated) => continue,
@@ -45,6 +48,7 @@ impl<'a> Fields<'a> {
             };
             return Err(cause.quoting(cell.title()).into());
         }
+
         match self.all(Field::OthersList).next() {
             Some(name) if !is_borrower(Field::Role) && !is_borrower(Field::Relationship) => {
                 Err(skipped(name))
@@ -62,6 +66,7 @@ impl<'a> Fields<'a> {
         if matches!(status, Some((Status::Skip | Status::ReportedInError, _))) {
             return Ok(status);
         }
+
         // A loan may be written off and then sold, so the order matters.
         for (field, event) in [
             (Field::Settled, Status::Settled),
@@ -128,6 +133,7 @@ impl<'a> Fields<'a> {
         {
             return Err(contradiction(basis, cell, "the loan was not paid out"));
         }
+
         let is_settled = status == Some(Status::Settled);
         let denial = self
             .all(Field::Settled)
@@ -146,6 +152,7 @@ impl<'a> Fields<'a> {
                 }
                 Some(Status::Current) | None => false,
             });
+
         denial.or(other).map_or(Ok(()), |cell| {
             Err(contradiction(
                 basis,

@@ -293,6 +293,7 @@ pub(crate) fn look_up_phrases(codes: &Codes, remark: &str) -> Option<CellReading
                     && text[at + phrase.len()..].starts_with(is_letter)))
         })
     };
+
     // A longer word for a debt may be inflected, whereas a prefix may deny a repayment.
     let is_found = |(phrase, code): &(String, &str)| {
         if phrase.len() > 4 && *code != Status::Settled.name() {
@@ -301,11 +302,13 @@ pub(crate) fn look_up_phrases(codes: &Codes, remark: &str) -> Option<CellReading
             has(&remark, phrase)
         }
     };
+
     let found: Vec<_> = codes
         .iter()
         .map(|it| (it.0.to_lowercase(), it.1.code))
         .filter(is_found)
         .collect();
+
     let whole = found.iter().filter(|it| {
         !found
             .iter()

@@ -51,6 +51,7 @@ pub(crate) fn pick<T>(
     };
     let coded = &rows.with_new_code[..rows.with_new_code.len().min(MAX_CODES)];
     let mut examples = Vec::new();
+
     let mut reasons = Vec::new();
     for row in (0..u32::MAX).take_while(|it| rows.line(*it).is_some()) {
         // The rest of a cause quotes the row's cells.
@@ -69,12 +70,18 @@ pub(crate) fn pick<T>(
             examples.push(of_row(row));
         }
     }
+
     for id in items.ids() {
         let item = items.get(id);
         let (state, effect) = state_and_effect(id);
         let fate = rows.fate(item.row);
         let state = Some(state);
-        let effect = effect.filter(|_| fate == RowOutcome::Applied);
+        let effect = if fate == RowOutcome::Applied {
+            effect
+        } else {
+            None
+        };
+
         let is_new = examples
             .iter()
             .all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));
@@ -94,6 +101,7 @@ pub(crate) fn pick<T>(
             examples.push(example);
         }
     }
+
     examples.sort_by_key(|it| it.line);
     examples
 }
@@ -107,6 +115,7 @@ impl fmt::Display for Example {
         } = self;
         let key = self.key.as_deref().unwrap_or_default();
         let cause = self.cause.as_deref().unwrap_or_default();
+
         match (self.fate, self.state.unwrap_or_default()) {
             (RowOutcome::Refused, _) => return write!(f, "Line {line} is refused: {cause}."),
             (RowOutcome::Skipped, _) => return write!(f, "Line {line} is skipped: {cause}."),
@@ -121,12 +130,14 @@ impl fmt::Display for Example {
                 state.to_lowercase().replace('_', " ")
             ),
         }?;
+
         if self.state == Some("CURRENT") || (*days > 0 && self.state != Some("OVERDUE")) {
             write!(f, " (days overdue: {days})")?;
         }
         if let Some(amount) = &self.overdue_amount {
             write!(f, " with {amount} in arrears")?;
         }
+
         f.write_str(match self.effect {
             Some("FLAGGED") => ", and its borrower is flagged.",
             Some("RENEWED") => ", and its flag is renewed.",

@@ -100,6 +100,7 @@ impl<T> Items<T> {
             put(&mut bytes, packed.as_deref().unwrap_or(value.as_bytes()))?;
         }
         bytes.push(END);
+
         if self
             .chunks
             .last()
@@ -111,6 +112,7 @@ impl<T> Items<T> {
         let start = u32::try_from(last * CHUNK_BYTES + self.chunks[last].len())
             .map_err(|_| cause!(TooLarge, "the file has more than 4 GiB of values: split it"))?;
         self.chunks[last].extend(bytes);
+
         self.all.push(Item {
             row,
             data,
@@ -248,7 +250,7 @@ pub(crate) fn subjects(identifiers: Vec<Identifier>) -> impl Iterator<Item = v1:
 fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), Cause> {
     let length = u16::try_from(field.len())
         .ok()
-        .filter(|_| field.len() <= MAX_FIELD_BYTES);
+        .filter(|length| usize::from(*length) <= MAX_FIELD_BYTES);
     let length =
         length.ok_or_else(|| cause!(TooLong, "a cell of {} bytes is too long", field.len()))?;
     bytes.extend(length.to_le_bytes());

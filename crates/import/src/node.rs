@@ -87,11 +87,11 @@ pub(crate) fn refused_cell(
     let Some((_, below)) = field.split_once("].") else {
         return cause(what.to_owned());
     };
-    cause(match cell(below).filter(|_| !is_sensitive) {
-        Some(value) => format!("{below}: {what}, got {value:?}"),
+    cause(match cell(below) {
+        Some(value) if !is_sensitive => format!("{below}: {what}, got {value:?}"),
         // Of an identifier the reason says which kind it is.
-        None if below.contains(['.', '[']) => what.to_owned(),
-        None => format!("{below}: {what}"),
+        _ if below.contains(['.', '[']) => what.to_owned(),
+        _ => format!("{below}: {what}"),
     })
 }
 

@@ -150,10 +150,10 @@ impl Notation {
 
     /// A number with a decimal point and without groups. One that fits only the other mark is read too.
     pub(crate) fn number<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        let mark = self
-            .decimal_mark
-            .filter(|_| !text.bytes().all(|it| it.is_ascii_digit()));
-        let plain = mark.and_then(|mark| {
+        if text.bytes().all(|it| it.is_ascii_digit()) {
+            return text.into();
+        }
+        let plain = self.decimal_mark.and_then(|mark| {
             [mark, '.', ',']
                 .into_iter()
                 .find_map(|it| with_point(text, it))
@@ -177,6 +177,7 @@ impl<'a> Symbol<'a> {
         if (before.is_empty() && after.is_empty()) || is_fraction || bucket(text).is_some() {
             return None;
         }
+
         let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
         let key = TermKind::Symbol.key(&format!("{prefix}{suffix}"));
         let digits = &text[start..end];
@@ -194,6 +195,7 @@ impl<'a> Symbol<'a> {
             && digits
                 .bytes()
                 .all(|it| it.is_ascii_digit() || b".,' ".contains(&it));
+
         is_symbol.then(|| Self {
             key,
             is_currency: suffix.chars().all(is_currency_sign),
@@ -378,9 +380,10 @@ impl NotationSamples {
 
     /// A cell that does not fit the notation with this index, unless another cell needs that one.
     pub(crate) fn misfit(&self, index: usize) -> Option<&Sample> {
-        self.only[1 - index]
-            .as_ref()
-            .filter(|_| self.only[index].is_none())
+        if self.only[index].is_some() {
+            return None;
+        }
+        self.only[1 - index].as_ref()
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = &Sample> {
@@ -428,7 +431,8 @@ pub(crate) fn band_start(text: &str) -> Option<u16> {
             .filter(|it| (1..10_000).contains(it))
     };
     match band.split_once(['-', '~']) {
-        Some((first, last)) => days(first).filter(|_| days(last).is_some_and(is_month_end)),
+        Some((first, last)) if days(last).is_some_and(is_month_end) => days(first),
+        Some(_) => None,
         None => days(
             band.strip_suffix('+')
                 .or_else(|| band.strip_suffix("天以上"))?,

@@ -58,6 +58,7 @@ pub(crate) async fn send_together<B: Copy, T, F: Future<Output = Result<T, Error
         });
     }
     let results: Vec<_> = stream::iter(calls).buffered(MAX_IN_FLIGHT).collect().await;
+
     let mut answers = Vec::new();
     let mut failure = None;
     for (result, batch) in results.into_iter().zip(batches) {

@@ -42,6 +42,7 @@ impl Input {
             csv.write_record(cells.iter().map(|cell| as_text(cell).into_owned()))
                 .map_err(io::Error::from)
         };
+
         // Sheets may order their columns differently.
         let mut titles = Vec::new();
         let places: Vec<_> = self
@@ -65,6 +66,7 @@ impl Input {
             write(&upper)?;
         }
         write(&lower)?;
+
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
         let mut table = self.source.open(self.kind, &columns, self.map())?;
@@ -85,6 +87,7 @@ impl Input {
             if self.rows.line(id) != Some(row.line) {
                 return Err(changed());
             }
+
             if self.rows.fate(id) == RowOutcome::Refused {
                 let header = self.headers.iter().position(|it| it == row.titles());
                 // A sheet without a header most likely continues the first one.
@@ -92,6 +95,7 @@ impl Input {
                     own if own.is_empty() => places.iter().find(|it| !it.is_empty()).unwrap_or(own),
                     own => own,
                 };
+
                 let line = row.sheet.map_or_else(String::new, |it| format!("{it}!"))
                     + &row.line.to_string();
                 let mut cells = vec![""; titles.len()];

@@ -106,8 +106,13 @@ impl Rows {
         let mut warnings = warnings.into_iter().peekable();
         for (row, Entry { line, cause, fate }) in (0..).zip(self.entries.iter().copied()) {
             let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
-            let own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
-            for number in own.filter(|_| is_used).map(|it| it.1).chain([cause]) {
+            let mut own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
+            if !is_used {
+                // Skip this row's warnings, so that those of later rows are reached.
+                own.by_ref().for_each(drop);
+            }
+
+            for number in own.map(|it| it.1).chain([cause]) {
                 let Some((cause, class)) = self.stored(number) else {
                     continue;
                 };
@@ -151,7 +156,8 @@ impl Rows {
     pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &Cause) {
         let cause = self.number(cause);
         let entry = &mut self.entries[row as usize];
-        (entry.fate, entry.cause) = (fate, cause);
+        entry.fate = fate;
+        entry.cause = cause;
     }
 
     /// Adds a warning about a row.
@@ -231,9 +237,9 @@ impl Rows {
         let count = rows.len();
         let lines = rows.take(MAX_NAMED).map(|row| {
             let line = self.entries[row as usize].line;
-            match self.sheet(row).filter(|_| self.sheets.len() > 1) {
-                Some(sheet) => format!("{sheet}!{line}"),
-                None => line.to_string(),
+            match self.sheet(row) {
+                Some(sheet) if self.sheets.len() > 1 => format!("{sheet}!{line}"),
+                _ => line.to_string(),
             }
         });
         let lines = lines.collect::<Vec<_>>().join(", ");

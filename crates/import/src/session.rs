@@ -234,6 +234,7 @@ impl Input {
             warnings: self.effect_warnings.clone(),
             map_confirmed: self.guesses().is_none(),
         };
+
         let Some(import) = if_supported(node.call(&request).await)? else {
             return Ok(());
         };
@@ -247,6 +248,7 @@ impl Input {
                 }
             });
         }
+
         self.session = Some(Session {
             id: import.id,
             is_approved: import.approval != 0,

@@ -38,6 +38,7 @@ impl Plan {
                 .start(node, self.item_tree(), plan, self.measures.as_ref())
                 .await?;
         }
+
         self.changes = Changes {
             too_old: self.changes.too_old,
             known: self.repeats,
@@ -50,12 +51,14 @@ impl Plan {
             RowOutcome::Unchanged | RowOutcome::Skipped => self.end(*id).is_none(),
             RowOutcome::Refused => false,
         });
+
         let step = |id: &ItemId| (self.end(*id), self.fate(*id) == RowOutcome::Applied);
         selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
         let steps: Vec<_> = selected
             .chunk_by(|a, b| step(a) == step(b))
             .map(|ids| (step(&ids[0]), ids))
             .collect();
+
         let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
         for ((end, is_new), ids) in steps {
             let size = if end.is_none() && is_new {
@@ -70,6 +73,7 @@ impl Plan {
                 batches = self.record_together(node, &batches, &mut meter).await?;
                 batches.extend(last);
             }
+
             for batch in batches {
                 let mut pending = vec![batch];
                 while let Some(part) = pending.pop() {
@@ -81,6 +85,7 @@ impl Plan {
                 meter.advance(batch.len());
             }
         }
+
         self.input.close(node).await
     }
 
@@ -124,12 +129,14 @@ impl Plan {
         let mut unsent = Vec::new();
         let mut is_in_feed = true;
         let (first, rest) = batches.split_at(batches.len().min(1));
+
         for group in [first].into_iter().chain(rest.chunks(MAX_GROUP)) {
             // A counter would regroup concurrent batches, and an undo could no longer recognise them.
             if !is_in_feed {
                 unsent.extend(group);
                 continue;
             }
+
             let this = &*self;
             let answers = send_together(group, |batch| async move {
                 this.input.send(patient, this.record_request(batch)).await
@@ -142,13 +149,16 @@ impl Plan {
                     .copied()
                     .filter(|batch| answers.iter().all(|it| it.0 != *batch)),
             );
+
             for (batch, answer) in answers {
                 self.note_recorded(batch, answer)?;
                 meter.advance(batch.len());
             }
-            failure
-                .filter(|it| it.code() != Some(Code::InvalidArgument))
-                .map_or(Ok(()), Err)?;
+            if let Some(error) = failure
+                && error.code() != Some(Code::InvalidArgument)
+            {
+                return Err(error.into());
+            }
         }
         Ok(unsent)
     }
@@ -178,6 +188,7 @@ impl Plan {
             }
             return Ok(());
         }
+
         for (&id, outcome) in batch.iter().zip(one_each(answer.outcomes, batch.len())?) {
             match outcome.effect() {
                 StatementEffect::Refused => {

@@ -150,6 +150,7 @@ impl Plan {
         node: &Client,
     ) -> Result<Self, Error> {
         input.check_columns()?;
+
         let mut has_borrowers = true;
         if items.ids().any(|id| items.text(id).identifiers.len() > 1) {
             // Every node refuses this empty request, and the refusal shows whether it knows borrowers.
@@ -177,6 +178,7 @@ impl Plan {
                 _ => {}
             }
         }
+
         let changes = Changes::default();
         let measures = Some(Measures::default());
         Ok(Self {
@@ -251,6 +253,7 @@ impl Plan {
             selected,
             ..
         } = self;
+
         for group in items.groups() {
             let mut seen = BTreeSet::new();
             for &id in group {
@@ -258,6 +261,7 @@ impl Plan {
                 if rows.fate(item.row) != RowOutcome::Applied {
                     continue;
                 }
+
                 if group.len() > 1 {
                     let kind = item.data.kind.number();
                     if !seen.insert((kind, items.text(id).borrower())) {

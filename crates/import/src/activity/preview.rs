@@ -29,6 +29,7 @@ impl Plan {
     ) -> Result<(), Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
         self.changes.known = self.repeats;
+
         let mut batches = self
             .items
             .batches_by_borrower(self.selected.iter().copied());
@@ -36,6 +37,7 @@ impl Plan {
             batch.sort_by_key(|id| self.end(*id).is_some());
         }
         let batches: Vec<_> = batches.iter().map(Vec::as_slice).collect();
+
         let patient = &node.with_timeout(batch_timeout(node.timeout(), self.selected.len()));
         for group in batches.chunks(MAX_GROUP) {
             let (answers, failure) = send_together(group, |batch| self.ask(patient, batch)).await;
@@ -51,6 +53,7 @@ impl Plan {
                 self.input.warnings.push(NO_PREVIEW);
                 return Ok(());
             }
+
             for (batch, answer) in answers {
                 self.add_preview(batch, answer);
                 meter.advance(batch.len());
@@ -73,7 +76,9 @@ impl Plan {
         if self.selected.len() == before {
             return Ok(());
         }
-        (self.changes.recorded, self.changes.closed) = (0, 0);
+
+        self.changes.recorded = 0;
+        self.changes.closed = 0;
         self.measures = Some(Measures::default());
         self.input.effect_warnings.clear();
         self.preview(node, progress).await
@@ -107,7 +112,10 @@ impl Plan {
             measures_hidden,
             effect,
         } = answer;
-        self.measures.take_if(|_| measures_hidden);
+        if measures_hidden {
+            self.measures = None;
+        }
+
         let moved = batch
             .iter()
             .zip(&previews)
@@ -175,6 +183,7 @@ impl Plan {
         {
             return Ok(());
         }
+
         let mut pages = node.pages(v1::ListActivityRequest::default());
         while let Some(page) = pages.next().await? {
             let mut matches = Vec::new();
@@ -186,6 +195,7 @@ impl Plan {
                 // One warning is enough where many borrowers share a number.
                 matches.extend(same.copied().next().map(|id| (id, case)));
             }
+
             for batch in matches.chunks(MAX_BATCH) {
                 let close = batch.iter().map(|(_, case)| case.clone()).collect();
                 let answer = node
@@ -194,6 +204,7 @@ impl Plan {
                         ..Default::default()
                     })
                     .await?;
+
                 for ((id, case), preview) in batch.iter().zip(answer.previews) {
                     if preview.state() == ActivityState::Open
                         && let Some(v1::Subject {

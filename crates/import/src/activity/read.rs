@@ -48,6 +48,7 @@ impl Reader for ActivityReader {
         };
         let granted_at = row.date(date)?;
         let closed_at = row.closed_at()?;
+
         // An application counts whatever became of it.
         let status = match kind {
             ActivityKind::Applied => None,
@@ -59,12 +60,14 @@ impl Reader for ActivityReader {
             closed_at,
         };
         let status = ending.status(self.now)?;
+
         if kind == ActivityKind::Granted {
             let granted = ending.granted_at.as_ref().map(|it| &it.1);
             if let Some(basis) = status.as_ref().map(|it| &it.1).or(granted) {
                 row.check_end(status.as_ref().map(|it| it.0), basis)?;
             }
         }
+
         let end = match status.map(|it| it.0) {
             Some(Status::Skip) => return Err(Unusable::not_a_loan()),
             Some(Status::Settled) => Some(WithdrawCause::Repaid),
@@ -73,6 +76,7 @@ impl Reader for ActivityReader {
             Some(Status::Running | Status::Current | Status::Overdue | Status::WrittenOff)
             | None => None,
         };
+
         // Only one identifier is recorded, so a cell that is left out is no loss.
         let identifiers = recorded_under(row.identifiers(IdentifierUse::Record)?.0)?;
         let observed_at = granted_at.map_or(Time::MIN, |it| it.0);

@@ -50,6 +50,7 @@ impl Book {
         }
         let mut plan = Plan::new(self, node).await?;
         plan.select();
+
         if since.is_none() {
             let mut known = plan.input.earlier_imports(node).await?;
             known.sort_by_key(|it| !it.can_undo);
@@ -59,6 +60,7 @@ impl Book {
                 .or(known.first());
             plan.undoes = latest.map(|it| it.id);
         }
+
         plan.is_undo = true;
         if plan.skip_earlier_imports(node, since, progress).await? {
             let mut selected = std::mem::take(&mut plan.selected);
@@ -71,6 +73,7 @@ impl Book {
             );
             plan.input.warnings.push(warning);
         }
+
         plan.preview(node, progress).await?;
         Ok(plan)
     }
@@ -88,11 +91,15 @@ impl Plan {
         let mut records = BTreeMap::<Time, Recorded>::new();
         let mut open = Vec::new();
         let mut kept = Vec::new();
+
         for batch in self.selected.clone().chunks(MAX_BATCH) {
             let Some(answer) = if_supported(self.ask(node, batch).await)? else {
                 return Ok(false);
             };
-            self.measures.take_if(|_| answer.measures_hidden);
+            if answer.measures_hidden {
+                self.measures = None;
+            }
+
             for (&id, preview) in batch.iter().zip(answer.previews) {
                 let at = preview.recorded_at.and_then(|at| time(&at).ok());
                 if let Some(at) = at {
@@ -101,8 +108,10 @@ impl Plan {
                         first: id,
                         last: id,
                     });
-                    (record.count, record.last) = (record.count + 1, id);
+                    record.count += 1;
+                    record.last = id;
                 }
+
                 match preview.state() {
                     state if preview.kept && (state == ActivityState::Open || preview.history) => {
                         kept.push((id, at));
@@ -126,6 +135,7 @@ impl Plan {
             }
             meter.advance(batch.len());
         }
+
         if since.is_none() && self.undoes.is_none() {
             let imports = self
                 .input
@@ -137,6 +147,7 @@ impl Plan {
                 .collect();
             since = start_of_latest_import(&records, &starts);
         }
+
         open.retain(|(_, at)| *at < since);
         kept.append(&mut open);
         if let Some(earliest) = kept.iter().filter_map(|(_, at)| *at).min() {

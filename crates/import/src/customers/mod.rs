@@ -141,11 +141,13 @@ impl CustomerList {
         } = self;
         input.check_columns()?;
         input.check_confirmation(node).await?;
+
         let firsts = items.groups().map(|group| group[0]);
         let mut customers: Vec<_> = firsts
             .filter(|id| input.rows.fate(items.get(*id).row) != RowOutcome::Refused)
             .collect();
         customers.sort_unstable();
+
         let changes = Changes::default();
         let measures = Some(Measures::default());
         let mut plan = Plan {
@@ -165,6 +167,7 @@ impl CustomerList {
             is_correction,
             warned: BTreeSet::new(),
         };
+
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
         let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
@@ -185,6 +188,7 @@ impl CustomerList {
                     .map(|preview| (preview, leaves))
             });
             let (previews, failure) = previews.await;
+
             for (batch, (preview, leaves)) in previews {
                 plan.note_effect(&preview);
                 for id in preview
@@ -199,6 +203,7 @@ impl CustomerList {
                     plan.ordered.push(batch[0]..=batch[batch.len() - 1]);
                 }
                 plan.count(batch, answer);
+
                 let is_kept = |id: ItemId| {
                     plan.input.rows.fate(plan.items.get(id).row) != RowOutcome::Refused
                 };
@@ -210,6 +215,7 @@ impl CustomerList {
                 );
                 meter.advance(batch.len());
             }
+
             if let Some(error) = failure {
                 plan.give_up_measures(error)?;
                 // The node has no preview, so no batch is known to be independent.
@@ -218,6 +224,7 @@ impl CustomerList {
                 break;
             }
         }
+
         customers.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) != RowOutcome::Refused);
         plan.customers = customers;
         if let Others::Remove { at_most } = others {
@@ -285,6 +292,7 @@ impl Plan {
         let customers = std::mem::take(&mut self.customers);
         let removals = std::mem::take(&mut self.removals);
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
+
         // Unchanged customers are sent too: that completes registrations made by older versions.
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
         let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
@@ -294,6 +302,7 @@ impl Plan {
                 this.input.send(patient, this.request(batch)).await
             });
             let (answers, failure) = answers.await;
+
             for (batch, answer) in answers {
                 if answer.added + answer.changed == 0 {
                     for id in batch {
@@ -305,6 +314,7 @@ impl Plan {
             }
             failure.map_or(Ok(()), Err)?;
         }
+
         if !self.withholds(removals.len()) {
             for request in removal_requests(&removals) {
                 self.changes.removed += self.input.send(node, request).await?.removed;
@@ -356,6 +366,7 @@ impl Plan {
                     .filter(|it| self.items.find(it).is_empty() && !self.input.has_unread_row(it)),
             );
         }
+
         if self.withholds(missing.len()) {
             return Ok(());
         }
@@ -365,6 +376,7 @@ impl Plan {
                 known,
             });
         }
+
         for batch in missing.chunks(MAX_BATCH) {
             let request = v1::PreviewCustomersRequest {
                 remove: batch.to_vec(),
@@ -377,6 +389,7 @@ impl Plan {
                 }
             }
         }
+
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
         self.input.warn_approver(
             v1::DiagnosticCode::ImportRemovesCustomer,
@@ -389,18 +402,15 @@ impl Plan {
 
     /// Whether the missing customers stay, because they may be in a part of the file that was not read.
     fn withholds(&mut self, missing: usize) -> bool {
+        if missing == 0 {
+            return false;
+        }
         let refused = (self.input.rows.counts().refused > 0)
             .then(|| cause!(Counted, "some rows are refused"));
-        let Some(gap) = self
-            .input
-            .gaps
-            .first()
-            .cloned()
-            .or(refused)
-            .filter(|_| missing > 0)
-        else {
+        let Some(gap) = self.input.gaps.first().cloned().or(refused) else {
             return false;
         };
+
         self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
         self.input.warnings.push(cause!(
             Counted,
@@ -452,6 +462,7 @@ impl Plan {
         self.changes
             .groups_without_limit
             .extend(answer.groups_without_limit);
+
         for v1::CustomerWarning {
             index,
             why,
@@ -470,6 +481,7 @@ impl Plan {
                     .push(warning.at(Place::Lines(lines.into())));
             }
         }
+
         for v1::RefusedCustomer {
             index,
             why,
@@ -486,15 +498,12 @@ impl Plan {
             });
             let is_sensitive =
                 diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
-            self.set(
-                *id,
-                RowOutcome::Refused,
-                &if is_sensitive {
-                    why
-                } else {
-                    refusal(&text.key, &why, self.input.source.country)
-                },
-            );
+            let cause = if is_sensitive {
+                why
+            } else {
+                refusal(&text.key, &why, self.input.source.country)
+            };
+            self.set(*id, RowOutcome::Refused, &cause);
         }
     }
 

@@ -33,6 +33,7 @@ impl Reader for CustomerReader {
             )
             .in_field("reference")
         })?;
+
         let refuse = |why: Cause| refusal(&key, &why, self.0);
         let (identifiers, warnings) = row.identifiers(IdentifierUse::Record).map_err(refuse)?;
         if identifiers.is_empty() {
@@ -42,6 +43,7 @@ impl Reader for CustomerReader {
             );
             return Err(refusal(&key, &why, self.0).into());
         }
+
         let note = row
             .value(Field::Group)
             .map_err(refuse)?

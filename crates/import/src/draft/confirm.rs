@@ -26,6 +26,7 @@ impl Draft {
                 .status
                 .retain(|text, it| look_up(&[(text.clone(), *it)].into(), value).is_none());
         }
+
         match &mut answer {
             Answer::Columns(columns) => {
                 for (title, name) in columns {
@@ -59,6 +60,7 @@ impl Draft {
             }
             _ => {}
         }
+
         self.map.answer(&answer);
     }
 
@@ -89,16 +91,22 @@ impl Draft {
         {
             return;
         }
+
         let column = self.columns.iter().find(|it| it.title == title);
         let mut entry = column.map_or(name.to_owned(), |it| it.entry_for(name));
         self.map.assign(&key, &entry);
+
         // Without a confirmed map, the title gives the qualifiers and the unit each time.
-        let Some(field) = Field::named(name).filter(|_| self.map.is_confirmed()) else {
+        if !self.map.is_confirmed() {
+            return;
+        }
+        let Some(field) = Field::named(name) else {
             return;
         };
         if entry == name {
             entry += &hints::qualifiers(field, title, &self.titles()).to_string();
         }
+
         // A column that was only renamed keeps its qualifiers and codes.
         let mut former = self.gone.iter().filter(|it| it.1 == name);
         if let (Some((old, _)), None) = (former.next(), former.next()) {
@@ -110,6 +118,7 @@ impl Draft {
                     .map(|it| (key.clone(), it.clone())),
             );
         }
+
         let unit = hints::unit(title);
         if unit.is_none() && entry.parse().is_ok_and(|it| field.is_sum(it)) {
             self.reopen_unit();
@@ -172,6 +181,7 @@ impl Draft {
             questions.extend(self.gone.iter().map(|(title, _)| about_gone(title)));
             return self.given.add_to(file, text, &questions);
         }
+
         // These include the questions that follow once the table opens.
         if self.problem.is_some() {
             for question in Questions::find(source, self.kind, &self.map)?.list {
@@ -187,6 +197,7 @@ impl Draft {
                 }
             }
         }
+
         let mut map = self.with_guesses();
         let unchecked = self.unchecked_columns();
         // Merely setting `confirmed` must not ignore these columns.
@@ -194,6 +205,7 @@ impl Draft {
             map.guessed.columns.remove(column.name());
         }
         questions.extend(about_unchecked(&unchecked));
+
         for (title, _) in &self.gone {
             map.columns.extend(
                 self.given
@@ -230,6 +242,7 @@ impl Draft {
             is_draft: true,
             ..GuessedEntries::default()
         };
+
         for it in self
             .settings
             .iter()
@@ -239,6 +252,7 @@ impl Draft {
                 .settings
                 .extend(it.value.clone().map(|value| (it.setting, value)));
         }
+
         if !map.is_confirmed() {
             map.terms
                 .retain(|(_, key), _| !self.lost_captions.contains(key));
@@ -249,6 +263,7 @@ impl Draft {
                 .filter_map(|it| Some(((it.kind, it.text.clone()), it.meaning?))),
         );
         map.amount_digits = self.amount_digits.or(map.amount_digits);
+
         // Until the table opens, the titles are not certain to be titles.
         for column in self
             .columns

@@ -41,6 +41,7 @@ impl Draft {
         self.may_end_flags = all
             .iter()
             .any(|(_, it)| it.current.rows + it.repaid.rows + it.unknown.rows > 0);
+
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =
                 self.needs_no_map || column.read_as().is_some_and(|it| it == column.place.title);
@@ -52,6 +53,7 @@ impl Draft {
             else {
                 continue;
             };
+
             let check = check_of(column, profile).filter(|it| names.contains(&it.0.name()));
             shown.doubt = if keys.contains(&index) {
                 Some(ColumnDoubt::Key)

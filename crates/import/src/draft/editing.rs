@@ -78,8 +78,9 @@ impl DraftColumn {
     }
 
     fn settled_field(&self) -> Option<Field> {
-        self.read_as
-            .filter(|_| self.doubt.is_none())
-            .and_then(Field::named)
+        if self.doubt.is_some() {
+            return None;
+        }
+        self.read_as.and_then(Field::named)
     }
 }

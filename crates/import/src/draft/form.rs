@@ -126,6 +126,7 @@ impl Form {
         let is_replaced = |name: &str| {
             name == field || (is_number(name) && is_number(field) && !columns.is_empty())
         };
+
         let shown = self.columns(field);
         for (column, name) in self.names.iter_mut().enumerate() {
             if columns.contains(&column) {
@@ -145,6 +146,7 @@ impl Form {
             }
             self.answered_columns.insert(column);
         }
+
         for other in before
             .iter()
             .filter(|it| it.name != OTHER_DEBT && !it.columns.is_empty())
@@ -221,11 +223,12 @@ impl Draft {
                 .iter()
                 .any(|it| self.columns[*it].key.is_some())
         };
-        let has_owner_question = self.columns.iter().any(|it| {
-            matches!(it.doubt, Some(ColumnDoubt::Owner(_)))
-                && (it.read_as == Some(ID_NUMBER)
-                    || it.concern == Some(Concern::Identifier(IdType::IdNumber)))
+        let has_owner_question = self.columns.iter().any(|column| {
+            matches!(column.doubt, Some(ColumnDoubt::Owner(_)))
+                && (column.read_as == Some(ID_NUMBER)
+                    || column.concern == Some(Concern::Identifier(IdType::IdNumber)))
         });
+
         match field.name {
             _ if field.columns.len() > 1 && !field.takes_several => true,
             name if is_mapped(name) => false,

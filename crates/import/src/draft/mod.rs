@@ -190,6 +190,7 @@ impl Draft {
         if !gone.is_empty() && draft.problem.is_some() {
             draft = Self::survey(source, kind, &draft.map, &[].into())?;
         }
+
         // A confirmed map checks only what it names, so the checks of unread columns become fields.
         let proposed = draft
             .columns
@@ -201,7 +202,9 @@ impl Draft {
                 ..Self::survey(source, kind, &draft.map, &proposed.collect())?
             };
         }
-        (draft.gone, draft.given) = (gone, map.clone());
+
+        draft.gone = gone;
+        draft.given = map.clone();
         draft.suggest_for_new_columns();
         if draft.lacks_states() {
             draft.missing.push(&["days_overdue", "status"]);
@@ -209,6 +212,7 @@ impl Draft {
         if draft.lacks_dates() {
             draft.missing.push(&["observed_at", "application_date"]);
         }
+
         let is_self_explanatory = draft.needs_no_map && draft.missing.is_empty();
         if !map.is_confirmed() && !is_self_explanatory {
             draft.guess_form();
@@ -269,6 +273,7 @@ impl Draft {
         if self.has_fields() && self.form.is_none() {
             self.drop_doubts_about_unread_columns();
         }
+
         for column in &mut self.columns {
             let Some(old) = before.columns.iter().find(|it| it.title == column.title) else {
                 continue;
@@ -293,6 +298,7 @@ impl Draft {
                 .iter()
                 .any(|it| it.is_new && it.text == new.text);
         }
+
         self.gone.extend(before.gone);
         self.given = before.given;
         self.suggest_for_new_columns();

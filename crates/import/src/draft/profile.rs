@@ -92,6 +92,7 @@ impl Profiles {
             .chain(fields.all(Field::OtherDays))
             .filter_map(Cell::days)
             .max();
+
         for (column, raw) in mapping
             .current()
             .iter()
@@ -103,6 +104,7 @@ impl Profiles {
             let text = clean(raw);
             profile.add(column, &text);
             profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
+
             let group = match (&status, days) {
                 (Ok(None | Some(Status::Settled | Status::Current)), _) if is_repaid => {
                     &mut profile.repaid
@@ -127,6 +129,7 @@ impl Profile {
         {
             self.samples.push(text.to_owned());
         }
+
         let reading = &column.value.reading;
         let facts = [
             (Fact::Enforced, Field::Enforced),
@@ -140,9 +143,11 @@ impl Profile {
         if let Ok(number @ (..=-1 | 1..)) = text.parse::<i32>() {
             self.signs[usize::from(number < 0)] = true;
         }
+
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
         }
+
         let has_digit = text.contains(|it: char| it.is_ascii_digit());
         let is_date = is_date(text);
         // A currency may precede or follow it.
@@ -156,6 +161,7 @@ impl Profile {
         let is_short = text.len() <= MAX_MARK_CHARS
             && text.starts_with(|it: char| it.is_ascii())
             && !has_digit;
+
         self.filled += 1;
         self.dates += usize::from(is_date);
         self.distinct.insert(hash(text));

@@ -69,6 +69,7 @@ impl Questions {
             list.push(question);
             draft = survey(&provisional)?;
         }
+
         // A script does not count days from a column that is only guessed to date the arrears.
         let is_assigned = |name: &str| {
             map.entries().any(|it| it.1 == name) || draft.columns.iter().any(|it| it.title == name)
@@ -76,6 +77,7 @@ impl Questions {
         if draft.reads("overdue_since") && !is_assigned("overdue_since") {
             draft.missing = kind.missing(|name| name != "overdue_since" && draft.reads(name));
         }
+
         let undecided = || {
             draft
                 .columns
@@ -96,20 +98,27 @@ impl Questions {
                 .iter()
                 .map(|names| about_missing(names[0], &draft)),
         );
-        if draft.codes().any(|(_, code)| {
+
+        let may_need_days = draft.codes().any(|(_, code)| {
             code.takes_days && code.meaning.is_some() && code.is_open && !code.is_unknown
-        }) {
+        });
+        if may_need_days {
             list.push(Question {
                 is_required: false,
                 ..about_missing("days_overdue", &draft)
             });
         }
+
         // If a column turns out to be the status, its values are the next questions.
         let status = undecided().find(|it| it.concern == Some(Concern::Status));
-        if let Some(column) = status.filter(|_| kind != Kind::Customers && !draft.reads("status")) {
+        if let Some(column) = status
+            && kind != Kind::Customers
+            && !draft.reads("status")
+        {
             provisional.answer(&Answer::Columns(vec![(column.title.clone(), "status")]));
             draft = survey(&provisional)?;
         }
+
         let unknown = draft.codes().filter(|(_, code)| code.is_unknown);
         list.extend(unknown.map(|(column, code)| Question {
             is_required: false,
@@ -128,6 +137,7 @@ impl Draft {
         if let Some(question) = obstacle(self) {
             return vec![question];
         }
+
         let (late, early): (Vec<_>, Vec<_>) = (self.columns.iter().filter(|it| it.doubt.is_some()))
             .partition(|it| it.concern.is_none() && !it.is_new);
         let mut list: Vec<_> = early.into_iter().map(about_column).collect();
@@ -141,6 +151,7 @@ impl Draft {
             .filter(|(column, code)| code.is_open && column.doubt.is_none());
         list.extend(codes.map(|(column, code)| about_code(column, code, self)));
         list.extend(late.into_iter().map(about_column));
+
         list.extend(
             self.terms
                 .iter()
@@ -189,6 +200,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
             _ => draft.sheets.iter().map(|(name, _)| name.clone()).collect(),
         });
     }
+
     if let Some(column) = draft
         .columns
         .iter()
@@ -196,6 +208,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
     {
         return Some(about_column(column));
     }
+
     let Some(OpenObstacle::RivalTitles(name)) = problem.obstacle else {
         return None;
     };
@@ -204,6 +217,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
         .iter()
         .filter(|it| it.read_as == Some(name))
         .collect();
+
     let choice = |chosen: &&DraftColumn| {
         let entry = |it: &&DraftColumn| {
             (
@@ -220,6 +234,7 @@ fn obstacle(draft: &Draft) -> Option<Question> {
             Answer::Columns(rivals.iter().map(entry).collect()),
         )
     };
+
     let titles: Vec<_> = rivals.iter().map(|it| quoted(it.name())).collect();
     (rivals.len() > 1).then(|| Question {
         text: format!(
@@ -349,14 +364,15 @@ fn about_setting(
     map: &Map,
 ) -> Question {
     let choice = |(index, value): (usize, &String)| {
-        let caption = samples
-            .get(index)
-            .filter(|_| *setting == Setting::CaptionDate);
-        let label = caption.map_or(setting_choice(value).to_owned(), |it| {
-            format!("date {value}, in {}", quoted(it))
-        });
+        let label = match samples.get(index) {
+            Some(caption) if *setting == Setting::CaptionDate => {
+                format!("date {value}, in {}", quoted(caption))
+            }
+            _ => setting_choice(value).to_owned(),
+        };
         (label, Answer::Setting(*setting, value.clone()))
     };
+
     let text = setting_question(*setting);
     let listed = choices.iter().map(|it| quoted(it)).collect::<Vec<_>>();
     Question {
@@ -429,6 +445,7 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
     } else {
         Vec::new()
     };
+
     let mut entry = title_entry(name);
     // No column is drafted until the table opens.
     if draft.problem.is_some() && free().next().is_some() {
@@ -437,6 +454,7 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
             .collect();
         entry.hint = format!("{}, one of {}", entry.hint, titles.join(", "));
     }
+
     Question {
         text: format!(
             "Which column has {}? None of the titles is known for it.",
@@ -467,23 +485,22 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
         )
     };
     let choices = names.iter().map(choice).collect();
+
     let mut hint = format!("fill in one of {}", names.join(", "));
     if code.takes_days {
         hint += "; no column is read as days_overdue, so give OVERDUE its days, as in { status = \"OVERDUE\", days = 61 }";
     }
-    let own = [
-        "codes",
-        column
-            .key
-            .as_ref()
-            .filter(|_| draft.map.is_confirmed())
-            .map_or(column.name(), String::as_str),
-    ];
+    let title = match &column.key {
+        Some(key) if draft.map.is_confirmed() => key.as_str(),
+        _ => column.name(),
+    };
+    let own = ["codes", title];
     let path: &[&str] = if is_status && !draft.map.status.contains_key(&code.value) {
         &["status"]
     } else {
         &own
     };
+
     Question {
         text: if is_status {
             format!("What does the status {value} mean?")

@@ -31,6 +31,7 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
     let is_confirmed = mapping.map.is_confirmed();
     let needs_no_map =
         !is_confirmed && mapping.guesses().is_none() && mapping.captions.samples.is_empty();
+
     let draft = |setting: Setting| {
         let (guess, samples) = finding(setting, mapping, profiles)?;
         // Our own titles have these meanings by definition.
@@ -39,10 +40,21 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
             .into_iter()
             .find(|it| needs_no_map && it.0 == setting)
             .map(|it| it.1));
+
         let stated = mapping.map.setting(setting);
         let is_open = mapping.needs(setting) && (stated.is_some() || is_confirmed);
-        let value = stated.or(guess).filter(|_| !is_open).map(str::to_owned);
-        let numbers = (1..=samples.len()).filter(|_| setting == Setting::CaptionDate);
+        let value = if is_open {
+            None
+        } else {
+            stated.or(guess).map(str::to_owned)
+        };
+
+        // The choices for `caption_date` are the numbers of the dates in the captions.
+        let date_count = if setting == Setting::CaptionDate {
+            samples.len()
+        } else {
+            0
+        };
         let usual = match (setting, mapping.dates.proven()) {
             (Setting::DateFormat, Some(order)) => &setting.choices()[order..=order],
             (Setting::DateFormat, None) if !samples.is_empty() => &setting.choices()[..2],
@@ -52,11 +64,12 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
             Setting::CaptionDate | Setting::DaysApplyTo => mask_cell(sample),
             _ => mask_figure(sample),
         };
+
         Some(DraftSetting {
             setting,
             is_new: is_confirmed && value.is_none(),
             value,
-            choices: numbers
+            choices: (1..=date_count)
                 .map(|it| it.to_string())
                 .chain(usual.iter().map(ToString::to_string))
                 .collect(),
@@ -104,10 +117,10 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
         Setting::CaptionDate => {
-            let first = captions
-                .dates
-                .first()
-                .filter(|_| mapping.kind == Kind::Loans)?;
+            if mapping.kind != Kind::Loans {
+                return None;
+            }
+            let first = captions.dates.first()?;
             let own = (1..)
                 .zip(&captions.dates)
                 .take_while(|(number, it)| it.number == *number);
@@ -118,6 +131,7 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             ));
         }
     };
+
     let samples: Vec<_> = evidence.all().map(|it| it.text.clone()).collect();
     let guess = if samples.is_empty() {
         Some(usual)

@@ -33,6 +33,7 @@ impl Draft {
             column.is_required = false;
         }
         let outline = source.outline(kind, &known, map)?;
+
         let mut draft = Self {
             map: map.clone(),
             sheets: Vec::new(),
@@ -56,6 +57,7 @@ impl Draft {
             lost_captions: Vec::new(),
             amount_digits: None,
         };
+
         draft.add_outline(&outline);
         match outline.table {
             Ok(table) => {
@@ -89,6 +91,7 @@ impl Draft {
             };
             self.sheets
                 .extend(sheet.name.clone().map(|name| (name, is_read)));
+
             // The rows of an open table give its columns.
             if is_read && self.layout.is_none() {
                 for it in sheet
@@ -97,7 +100,8 @@ impl Draft {
                     .filter(|it| !ADDED_TITLES.contains(&&*it.title))
                 {
                     let column = self.column(&it.title);
-                    (column.read_as, column.samples) = (it.read_as, it.samples.clone());
+                    column.read_as = it.read_as;
+                    column.samples.clone_from(&it.samples);
                     column.anchored.clone_from(&it.anchored);
                 }
             }
@@ -143,6 +147,7 @@ impl Draft {
     fn add_rows(&mut self, mut table: Table<'_>, mut mapping: Mapping) -> Result<(), Error> {
         /// An item, its place in the indexes, and a cause of its own.
         const BYTES_PER_ROW: u64 = 320;
+
         let mut profiles = Profiles::new(&mapping);
         while let Some(Entry { row, outcome }) = table.next_entry()? {
             self.plan_bytes += BYTES_PER_ROW + row.cells().map(str::len).sum::<usize>() as u64;
@@ -155,6 +160,7 @@ impl Draft {
             }
         }
         mapping.is_read = true;
+
         self.add_terms(&mapping);
         for column in mapping
             .columns()
@@ -163,6 +169,7 @@ impl Draft {
             self.column(&column.place.name)
                 .add(column, profiles.of(column), &mapping);
         }
+
         let summary = table.summary();
         self.add_concerns(&summary);
         if self.map.is_confirmed() {
@@ -171,7 +178,9 @@ impl Draft {
             self.needs_no_map = mapping.guesses().is_none();
             self.add_doubts(&mapping, &profiles);
         }
-        (self.settings, self.data_rows) = (settings::find(&mapping, &profiles), summary.data);
+
+        self.settings = settings::find(&mapping, &profiles);
+        self.data_rows = summary.data;
         self.captions = mapping.captions.samples;
         Ok(())
     }
@@ -182,7 +191,7 @@ impl Draft {
             let is_new = self.map.is_confirmed()
                 && stated.is_none()
                 && (term.is_needed || term.kind != TermKind::Symbol);
-            let meaning = stated.or(term.guess.filter(|_| !is_new));
+            let meaning = if is_new { None } else { stated.or(term.guess) };
             self.terms.push(DraftTerm {
                 kind: term.kind,
                 text: term.key,
@@ -221,7 +230,8 @@ impl Draft {
             let column = &mut self.columns[index];
             column.likely = likely;
             if self.map.is_confirmed() && column.key.is_none() {
-                (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
+                column.is_new = true;
+                column.doubt = Some(ColumnDoubt::New);
             }
             column.value_type = ValueType::of(&column.samples);
             column.samples = column
@@ -280,22 +290,27 @@ impl DraftColumn {
         self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);
         self.is_telling = profile.is_telling() && !column.hints.counts_other_days();
+
         let entry = self.key.as_ref().and_then(|it| mapping.map.columns.get(it));
         let Some(label) = &column.label else {
             // An identity number may be marked as a BVN.
             self.qualifiers = entry.and_then(|it| it.parse().ok()).unwrap_or_default();
             return;
         };
+
         self.qualifiers = label.qualifiers;
         let is_stated = mapping.map.is_confirmed() || entry.is_some_and(|it| it.contains(','));
         if label.field.is_days() && profile.has_both_signs() && !is_stated {
             self.qualifiers = self.qualifiers.with(Qualifier::Signed);
         }
-        self.unit = column
-            .unit
-            .filter(|_| column.is_sum())
-            .map(|it| it.to_string());
-        (self.code_choices, self.stated) = (label.field.codes(), column.codes.clone());
+        self.unit = if column.is_sum() {
+            column.unit.map(|it| it.to_string())
+        } else {
+            None
+        };
+        self.code_choices = label.field.codes();
+        self.stated.clone_from(&column.codes);
+
         let takes_days = mapping.takes_days(column);
         for code @ FileCode {
             text,
@@ -309,10 +324,12 @@ impl DraftColumn {
                 same.rows += rows;
                 continue;
             }
-            let meaning = reading.in_map(label.field);
+
+            let mut meaning = reading.in_map(label.field);
+            if column.has_own_title() && !takes_days {
+                meaning = meaning.or(column.default_meaning(text));
+            }
             let lacks_days = takes_days && reading.lacks_days();
-            let is_plain = column.has_own_title() && !takes_days;
-            let meaning = meaning.or(column.default_meaning(text).filter(|_| is_plain));
             let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);
             self.codes.push(DraftCode {
                 value: text.clone(),

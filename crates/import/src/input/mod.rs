@@ -158,6 +158,7 @@ impl Input {
             unread_keys: HashSet::new(),
             mentions: HashSet::new(),
         };
+
         let mut items = Items::new();
         let mut count = 0;
         while let Some(entry) = table.next_entry()? {
@@ -175,6 +176,7 @@ impl Input {
                 });
             }
         }
+
         input.summary = table.summary();
         input.layout = table.layout().clone();
         input.mapping.is_read = true;
@@ -186,6 +188,7 @@ impl Input {
             input.warn_of_dates(options);
         }
         items.index();
+
         // A row may be readable without the column, but such a file is never imported.
         if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
             let cause = cause!(
@@ -211,12 +214,14 @@ impl Input {
         if outcome == Outcome::Skipped(Skip::Header) {
             return Ok(());
         }
+
         let outcome = if self.map().is_confirmed() {
             self.mapping.classify(&row, outcome)
         } else {
             outcome
         };
         let id = self.rows.push(row.sheet, row.line);
+
         if !matches!(outcome, Outcome::Skipped(_))
             && !self.headers.iter().any(|it| it == row.titles())
         {
@@ -226,6 +231,7 @@ impl Input {
                     .map(|(title, group)| (title.clone(), group.clone())),
             );
         }
+
         let Mapping { captions, map, .. } = &mut self.mapping;
         if captions.add(&row, &outcome, map)
             && let Some(options) = reader.loan_options()
@@ -238,6 +244,7 @@ impl Input {
             let warning = warning.filter(is_new);
             self.warnings.extend(warning);
         }
+
         let read = match outcome {
             Outcome::Data => self.read_row(id, &row, reader).and_then(
                 |Usable {
@@ -268,6 +275,7 @@ impl Input {
                 Ok(())
             }
         };
+
         match read {
             Ok(()) => {}
             Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, &cause),
@@ -374,6 +382,7 @@ impl Input {
                 cause!(NoRows, "expected {rows} below the header, got none{gaps}"),
             );
         }
+
         // A map that names last month's sheet would otherwise read it unnoticed.
         let names = |is_read| {
             let sheets = self
@@ -388,6 +397,7 @@ impl Input {
         {
             self.warnings.push(cause!(SimilarSheet, "sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
         }
+
         let passed = self
             .layout
             .sheets
@@ -400,6 +410,7 @@ impl Input {
                     "sheet {name:?} is not in the map, and may hold rows of the table"
                 )
             }));
+
         let left_out = self
             .summary
             .unread
@@ -413,6 +424,7 @@ impl Input {
         });
         let warnings: Vec<_> = left_out.chain(doubted).collect();
         self.warnings.extend(warnings);
+
         let needs_zone = self.source.country != Country::CHINA && self.kind != Kind::Customers;
         if needs_zone && self.map().is_confirmed() && self.map().time_zone.is_none() {
             self.warnings.push(cause!(
@@ -426,6 +438,7 @@ impl Input {
                 "it has only the refused rows of another file"
             ));
         }
+
         Ok(mistakes.or(())?)
     }
 

@@ -75,9 +75,11 @@ impl Map {
 
     /// The offset of dates that have none.
     pub fn offset(&self) -> UtcOffset {
-        self.time_zone
-            .or_else(|| CHINA.parse().ok().filter(|_| !self.assumes_utc))
-            .unwrap_or_default()
+        match self.time_zone {
+            Some(offset) => offset,
+            None if self.assumes_utc => UtcOffset::default(),
+            None => CHINA.parse().unwrap_or_default(),
+        }
     }
 
     /// Gives this machine's offset to an unconfirmed map that has none. Servers run on UTC wherever they
@@ -178,7 +180,8 @@ impl Map {
         }
         self.ignore.sort_unstable();
         self.ignore.dedup();
-        (self.is_confirmed, self.assumes_utc) = (true, false);
+        self.is_confirmed = true;
+        self.assumes_utc = false;
     }
 
     /// A column's own codes, together with those under `[status]` if they apply to its field.

@@ -109,6 +109,7 @@ impl Document {
             amount_digits,
             ..Map::default()
         };
+
         let settings = [
             self.date_format,
             self.decimal_mark,
@@ -122,6 +123,7 @@ impl Document {
                     .insert(setting, setting_value(setting, &value)?);
             }
         }
+
         for (title, value) in &self.columns {
             let entry = checked(value, str::parse::<Qualifiers>)?;
             if entry != IGNORE && map.ignore.contains(title) {
@@ -134,6 +136,7 @@ impl Document {
             map.units
                 .extend(Unit::parse(&unit).map(|it| (title.clone(), it)));
         }
+
         for (kind, entries) in
             TermKind::ALL
                 .into_iter()
@@ -146,12 +149,14 @@ impl Document {
             }
         }
         self.guessed.add_to(&mut map)?;
+
         map.status = codes(self.status, &Field::Status.codes())?;
         for (title, entries) in self.codes {
             map.codes
                 .insert(title, codes(entries, &Field::all_codes())?);
         }
         map.codes.retain(|_, it| !it.is_empty());
+
         match (self.confirmed, self.version) {
             (true, Some(VERSION)) => {
                 map.confirm();
@@ -207,6 +212,7 @@ fn check_entries(map: &Map) -> Result<(), String> {
             "{title:?} is under [units] or [codes], but not under [columns]"
         ));
     }
+
     for (title, entry) in &map.columns {
         let own = map.codes.iter().filter(|it| column(it.0) == Some(title));
         let mut codes = own.flat_map(|it| it.1);

@@ -62,11 +62,13 @@ impl Map {
                 conflicts: differing.map(|it| it.0.to_owned()).collect(),
             });
         }
+
         if self.is_confirmed || self.guessed != GuessedEntries::default() {
             let is_confirmed = old.is_confirmed || (self.is_confirmed && old == Self::default());
             set(document.as_item_mut(), "version", VERSION.into());
             set(document.as_item_mut(), "confirmed", is_confirmed.into());
         }
+
         let mut conflicts = self.add_settings(&old, &mut document);
         for (title, entry) in self.entries() {
             if let Some(before) = old.entry(title) {
@@ -85,6 +87,7 @@ impl Map {
                 document["ignore"] = value(titles);
             }
         }
+
         self.add_guesses(&old, questions, &mut document);
         for (title, unit) in self.units.iter().filter(|it| !old.units.contains_key(it.0)) {
             set(
@@ -100,6 +103,7 @@ impl Map {
                 number_or_text(meaning),
             );
         }
+
         let coded = self
             .codes
             .iter()
@@ -114,6 +118,7 @@ impl Map {
                 }
             }
         }
+
         Ok(SavedMap {
             text: with_questions(document, questions),
             conflicts,
@@ -131,6 +136,7 @@ impl Map {
                 .into_iter()
                 .all(|it| it.name() != key || old.setting(it) == self.setting(it)),
         });
+
         let root = document.as_item_mut();
         retain(root, "columns", |title| {
             old.entry(title) == self.entry(title)
@@ -141,11 +147,13 @@ impl Map {
         retain(root, "status", |text| {
             old.status.get(text) == self.status.get(text)
         });
+
         for kind in TermKind::ALL {
             retain(root, kind.name(), |it| {
                 old.term(kind, &kind.key(it)) == self.term(kind, &kind.key(it))
             });
         }
+
         retain(root, "codes", |title| self.codes.contains_key(title));
         for (title, codes) in &self.codes {
             if let Some(before) = old.codes.get(title) {
@@ -164,6 +172,7 @@ impl Map {
         } = self.guessed.clone();
         columns.retain(|title, _| old.entry(title).is_none());
         settings.retain(|setting, _| old.setting(*setting).is_none());
+
         let is_key =
             |entry: &String| Field::named(field_of(entry)).is_some_and(Field::is_loan_number);
         let has_key = columns.values().chain(self.columns.values()).any(is_key);
@@ -182,6 +191,7 @@ impl Map {
                 retain(&mut document["guessed"], "columns", |key| key != title);
             }
         }
+
         for setting in old
             .guessed
             .settings
@@ -192,6 +202,7 @@ impl Map {
                 key != setting.name()
             });
         }
+
         let settings = settings
             .iter()
             .map(|(it, value)| ("settings", it.name(), value));
@@ -226,6 +237,7 @@ impl Map {
         } else if !self.sheets.is_empty() && old.sheets != self.sheets {
             conflicts.push("sheets".to_owned());
         }
+
         let needs_zone = *old == Self::default()
             || (old.time_zone.is_none() && (self.is_confirmed || self.offset() != old.offset()));
         if needs_zone && !self.lacks_zone() {
@@ -233,11 +245,13 @@ impl Map {
         } else if self.time_zone.is_some() && self.offset() != old.offset() {
             conflicts.push("time_zone".to_owned());
         }
+
         if self.read_hidden_rows && !document.contains_key("read_hidden_rows") {
             document["read_hidden_rows"] = value(true);
         } else if self.read_hidden_rows && !old.read_hidden_rows {
             conflicts.push("read_hidden_rows".to_owned());
         }
+
         for (setting, text) in &self.settings {
             match old.setting(*setting) {
                 Some(before) => {
@@ -362,12 +376,10 @@ fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
                 format!("{TO_DO}{text}\n{ANSWER}remove the # below, and {hint}.\n# {line}")
             }
         };
+
         let path: Vec<_> = entry.path.iter().map(String::as_str).collect();
-        match table(&mut document, &path)
-            .as_table_mut()
-            .filter(|_| !path.is_empty())
-        {
-            Some(table) => {
+        match table(&mut document, &path).as_table_mut() {
+            Some(table) if !path.is_empty() => {
                 let before = table
                     .decor()
                     .suffix()
@@ -376,9 +388,10 @@ fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
                 let suffix = format!("{before}\n{comment}");
                 table.decor_mut().set_suffix(suffix);
             }
-            None => top.extend([&comment, "\n"]),
+            _ => top.extend([&comment, "\n"]),
         }
     }
+
     let is_draft = document.get("confirmed").and_then(Item::as_bool) == Some(false);
     let text = top + &document.to_string();
     let advice = format!(

@@ -114,6 +114,7 @@ impl Map {
                 (1..=2).contains(&rest.bytes().take_while(u8::is_ascii_digit).count())
             })
         };
+
         let own = self.without_months(&own);
         self.terms_of(TermKind::Caption)
             .filter(|it| it.1 == NEUTRAL)

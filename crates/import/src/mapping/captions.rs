@@ -94,21 +94,25 @@ impl Captions {
             }
             _ => return false,
         };
+
         let text = text_of(row);
         let is_above = position == CaptionPosition::AboveHeader;
-        let subject = filled().next().filter(|_| is_above).and_then(subject);
+        let subject = if is_above {
+            filled().next().and_then(subject)
+        } else {
+            None
+        };
         self.record(&text, subject, position, (row.sheet, row.line), map);
-        self.add_unit(row.cells().filter(|_| !map.is_confirmed()));
+        if !map.is_confirmed() {
+            self.add_unit(row.cells());
+        }
         if self.samples.len() < MAX_SAMPLES {
             self.samples.push(mask_caption(&text));
         }
+
         // The vocabulary knows the Chinese units.
-        if text.is_ascii()
-            && is_above
-            && text.starts_with('(')
-            && text.ends_with(')')
-            && !text.contains(char::is_numeric)
-        {
+        let is_bracketed = text.starts_with('(') && text.ends_with(')');
+        if is_above && is_bracketed && text.is_ascii() && !text.contains(char::is_numeric) {
             self.bracketed.get_or_insert_with(|| text.clone());
         }
         if is_above {
@@ -140,6 +144,7 @@ impl Captions {
         if is_limited && self.overflow.is_some() {
             return;
         }
+
         let mut wording = map.wording(text);
         if position == CaptionPosition::SheetName
             && subject.is_none()
@@ -148,6 +153,7 @@ impl Captions {
         {
             wording = map.sheet_wording(text);
         }
+
         let is_same = |it: &Caption| {
             (&it.wording, it.position, it.sheet.as_deref()) == (&wording, position, sheet)
         };
@@ -156,6 +162,7 @@ impl Captions {
                 self.overflow = Some(line);
                 return;
             }
+
             let text = text.to_owned();
             let sheet = sheet.map(str::to_owned);
             let above = self
@@ -258,9 +265,13 @@ impl Captions {
             .dates
             .iter()
             .filter(|it| it.line == row.line && it.sheet.as_deref() == row.sheet);
-        let stated = map
-            .setting(Setting::CaptionDate)
-            .filter(|_| own.clone().next().is_some());
+        let has_dates = own.clone().next().is_some();
+        let stated = if has_dates {
+            map.setting(Setting::CaptionDate)
+        } else {
+            None
+        };
+
         let mut others = own.filter(|it| !it.fits(options.as_of));
         let found = match (
             stated.map(str::parse),
@@ -290,6 +301,7 @@ impl Captions {
                 }))
             }
         };
+
         match found {
             Some(OtherDate { text, is_certain: true }) if !options.trust_as_of => Err(cause!(
                 ListDate,

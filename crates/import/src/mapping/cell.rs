@@ -154,6 +154,7 @@ impl<'a> Cell<'a> {
         if let Some(hundredths) = self.plain_hundredths() {
             return hundredths.checked_mul(self.multiple());
         }
+
         let text = self.label.notation.without_symbol(self.literal()?);
         let text = self
             .label
@@ -168,6 +169,7 @@ impl<'a> Cell<'a> {
         } else {
             self.multiple()
         };
+
         let number = text.trim_end_matches('万');
         let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
         let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
@@ -180,6 +182,7 @@ impl<'a> Cell<'a> {
             whole_number(whole)?
         };
         let fraction: u64 = format!("{fraction:0<6.6}").parse().ok()?;
+
         let micros = whole
             .checked_mul(1_000_000)?
             .checked_add(fraction)?
@@ -278,9 +281,8 @@ impl<'a> Cell<'a> {
             self.literal()?.into()
         };
         let text = notation.number(&text);
-        if let Some(ahead) = text
-            .strip_prefix('-')
-            .filter(|_| self.is(Qualifier::Signed))
+        if self.is(Qualifier::Signed)
+            && let Some(ahead) = text.strip_prefix('-')
         {
             return whole_number(ahead).and(Some(0));
         }

@@ -48,9 +48,11 @@ impl<'a> Fields<'a> {
     }
 
     pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, Cause> {
-        let (Some(cell), name) = (self.get(field)?, field.name()) else {
+        let Some(cell) = self.get(field)? else {
             return Ok(None);
         };
+
+        let name = field.name();
         let cause = match cell.moment() {
             Ok(date) => return Ok(date.map(|it| (it, cell))),
             // The usual message repeats the value.

@@ -34,6 +34,7 @@ impl Mapping {
                 list.push(item);
             }
         }
+
         let mut guesses = Guesses::default();
         let mut is_own = self.dates.all().next().is_none();
         is_own &= self.terms().iter().all(|it| it.kind == TermKind::Caption);
@@ -52,6 +53,7 @@ impl Mapping {
                     );
                 }
             }
+
             for code in column
                 .used_codes()
                 .filter(|it| it.is_in_map || !is_placeholder(&it.text))
@@ -75,6 +77,7 @@ impl Mapping {
                 }
             }
         }
+
         is_own &= !self.map.has_days_of_running_loans()
             && self.map.notation().decimal_mark != Some(',')
             && self
@@ -157,9 +160,7 @@ impl Mapping {
                 .either
                 .as_ref()
                 .and(numbers.misfit(usize::from(mark == ','))),
-            (Setting::DecimalMark, _, None) => {
-                numbers.all().last().filter(|_| numbers.proven() != Some(0))
-            }
+            (Setting::DecimalMark, _, None) if numbers.proven() != Some(0) => numbers.all().last(),
             _ => None,
         }
     }
@@ -172,9 +173,10 @@ impl Mapping {
         let has_same_unit = self.map.amount_digits.is_some()
             && !self.has_other_magnitude(CaptionPosition::Note)
             && self.lost_captions().count() < self.map.expected_captions().count();
-        self.lost_captions()
-            .next()
-            .filter(|_| matters && !has_same_unit)
+        if !matters || has_same_unit {
+            return None;
+        }
+        self.lost_captions().next()
     }
 
     /// Whether amounts are sent, and some columns have no unit of their own.
@@ -186,11 +188,10 @@ impl Mapping {
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
         let is_confirmed = self.map.is_confirmed();
-        let mut changes = Mistakes::new(file);
-        if let Some(line) = self
-            .captions
-            .overflow
-            .filter(|_| is_confirmed && self.kind != Kind::Customers)
+
+        if is_confirmed
+            && self.kind != Kind::Customers
+            && let Some(line) = self.captions.overflow
         {
             let cause = cause!(
                 TooManyHeadings,
@@ -198,6 +199,7 @@ impl Mapping {
             );
             return Err(Error::at(file, line, cause));
         }
+
         let is_drafted = |it: &Column| {
             self.map
                 .guessed
@@ -213,8 +215,11 @@ impl Mapping {
         } else {
             self.lost_key().into_iter().collect()
         };
+
         // A new column without digits, such as a name, is not the renamed loan number.
-        if is_confirmed || (!gone.is_empty() && new.iter().any(|it| it.has_digits)) {
+        let may_be_renamed = !gone.is_empty() && new.iter().any(|it| it.has_digits);
+        let mut changes = Mistakes::new(file);
+        if is_confirmed || may_be_renamed {
             for (title, name) in gone {
                 changes.add(
                     line,
@@ -231,6 +236,7 @@ impl Mapping {
                 changes.add(line, format!("column {title} is not in the map"));
             }
         }
+
         self.check_codes(&mut changes);
         if is_confirmed {
             self.check_terms_and_settings(&mut changes, line);
@@ -246,8 +252,12 @@ impl Mapping {
             for code in column.used_codes() {
                 let title = in_quotes(&column.place.name);
                 let text = in_quotes(&code.text);
-                let message = match look_up(&column.misfits, &code.text).filter(|_| !code.is_in_map)
-                {
+                let misfit = if code.is_in_map {
+                    None
+                } else {
+                    look_up(&column.misfits, &code.text)
+                };
+                let message = match misfit {
                     Some(meaning) => format!(
                         "the value {text} of column {title} cannot mean {meaning}, as the map says"
                     ),
@@ -279,6 +289,7 @@ impl Mapping {
                 format!("{sample} is not in the map: [{table}] lacks {key}"),
             );
         }
+
         for setting in Setting::ALL.into_iter().filter(|it| self.needs(*it)) {
             let (line, cause) = match (self.misfit(setting), self.lost_unit()) {
                 (Some(Sample { text, title, line }), _) => (
@@ -316,10 +327,14 @@ impl Mapping {
 
     /// What a confirmed map leaves in doubt without stopping the import.
     pub(crate) fn warnings(&self) -> Vec<Cause> {
-        let notes = self.captions.all.iter().filter(|it| {
-            (self.kind, it.position) == (Kind::Loans, CaptionPosition::Note)
-                && !it.wording.is_empty()
-                && self.map.term(TermKind::Caption, &it.wording).is_none()
+        if !self.map.is_confirmed() {
+            return Vec::new();
+        }
+
+        let notes = self.captions.all.iter().filter(|caption| {
+            (self.kind, caption.position) == (Kind::Loans, CaptionPosition::Note)
+                && !caption.wording.is_empty()
+                && self.map.term(TermKind::Caption, &caption.wording).is_none()
         });
         let notes = notes.map(|it| (mask_caption(&it.text), it.wording.clone()));
         let added = self
@@ -327,36 +342,29 @@ impl Mapping {
             .map(|it| (it.sample, it.key))
             .chain(notes);
         let added = added.map(|(sample, key)| cause!(NewCaption, "{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
+
         let repeated = self
             .columns()
             .filter(|it| it.read_as().is_some())
-            .filter_map(|it| {
-                let anchored = it
-                    .place
-                    .anchored
-                    .as_ref()
-                    .filter(|_| it.place.named_by.as_ref() == Some(&it.place.name))?;
-                Some(
-                    cause!(
-                        ByPosition,
-                        "{}: this column is matched by its position: name it {} in the map",
-                        it.place.name,
-                        in_quotes(anchored)
-                    )
-                    .in_field(it.place.name.clone()),
-                )
+            .filter(|it| it.place.named_by.as_ref() == Some(&it.place.name))
+            .filter_map(|column| {
+                let anchored = column.place.anchored.as_ref()?;
+                let cause = cause!(
+                    ByPosition,
+                    "{}: this column is matched by its position: name it {} in the map",
+                    column.place.name,
+                    in_quotes(anchored)
+                );
+                Some(cause.in_field(column.place.name.clone()))
             });
+
         let reversed = (self.cell_terms.day_signs == [false, true]).then(|| {
             cause!(
                 NegativeDays,
                 "no count of days is above zero: check that a negative one still means not due yet"
             )
         });
-        added
-            .chain(repeated)
-            .chain(reversed)
-            .filter(|_| self.map.is_confirmed())
-            .collect()
+        added.chain(repeated).chain(reversed).collect()
     }
 
     /// A draft's column of loan numbers, if other numbers would silently take its place.

@@ -70,6 +70,7 @@ impl Mapping {
         {
             return None;
         }
+
         let filled = || cells().filter(|it| !is_placeholder(&clean(it.1)));
         let is_data = |(index, (column, text)): (usize, (&Column, &str))| match column.field() {
             None => false,
@@ -87,6 +88,7 @@ impl Mapping {
             }
             Some(_) => !column.is_sum() && is_value(text),
         };
+
         // In a text file, a note may lack its separators.
         let is_whole = *outcome == Outcome::Data
             || (row.cells().count() < columns.len() && !row.cells().any(has_digit));

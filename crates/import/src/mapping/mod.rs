@@ -83,6 +83,7 @@ impl Mapping {
             }
             (name.map(str::to_owned), columns(&places, kind, map))
         });
+
         let mut this = Self {
             sheets: sheets.collect(),
             kind,
@@ -203,9 +204,13 @@ impl Mapping {
             .filter(|it| !it.trim().is_empty())
             .nth(1)
             .is_some();
-        let (Some((sheet, _)), true) = (&self.section, is_row) else {
+        if !is_row {
+            return false;
+        }
+        let Some((sheet, _)) = &self.section else {
             return false;
         };
+
         let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
@@ -213,14 +218,14 @@ impl Mapping {
             if column.place.usage == ColumnUsage::Read("id_number") {
                 self.has_rounded_ids |= is_rounded_id(&clean(raw), row.country);
             }
+
             if let Some(code) = column.value.code {
                 let code = &mut column.seen[code];
-                (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));
+                code.rows += 1;
+                code.line = code.line.min(row.line);
                 has_new_code |= code.rows == 1;
-            } else if let Some(label) = column
-                .label
-                .as_ref()
-                .filter(|_| !column.value.text.is_empty())
+            } else if !column.value.text.is_empty()
+                && let Some(label) = &column.label
             {
                 let cell = Cell {
                     text: &column.value.text,
@@ -237,6 +242,7 @@ impl Mapping {
                 }
             }
         }
+
         if self.days_after_repayment.is_none() && self.is_repaid() {
             let mut days = self.current().iter().flat_map(Column::cells);
             let late = days.find(|it| it.field().is_days() && it.has_figure());
@@ -311,12 +317,13 @@ impl Mapping {
                 guess.filter(|it| *it != Field::OthersList || !names_borrower)
             }
         };
-        let headings = self
-            .headings
-            .iter()
-            .map(String::as_str)
-            .filter(|_| is_confirmed);
-        for text in headings.chain(row.heading.filter(|_| !is_confirmed)) {
+
+        let (own_headings, table_heading) = if is_confirmed {
+            (self.headings.as_slice(), None)
+        } else {
+            (&[][..], row.heading)
+        };
+        for text in own_headings.iter().map(String::as_str).chain(table_heading) {
             let wording = self.map.wording(text);
             let remark = if is_confirmed {
                 stated(&wording)
@@ -334,6 +341,7 @@ impl Mapping {
                     .map(|it| (it, "the heading", text, remark)),
             );
         }
+
         for (position, title) in [
             (CaptionPosition::AboveHeader, "the caption"),
             (CaptionPosition::SheetName, "the sheet"),
@@ -352,10 +360,12 @@ impl Mapping {
                 ))
             }));
         }
+
         self.names.clear();
-        for (field, title, text, reading) in
-            names.into_iter().filter(|_| self.kind != Kind::Customers)
-        {
+        if self.kind == Kind::Customers {
+            return;
+        }
+        for (field, title, text, reading) in names {
             let label = Label {
                 field,
                 qualifiers: Qualifiers::default(),

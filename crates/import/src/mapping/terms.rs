@@ -104,22 +104,26 @@ impl Mapping {
             && !self.cell_terms.forms.contains(&[true; 2]);
         let is_first = self.map.terms_of(TermKind::Symbol).next().is_none();
         for term in &mut terms {
-            term.guess.take_if(|_| !is_uniform);
+            if !is_uniform {
+                term.guess = None;
+            }
             term.is_needed = term.guess.is_none()
                 || !is_first
                 || self.has_other_magnitude(CaptionPosition::Note);
         }
+
         let notation = self.map.notation();
         let has_lost = self.lost_captions().next().is_some();
-        for caption in self
-            .captions
-            .all
-            .iter()
-            .filter(|_| self.kind != Kind::Customers)
-        {
-            let found = months(&caption.text, caption.line, &notation)
-                .filter(|_| self.is_above_loans(caption));
-            let found: Vec<_> = found.collect();
+        let captions: &[Caption] = match self.kind {
+            Kind::Customers => &[],
+            _ => &self.captions.all,
+        };
+        for caption in captions {
+            let found: Vec<_> = if self.is_above_loans(caption) {
+                months(&caption.text, caption.line, &notation).collect()
+            } else {
+                Vec::new()
+            };
             // Its wording depends on whether these words are months.
             if found.iter().all(|it| notation.months.contains_key(&it.key)) {
                 let replaces = has_lost
@@ -132,6 +136,7 @@ impl Mapping {
             }
             terms.extend(found);
         }
+
         terms.sort_by_key(|it| (it.kind, it.key.clone(), !it.is_needed));
         terms.dedup_by_key(|it| (it.kind, it.key.clone()));
         terms
@@ -187,6 +192,7 @@ impl Mapping {
             .subject
             .or(says(Fact::Repaid, Field::RepaidList))
             .or(says(Fact::Disposed, Field::DisposedList));
+
         let is_other_unit =
             |note: String| hints::multiple(&note).map(Unit::Times) != self.map.amount_unit();
         let may_give_unit = self.has_sums_without_unit()
@@ -194,6 +200,7 @@ impl Mapping {
         let is_needed = subject.is_some() || may_give_unit || *position == CaptionPosition::Heading;
         let names_borrower = || self.columns().any(|it| is_borrowers(&it.place.title));
         let subject = subject.filter(|it| *it != Field::OthersList || !names_borrower());
+
         let differs_in_month =
             self.map.is_confirmed() && self.map.similar_caption(text, 0).is_some();
         let is_listed = is_needed
@@ -201,6 +208,7 @@ impl Mapping {
                 && *position != CaptionPosition::Note
                 && !differs_in_month)
             || self.map.term(TermKind::Caption, wording).is_some();
+
         (is_listed && !wording.is_empty()).then(|| FileTerm {
             kind: TermKind::Caption,
             key: wording.clone(),

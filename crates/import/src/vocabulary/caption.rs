@@ -45,6 +45,7 @@ fn is_only_about(name: &str, subject: &str, also: &str) -> bool {
 /// The part of a caption that gives the table's amounts in a multiple of the currency.
 pub(crate) fn unit_note(caption: &str) -> Option<String> {
     let text = clean(caption).to_lowercase().replace(' ', "");
+
     // A figure such as 合计120万元 says nothing about the rows.
     let mut words = text.split(|it: char| !it.is_alphanumeric() && it != '.');
     let unit = words.find_map(|word| {
@@ -60,6 +61,7 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
         if has_word(word, "以上 以下") {
             return None;
         }
+
         let mut units = ["万元", "千元", "百万元", "亿元", "美元", "港元", "欧元"].into_iter();
         units
             .find(|it| word.starts_with(it) || word == it.trim_end_matches('元'))
@@ -69,6 +71,7 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
                     .find(|it| word.contains(it))
             })
     });
+
     // As in RMB '000 and $000s.
     let is_zeros = |(at, _): (usize, &str)| {
         text[..at].ends_with(['\'', '’', '$', '£', '€', '¥'])
@@ -79,6 +82,7 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
             .any(is_zeros)
             .then_some("thousands")
     })?;
+
     Some(if unit.is_ascii() {
         format!("unit: {unit}")
     } else {

@@ -105,6 +105,7 @@ impl Hints {
                 it.contains("本期") && recognise(&folded(it)) == Some(Field::OverdueAmount)
             })
         };
+
         let fields = [
             of_topic,
             date_column(&folded(title)),
@@ -114,14 +115,16 @@ impl Hints {
             Some(Field::Unread),
             matches!(topic, Topic::Remaining | Topic::Unknown).then_some(Field::Unexplained),
         ];
+        let fields = if title.is_empty() {
+            Vec::new()
+        } else {
+            fields.into_iter().flatten().collect()
+        };
+
         Self {
             title: title.to_owned(),
             topic,
-            fields: fields
-                .into_iter()
-                .flatten()
-                .filter(|_| !title.is_empty())
-                .collect(),
+            fields,
             phone: phone_beside(titles, place).map(str::to_owned),
         }
     }
@@ -176,6 +179,7 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
     const PARTS: &str = "表内 表外";
     let name = folded(title).replace("信息", "");
     let has = |words| has_word(&name, words);
+
     let mut all = match field {
         Field::Days | Field::OtherDays => {
             vec![
@@ -232,6 +236,7 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
         Field::CaseRef | Field::ObservedAt => vec![(Is::OfLoan, LOAN_WORDS.into_iter().any(has))],
         _ => Vec::new(),
     };
+
     all.push((Is::Amount, field.is_event() && has("金额 本金 amount amt")));
     all.into_iter()
         .filter(|it| it.1)

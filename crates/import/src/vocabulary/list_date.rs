@@ -49,6 +49,7 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
         .map(|it| with_year_first(&clean(it)))
         .filter(|cell| !cell.is_empty())
         .collect();
+
     let mut found = Vec::new();
     for (index, cell) in cells.iter().enumerate() {
         let label = cell.to_lowercase().replace([' ', '_', '-'], "");
@@ -58,6 +59,7 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
             Some(next) if is_labelled && !cell.contains("20") => format!("{cell} {next}"),
             _ => cell.clone(),
         };
+
         let phrases = text
             .split([';', ',', '(', ')'])
             .flat_map(|it| it.split("  "));
@@ -180,6 +182,7 @@ fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
         word.parse::<u16>()
             .is_ok_and(|it| (2000..2100).contains(&it))
     };
+
     match *words {
         [first, year, ..] if is_year(year) => Some((format!("{year}-{:02}", named(first)?), 2)),
         [first, second, year] if is_year(year) => {
@@ -208,6 +211,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     // These are not due dates.
     let plain = plain.replace("overdue", "late").replace("pastdue", "late");
     let plain = with_quarter_as_month(plain);
+
     let label = LABELS
         .split(' ')
         .chain(LOOSE_LABELS.split(' '))
@@ -219,6 +223,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     let own = after.split("日期:").find(|it| it.contains("20"))?;
     let own = own.split("时间:").find(|it| it.contains("20"))?;
     let (first, last) = dates(own, offset).last()?;
+
     let about = after.split("20").next().unwrap_or_default();
     if has_word(about, OF_LOANS) || OF_LOANS.split(' ').any(|word| before.ends_with(word)) {
         return None;
@@ -227,6 +232,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     if is_end_of_selection || has_word(&plain, UNRELATED) {
         return None;
     }
+
     if has_word(&plain, LABELS) && first == last {
         // The import may have a time of day.
         let last = last.plus(DAY).plus(DAY).just_before();
@@ -243,6 +249,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
             is_certain: false,
         });
     }
+
     let is_dated = ["日期:", "时间:", "date:"]
         .iter()
         .any(|it| plain.starts_with(it));
@@ -271,10 +278,11 @@ fn with_quarter_as_month(text: String) -> String {
 /// The period of a caption that begins with a month and has no year, such as 9月份贷款清单.
 fn bare_month(phrase: &str, as_of: Time) -> Option<Period> {
     let (number, rest) = phrase.trim().split_once('月')?;
-    let number: u8 = number
-        .parse()
-        .ok()
-        .filter(|_| has_word(rest, CAPTIONS) && !has_word(rest, OF_LOANS))?;
+    let number: u8 = number.parse().ok()?;
+    if !has_word(rest, CAPTIONS) || has_word(rest, OF_LOANS) {
+        return None;
+    }
+
     let year: u16 = as_of.plus(SLACK).to_string().get(..4)?.parse().ok()?;
     let mut starts = [year, year - 1]
         .into_iter()
@@ -305,9 +313,8 @@ fn dates(text: &str, offset: UtcOffset) -> impl Iterator<Item = (Time, Time)> {
             .find_map(|end| moment(&run[..end], offset).ok());
         match day {
             Some(day) => Some((day.at, day.at)),
-            None => month(run)
-                .filter(|_| run.len() > 4)
-                .map(|first| (first, first.plus(MONTH))),
+            None if run.len() > 4 => month(run).map(|first| (first, first.plus(MONTH))),
+            None => None,
         }
     })
 }

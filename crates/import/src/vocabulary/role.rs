@@ -81,6 +81,7 @@ pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option
     const MAIN: &str = "主借 主贷 primary";
     let role = folded(text);
     let name = folded(title);
+
     // A column such as 客户类型 may just as well tell farmers from traders, or secured loans from others.
     let is_of_roles = has_word(&name, "角色 role");
     let is_person = role.is_ascii()
@@ -92,6 +93,7 @@ pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option
     };
     let is_other = has_word(&role, OTHER_ROLES);
     let is_relative = is_relationship(title) && (has_word(&role, KIN) || is_other);
+
     if is_marked(OTHER_ROLES, MAIN) || is_relative || (is_other && (is_of_roles || is_person)) {
         Some(Role::Other)
     } else if !role.is_empty() && consists_of(&role, COMPANIES) && role != "客户" {
@@ -104,7 +106,9 @@ pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option
     } else if has_word(&role, BORROWER_ROLES) {
         // 个人客户 is a type of customer, and may describe a guarantor too.
         Some(Role::Unstated)
+    } else if is_of_roles {
+        None
     } else {
-        unknown.filter(|_| !is_of_roles)
+        unknown
     }
 }

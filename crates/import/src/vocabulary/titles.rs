@@ -162,6 +162,7 @@ pub(crate) fn recognise(title: &str) -> Option<Field> {
     {
         return Some(*field);
     }
+
     let composed = COMPOSED.iter().find(|(_, needed, allowed)| {
         needed.iter().all(|words| has_word(title, words))
             && consists_of(title, &[needed, allowed, &[FILLERS][..]].concat().join(" "))
@@ -172,6 +173,7 @@ pub(crate) fn recognise(title: &str) -> Option<Field> {
     if has_word(title, REMARKS) || ["note", "notes"].contains(&title) {
         return Some(Field::Remark);
     }
+
     // A penalty may have been charged and paid.
     let is_penalty = has_word(title, "罚息 违约金 滞纳金") && !has_word(title, "欠 未 金额 余额");
     if is_penalty || title.contains("accruedunpaid") || is_unrelated(title) {
@@ -186,6 +188,7 @@ pub(crate) fn recognise(title: &str) -> Option<Field> {
     {
         return Some(Field::Arrears);
     }
+
     let is_date = has_word(title, "日 时间 date") && !has_word(title, DAYS);
     if is_date {
         None
@@ -205,9 +208,11 @@ pub(super) fn recognise_value(title: &str, text: &str) -> Option<Field> {
     const PAYERS: &str = "还款来源 还款人 还款方 还款类型";
     const GRADES: &str = "次级,可疑,损失,呆账,呆滞,坏账,核销,已核销,已转让,债权转让,已出售,已代偿,已理赔,已出表,\
         以物抵债,已回购,逾期贷款,呆滞贷款,呆账贷款,substandard,doubtful,written off,charged off";
+
     if text.is_empty() {
         return None;
     }
+
     let text = text.trim_end_matches('类');
     let is = |values: &str| {
         values

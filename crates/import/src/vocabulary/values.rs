@@ -169,6 +169,7 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
             .map(|it| of_recognised(it, hints, text))
             .unwrap_or_default()
     };
+
     if is_currency(title) {
         reading.mark = Some(!is_yuan(text));
     } else if *topic == Topic::Impersonation {
@@ -176,6 +177,7 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
     } else if hints.fields.contains(&Field::Relationship) {
         reading.role = Some(role::of_relationship(text, hints.phone.as_deref()));
     }
+
     let has_words = text.contains(char::is_alphabetic);
     let is_third = || {
         let stage = text.chars().find(|it| "123一二三".contains(*it));

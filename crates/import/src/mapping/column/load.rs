@@ -25,13 +25,15 @@ impl Column {
             // Remarks may be long, and have several lines.
             None | Some(Field::Remark) => Ok(clean(raw).into_owned()),
             Some(field) => {
-                let label = self
-                    .label
-                    .as_ref()
-                    .filter(|_| self.is_sum() || field.is_days());
-                label
-                    .and_then(|it| it.notation.without_exponent(raw))
-                    .map_or_else(|| row.text_at(index).map(Option::unwrap_or_default), Ok)
+                let is_number = self.is_sum() || field.is_days();
+                if is_number
+                    && let Some(label) = &self.label
+                    && let Some(plain) = label.notation.without_exponent(raw)
+                {
+                    Ok(plain)
+                } else {
+                    row.text_at(index).map(Option::unwrap_or_default)
+                }
             }
         };
         self.value = match text {
@@ -89,12 +91,16 @@ impl Column {
     }
 
     fn is_empty(&self, text: &str) -> bool {
-        let Some(field) = self
-            .field()
-            .filter(|_| !text.is_empty() && is_placeholder(text))
-        else {
-            return text.is_empty();
+        if text.is_empty() {
+            return true;
+        }
+        if !is_placeholder(text) {
+            return false;
+        }
+        let Some(field) = self.field() else {
+            return false;
         };
+
         // A word such as `none` can be a measure, or the name of a group.
         let is_word = match field {
             Field::Group => {
@@ -129,7 +135,11 @@ impl Column {
                     .bytes()
                     .all(|it| it.is_ascii_digit() || b",.".contains(&it))
         };
-        let field = self.field().filter(|_| self.possible.is_empty());
+        let field = if self.possible.is_empty() {
+            self.field()
+        } else {
+            None
+        };
         let text = match field {
             // Any number says the same as any other here.
             None if is_figure() && !self.hints.tells_numbers_apart() => "10",
@@ -141,6 +151,7 @@ impl Column {
             }
             _ => text,
         };
+
         if let Some(known) = self.remembered.get(text) {
             return *known;
         }
@@ -177,15 +188,18 @@ impl Column {
             };
             return (reading, None);
         }
+
         let guess = self.guess(field, text);
         // A draft's entry only records the guess.
-        let answer = stated.filter(|_| self.is_confirmed || stated != guess.in_map(field));
+        let repeats_guess = !self.is_confirmed && stated == guess.in_map(field);
+        let answer = if repeats_guess { None } else { stated };
         let mut reading = answer.map_or(guess, CellReading::of);
         let is_in_map = stated.is_some();
         // A buyer's cell that means yes is a name, not a mark.
         reading
             .mark
             .take_if(|it| *it && field == Field::Buyer && answer.is_some());
+
         let may_be_code =
             || text.chars().count() <= MAX_CODE_CHARS && find_identifier(text).is_none();
         let has_room = self.seen.len() < self.codes.len() + MAX_NEW_CODES;
@@ -199,14 +213,11 @@ impl Column {
             });
             self.seen.len() - 1
         });
-        (
-            if self.is_confirmed && !is_in_map {
-                CellReading::of(CodeMeaning::of(REFUSE))
-            } else {
-                reading
-            },
-            index,
-        )
+
+        if self.is_confirmed && !is_in_map {
+            return (CellReading::of(CodeMeaning::of(REFUSE)), index);
+        }
+        (reading, index)
     }
 
     fn guess(&self, field: Field, text: &str) -> CellReading {
@@ -232,6 +243,7 @@ impl Column {
         else {
             return false;
         };
+
         let has_digit = text.contains(|it: char| it.is_ascii_digit());
         let is_mark = qualifiers.has(Qualifier::Mark) || qualifiers.has(Qualifier::Overdue);
         let is_date = || {
@@ -239,6 +251,7 @@ impl Column {
                 || (text.len() > "0.00".len() && is_no_date(text))
                 || is_foreign_date(text)
         };
+
         match field {
             _ if self.choices.is_empty() => false,
             Field::ClosedAt => !has_digit,

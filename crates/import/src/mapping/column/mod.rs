@@ -103,6 +103,7 @@ impl Column {
         } = *context;
         let is_confirmed = map.is_confirmed();
         let hints = Hints::new(titles, index);
+
         // With a confirmed map, the vocabulary gets no title.
         let title = if is_confirmed { "" } else { titles[index] };
         let unit = context.unit.or_else(|| hints::unit(title));
@@ -119,12 +120,14 @@ impl Column {
             title: Title(place.title.as_str().into()),
             phone_beside: Title(hints.phone.as_deref().unwrap_or_default().into()),
         };
+
         let field = if let ColumnUsage::Read(name) = place.usage {
             Field::named(name)
         } else {
             None
         };
         let field = field.map(|it| hints::in_context(it, title, titles));
+
         let mut implied = Vec::new();
         let mut possible = Vec::new();
         // A column that is merely titled "application" may hold anything, such as the applicant's role.
@@ -144,6 +147,7 @@ impl Column {
                 ..label(Field::LoanSize)
             });
         }
+
         let choices = field.map(Field::codes).unwrap_or_default();
         let (codes, misfits) = map
             .codes_of(field, context.codes)

@@ -132,6 +132,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
             .filter_map(|(_, place)| record.cells.get(*place));
         cells.any(|cell| resembles(&clean(cell), matcher.options.country).is_some())
     };
+
     if record.line < first {
         return if names_borrower() {
             Outcome::Refused(cause!(
@@ -148,6 +149,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     if let Some(fault) = record.fault {
         return Outcome::Refused(fault.clone());
     }
+
     // Elsewhere, what looks like a Chinese mobile number may be a total in rupiah.
     let has_identifier = if matcher.options.country == Country::CHINA {
         record
@@ -160,18 +162,20 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     if has_identifier {
         return Outcome::Data;
     }
+
     let skip = if is_header(record, header, matcher) {
         Some(Skip::Header)
     } else {
         total_or_note(record, header, matcher)
             .or_else(|| is_heading(record, header, matcher.columns).then_some(Skip::Heading))
     };
-    if skip.is_some()
-        && record
+    let names_pages = || {
+        record
             .cells
             .iter()
             .any(|cell| names_several_pages(&clean(cell)))
-    {
+    };
+    if skip.is_some() && names_pages() {
         return Outcome::Refused(cause!(
             OnePage,
             "this is one page of several, so rows may be missing"

@@ -147,6 +147,7 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
     /// From here on, scripts have no spaces between their words.
     const EAST_ASIAN: char = '\u{2e80}';
     const MARKS: [char; 4] = ['-', '/', '.', ':'];
+
     let token = |index: usize| &text[tokens[index].clone()];
     let gap = |index: usize| &text[tokens[index - 1].end..tokens[index].start];
     let last = (1..tokens.len().min(5)).find(|it| token(*it).starts_with(is_numeral))?;
@@ -165,6 +166,7 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
         }
         _ => return None,
     };
+
     let before = &text[..range.start];
     let after = &text[range.end..];
     let is_within_number = before
@@ -177,6 +179,7 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
     if is_within_number || (1..=last).any(|it| gap(it).contains(|it| !" -/.,'’".contains(it))) {
         return None;
     }
+
     if let (Some(..=12), 1, "/" | "-" | ".") = (number, last, gap(1)) {
         return Some(WrittenDate {
             range,
@@ -185,6 +188,7 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
             year,
         });
     }
+
     // Short words may link the parts.
     let length = |index: &usize| token(*index).chars().count();
     let mut words = usize::from(number.is_some())..last;
@@ -193,12 +197,12 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
         && token(month)
             .chars()
             .all(|it| !it.is_numeric() && it < EAST_ASIAN)
-        && words.all(|it| {
-            it == month
+        && words.all(|word| {
+            word == month
                 || if number.is_some() {
-                    length(&it) <= 3
+                    length(&word) <= 3
                 } else {
-                    it > month && token(it).len() <= 2
+                    word > month && token(word).len() <= 2
                 }
         });
     is_date.then(|| WrittenDate {

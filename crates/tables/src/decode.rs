@@ -155,6 +155,7 @@ fn likeliest(
             message: NEITHER,
         })
     };
+
     let mut start = Vec::new();
     bytes
         .restart()?
@@ -164,6 +165,7 @@ fn likeliest(
     if let Some(encoding) = marked.or_else(|| utf_16_without_mark(&start)) {
         return Ok(scan(bytes, encoding, |_, _| {})?.map_or(Ok((encoding, None)), neither));
     }
+
     let mut doubtful = None;
     let mut has_wide = false;
     let mut follows = false;
@@ -175,8 +177,9 @@ fn likeliest(
         follows = !letter.is_ascii();
     })?;
     let Some(line) = invalid else {
-        return Ok(Ok((UTF_8, doubtful.filter(|_| !has_wide))));
+        return Ok(Ok((UTF_8, if has_wide { None } else { doubtful })));
     };
+
     if !has_pair(bytes.restart()?)? {
         return Ok(neither(line));
     }

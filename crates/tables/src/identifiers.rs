@@ -346,6 +346,7 @@ impl Row<'_> {
         } else {
             with_final_x(plain_number(value))
         };
+
         // Exports write 0 where a number is missing.
         if value == "0" {
             return Ok(None);
@@ -353,6 +354,7 @@ impl Row<'_> {
         if let Some(cause) = unusable(column, &value) {
             return Err(cause.under(self.header.name(place)));
         }
+
         let id_type = if column == IdType::IdNumber {
             self.document(place, &value)?
         } else {

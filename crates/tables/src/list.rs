@@ -89,6 +89,7 @@ pub fn read_list(
         .chain(unused.iter().copied())
         .chain(qualifier)
         .collect();
+
     let filtered = options.only.iter().map(|(title, _)| title);
     let table_options = Options {
         sheets: options.sheets.clone(),
@@ -102,6 +103,7 @@ pub fn read_list(
         country: options.country,
         ..Options::default()
     };
+
     let content = source::open(file, Cursor::new(bytes), &table_options)?;
     let mut table = Table::open_as(file, content, &columns, &table_options, Shape::TableOrList)?;
     for header in table.headers() {
@@ -111,6 +113,7 @@ pub fn read_list(
             );
         }
     }
+
     let has_sheets = table.layout().sheets.len() > 1;
     let mut rows = Vec::new();
     while let Some(Entry { row, outcome }) = table.next_entry().map_err(|error| OpenError {
@@ -124,13 +127,18 @@ pub fn read_list(
             Outcome::Refused(cause) => ListValue::Refused(cause),
             Outcome::Data => value(&row, id_type, &options.only).unwrap_or_else(ListValue::Refused),
         };
-        let sheet = row.sheet.filter(|_| has_sheets).map(str::to_owned);
+        let sheet = if has_sheets {
+            row.sheet.map(str::to_owned)
+        } else {
+            None
+        };
         rows.push(ListRow {
             sheet,
             line: row.line,
             value,
         });
     }
+
     Ok(List {
         rows,
         summary: table.summary(),

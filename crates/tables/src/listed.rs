@@ -31,6 +31,7 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
             }
         }
     }
+
     // When October and November become November and December, November has changed its meaning.
     let [titles, names] = &dateless;
     let has_shifted = |key: &String| {
@@ -46,7 +47,10 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
     titles
         .iter()
         .zip(&matches)
-        .map(|(key, found)| found.filter(|_| !has_shifted(key)))
+        .map(|(key, found)| match found {
+            Some(_) if has_shifted(key) => None,
+            _ => *found,
+        })
         .collect()
 }
 
@@ -80,6 +84,7 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
                 best = found;
             }
         }
+
         let has_data = record
             .cells
             .iter()
@@ -89,6 +94,7 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
         }
         above = Some((record.line, titles));
     }
+
     let line = best.lines.1.max(1);
     let known = best.known();
     let mut read = columns.iter().zip(&best.places);
@@ -121,6 +127,7 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
         groups,
         ..Header::default()
     };
+
     let names = options
         .titles
         .iter()
@@ -136,6 +143,7 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
     };
     let own: Vec<_> = (0..header.titles.len()).map(name).collect();
     let own: Vec<_> = own.iter().map(String::as_str).collect();
+
     let mut places = vec![Vec::new(); columns.len()];
     for (place, index) in match_titles(&own, &names).into_iter().enumerate() {
         let Some(index) = index else { continue };
@@ -152,6 +160,7 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
             .checks
             .extend(checks.find(|it| *it == name).map(|it| (place, *it)));
     }
+
     let Header {
         titles,
         groups,

@@ -38,12 +38,16 @@ impl<'a> Matcher<'a> {
                 }
             }
         }
+
         // A header further down is recognised by the listed titles too.
-        for (title, name) in options.titles.iter().filter(|_| options.lists_all_titles) {
-            let column = columns.iter().position(|it| it.name == name);
-            let key = Some(folded(title)).filter(|it| !it.is_empty());
-            known.extend(key.map(|key| (key, column.map(|it| (it, 0)).into_iter().collect())));
+        if options.lists_all_titles {
+            for (title, name) in &options.titles {
+                let column = columns.iter().position(|it| it.name == name);
+                let key = Some(folded(title)).filter(|it| !it.is_empty());
+                known.extend(key.map(|key| (key, column.map(|it| (it, 0)).into_iter().collect())));
+            }
         }
+
         Self {
             columns,
             options: options.clone(),
@@ -56,6 +60,7 @@ impl<'a> Matcher<'a> {
         if self.options.lists_all_titles {
             return listed::find(head, self.columns, &self.options);
         }
+
         let mut best = self.header((1, 1), &[]);
         let mut best_width = 0;
         let mut above: Option<(u64, Vec<Title>)> = None;
@@ -67,23 +72,26 @@ impl<'a> Matcher<'a> {
             if holds_data && best.is_ok() {
                 break;
             }
+
             let titles: Vec<Title> = record.cells.iter().map(Title::new).collect();
             let mut found = self.header((record.line, record.line), &titles);
             let mut replaces_above = false;
             // A title may have a year in it.
             let is_titles = is_titles(record) || (!holds_data && score(&found).0 > 1);
-            if let Some((line, upper)) = above.take().filter(|_| is_titles)
+            if is_titles
+                && let Some((line, upper)) = above.take()
                 && let Some(pair) = self.pair((line, record.line), &upper, &titles, &found)
             {
                 replaces_above = best.as_ref().is_ok_and(|best| best.lines.1 == line);
                 found = pair;
             }
+
             let width = record.cells.iter().filter(|cell| !is_blank(cell)).count();
             let is_as_good = score(&found) == score(&best) && score(&best).0 > 0;
-            if score(&found) > score(&best)
-                || (is_as_good && (replaces_above || (best_width == 1 && width > 1 && is_titles)))
-            {
-                (best, best_width) = (found, width);
+            let wins_tie = replaces_above || (best_width == 1 && width > 1 && is_titles);
+            if score(&found) > score(&best) || (is_as_good && wins_tie) {
+                best = found;
+                best_width = width;
             }
             above = (is_titles && width > 1).then_some((record.line, titles));
         }
@@ -173,6 +181,7 @@ impl<'a> Matcher<'a> {
                 candidates[column].push((rank, place));
             }
         }
+
         for places in &mut candidates {
             places.sort_unstable();
             places.dedup();
@@ -284,6 +293,7 @@ impl<'a> Matcher<'a> {
             cause: Box::new(cause),
             obstacle,
         };
+
         let mut places = Vec::new();
         let mut outranked = BTreeMap::new();
         for (column, candidates) in self.columns.iter().zip(&candidates) {
@@ -316,10 +326,12 @@ impl<'a> Matcher<'a> {
                 );
                 return Err(no(message, Some(OpenObstacle::RivalTitles(column.name))));
             }
+
             let others = candidates.iter().filter(|(_, place)| !read.contains(place));
             outranked.extend(others.map(|(_, place)| (*place, first)));
             places.push(read);
         }
+
         let is_there = |name: &str| !places_named(titles, name, Purpose::Read).is_empty();
         if let Some((title, name)) = self.options.titles.iter().find(|it| !is_there(&it.0)) {
             let message = cause!(
@@ -338,6 +350,7 @@ impl<'a> Matcher<'a> {
             );
             return Err(no(message, Some(OpenObstacle::MisspeltTitle(title))));
         }
+
         outranked.retain(|place, _| !places.iter().flatten().any(|read| read == place));
         let texts = titles.iter().map(|title| title.text.clone()).collect();
         let header = Header {
@@ -384,6 +397,7 @@ impl<'a> Matcher<'a> {
                 column.name
             ));
         }
+
         // Where no column is required, any row would do.
         places.iter().all(Vec::is_empty).then(|| {
             let examples = self

@@ -69,6 +69,7 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
             has_offset: true,
         });
     }
+
     let unknown = || MomentError::Unknown(text.chars().take(40).collect());
     let impossible = || MomentError::Impossible(text.chars().take(40).collect());
     if let Some(at) = serial(text) {
@@ -79,6 +80,7 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
             })
             .ok_or_else(impossible);
     }
+
     let mut rest = Rest(text);
     let (year, month, day) = if let Some(digits) = compact(text) {
         rest.0 = &text[8..];
@@ -106,11 +108,13 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
         }
         (year.value, month.value, day.value)
     };
+
     let date = || {
         let month = Month::try_from(u8::try_from(month).ok()?).ok()?;
         Date::from_calendar_date(i32::try_from(year).ok()?, month, u8::try_from(day).ok()?).ok()
     };
     let date = date().ok_or_else(impossible)?;
+
     let clock = rest.clock().ok_or_else(unknown)?;
     let written: Option<UtcOffset> = match rest.0 {
         "" => None,
@@ -246,7 +250,10 @@ struct Rest<'a>(&'a str);
 impl Rest<'_> {
     fn number(&mut self) -> Option<Number> {
         let digits = self.0.bytes().take_while(u8::is_ascii_digit).count();
-        let value = self.0[..digits].parse().ok().filter(|_| digits <= 9)?;
+        if digits > 9 {
+            return None;
+        }
+        let value = self.0[..digits].parse().ok()?;
         self.0 = &self.0[digits..];
         Some(Number { value, digits })
     }

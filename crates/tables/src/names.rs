@@ -64,7 +64,8 @@ pub(crate) fn sheet_named<'a>(sheets: &[&'a str], name: &str) -> Option<&'a str>
     let mut alike = sheets
         .iter()
         .filter(|sheet| undated(sheet) == undated(name));
-    let only = alike.next().filter(|_| alike.next().is_none());
+    let first = alike.next();
+    let only = if alike.next().is_none() { first } else { None };
     sheets
         .iter()
         .find(|sheet| **sheet == name)

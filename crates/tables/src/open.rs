@@ -68,6 +68,7 @@ impl Opener<'_, '_> {
                 .head(separator)
                 .map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
         };
+
         let mut best = self.matcher.find(&[]);
         let mut separator = SEPARATORS.first().copied();
         // A list has a separator only if nothing follows it, as in a copied SQL list.
@@ -81,6 +82,7 @@ impl Opener<'_, '_> {
                     cause!(TooManyColumns, "expected at most {MAX_COLUMNS} columns"),
                 ));
             }
+
             let found = self.matcher.find(&rows);
             // Punctuation is not part of a title, so "id|no" could also be read as one.
             let is_split = |header: &Header| header.titles.len() > 1;
@@ -88,12 +90,15 @@ impl Opener<'_, '_> {
                 && found.as_ref().is_ok_and(is_split)
                 && !best.as_ref().is_ok_and(is_split);
             if score(&found) > score(&best) || splits_better {
-                (best, separator) = (found, candidate);
+                best = found;
+                separator = candidate;
             }
+
             if rows.iter().any(|row| row.cells.len() > 1) && rows.iter().all(has_one_value) {
                 terminator = terminator.or(candidate);
             }
         }
+
         let header = match best {
             Ok(header) => header,
             Err(no_header) if self.is_list(&no_header, &head(terminator)?) => {
@@ -125,6 +130,7 @@ impl Opener<'_, '_> {
         });
         let mut wanted = wanted.collect::<Result<Vec<String>, _>>()?;
         wanted.dedup();
+
         sheets.retain(|sheet| !sheet.rows.is_empty());
         if self.matcher.options.has_decimal_comma {
             sheets.iter_mut().for_each(Sheet::use_decimal_commas);
@@ -138,6 +144,7 @@ impl Opener<'_, '_> {
                 .filter_map(|name| sheets.iter().position(|it| it.name == *name))
                 .collect()
         };
+
         let mut headers: Vec<Option<Header>> = vec![None; sheets.len()];
         let mut last: Option<Header> = None;
         for index in chosen {
@@ -151,6 +158,7 @@ impl Opener<'_, '_> {
                 .quoting(format!("{}!{cell}", sheet.name));
                 return Err(OpenError::new(self.file, *line, message));
             }
+
             let mut header = match (found[index].clone(), last.take()) {
                 (Ok(header), _) => header,
                 (Err(NoHeader { known: 0, .. }), Some(last)) => Header {
@@ -162,6 +170,7 @@ impl Opener<'_, '_> {
                 }
                 (Err(no_header), _) => return Err(self.no_header(Some(&sheet.name), no_header)),
             };
+
             // What is written beside the table is a column without a title.
             let width = sheet
                 .rows
@@ -175,6 +184,7 @@ impl Opener<'_, '_> {
             headers[index] = Some(header.clone());
             last = Some(header);
         }
+
         let table = last.ok_or_else(|| self.nothing())?;
         let parts = sheets
             .into_iter()
@@ -226,6 +236,7 @@ impl Opener<'_, '_> {
                 .map_or(true, |header| last > Some(header.lines.1))
         };
         let visible = || (0..sheets.len()).filter(|index| !sheets[*index].is_hidden);
+
         // Of equal ones, the first.
         let best = visible().rev().max_by_key(|index| {
             let (known, is_header) = score(&found[*index]);
@@ -235,6 +246,7 @@ impl Opener<'_, '_> {
         let Ok(table) = &found[best] else {
             return Ok(best);
         };
+
         let rivals = visible().filter(|index| has_rows(*index)).filter(|index| {
             found[*index]
                 .as_ref()
@@ -267,6 +279,7 @@ impl Opener<'_, '_> {
         if !may_be_list || no_header.known > 0 || !head.iter().all(has_one_value) {
             return false;
         }
+
         let lines: Vec<_> = head
             .iter()
             .map(|row| clean(row.cells.get(0).unwrap_or_default()))
@@ -274,6 +287,7 @@ impl Opener<'_, '_> {
         let Some((first, rest)) = lines.split_first() else {
             return true;
         };
+
         // A model such as "iPhone12,1" and a number such as 13,912,345,678 are one value.
         let has_cells = |line: &str| {
             let is_model = line.split_once(',').is_some_and(|(name, number)| {
@@ -294,6 +308,7 @@ impl Opener<'_, '_> {
             && !has_digit(first)
             && !is_placeholder(first)
             && (has_cells(first) || !first.is_ascii() || is_word);
+
         let is_other_title = Matcher::new(&identifier_columns(), &Options::default())
             .find(&head[..1])
             .is_ok();

@@ -111,6 +111,7 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
     if id_type == Some(IdType::Device) {
         return None;
     }
+
     let mut has_document = false;
     for (left, title) in titles[..place].iter().enumerate().rev() {
         let text = title.own.as_str();
@@ -121,6 +122,7 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
         if has_word(text, "是否 有无 人数 子女数") {
             continue;
         }
+
         let is_theirs = if has_word(text, "关系 relation") {
             true
         } else if has_word(text, STAFF) {

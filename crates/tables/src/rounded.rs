@@ -73,11 +73,15 @@ impl RoundedNumbers {
                 3 => count >= 3 && count * 20 > all,
                 _ => count >= 2 && count * 20 > all,
             };
+            if !is_rounded {
+                return None;
+            }
+
             let zeros = "0".repeat(zeros);
             let message = format!(
                 "{count} of {all} numbers end in {zeros}: a spreadsheet has rounded them after 15 digits. Format the column as text, and take the numbers from their source again"
             );
-            first_line.filter(|_| is_rounded).map(|line| (line, message))
+            first_line.map(|line| (line, message))
         })
     }
 }

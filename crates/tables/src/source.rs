@@ -149,6 +149,7 @@ fn content(
     options: &Options,
 ) -> Result<Content, Unreadable> {
     const MAGIC_BYTES: u64 = 16;
+
     let limits = options.limits;
     let too_large = || {
         let limit = size(limits.bytes);
@@ -157,6 +158,7 @@ fn content(
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
     }
+
     let mut input = Input {
         source,
         is_gzip: false,
@@ -169,6 +171,7 @@ fn content(
     {
         return Err(other_format(name));
     }
+
     if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
         let size = input.measure(limits.unpacked_bytes)?;
         check_unpacked(size, limits)?;
@@ -179,6 +182,7 @@ fn content(
         let sheets = workbook::read_xls(&bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xls, sheets));
     }
+
     let size = input.measure(limits.bytes)?;
     if size > limits.bytes {
         return Err(too_large());
@@ -201,6 +205,7 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
     {
         return Err(other_format(name));
     }
+
     let declared = zip.decompressed_size().unwrap_or_default();
     check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX), limits)?;
     // The declared sizes may be wrong, so the content is measured before anything is held.
@@ -220,6 +225,7 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
         )?;
         check_unpacked(size, limits)?;
     }
+
     if is_workbook {
         let sheets = workbook::read_xlsx(bytes, limits).map_err(Unreadable::Other)?;
         return Ok(Content::Workbook(Format::Xlsx, sheets));

@@ -273,16 +273,18 @@ impl Values {
         if self.sampled == 0 {
             return None;
         }
+
         // Other numbers pass for identifiers now and then.
-        let identifiers = self
-            .id_type
-            .filter(|_| self.identifiers * 3 >= self.sampled);
+        if let Some(id_type) = self.id_type
+            && self.identifiers * 3 >= self.sampled
+        {
+            return Some(Concern::Identifier(id_type));
+        }
+
         // Only the loans that have ended have a date.
         let is_end =
             self.dates == self.sampled && self.has_empty && !title::names_other_date(title);
-        identifiers
-            .map(Concern::Identifier)
-            .or_else(|| title::concern(title))
+        title::concern(title)
             .or(self.has_ended.then_some(Concern::Status))
             .or(is_end.then_some(Concern::RepaymentDate))
     }

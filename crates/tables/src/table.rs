@@ -97,6 +97,7 @@ impl<'a> Table<'a> {
             .quoting(title.as_str());
             return Err(OpenError::new(file, 1, message));
         }
+
         let opener = Opener {
             file,
             matcher: Matcher::new(columns, options),
@@ -106,6 +107,7 @@ impl<'a> Table<'a> {
             Content::Text(format, lines) => (format, vec![opener.text(lines)?]),
             Content::Workbook(format, sheets) => (format, opener.workbook(sheets)?),
         };
+
         let (encoding, separator) = match parts.first().map(|part| &part.rows) {
             Some(Rows::Text(lines, dialect)) => (Some(lines.encoding.name()), dialect.separator),
             _ => (None, None),
@@ -253,12 +255,14 @@ impl<'a> Table<'a> {
             refused,
             ..Summary::default()
         };
+
         for (count, what) in [(refused, "refused"), (hidden, "hidden or filtered out")] {
             let rows = if count == 1 { "row is" } else { "rows are" };
             summary
                 .gaps
                 .extend((count > 0).then(|| cause!(Counted, "{count} {rows} {what}")));
         }
+
         for (part, survey) in &self.parts {
             if let (Role::Missed | Role::Refused, Some(name)) = (part.role, &part.name) {
                 summary.gaps.push(cause!(
@@ -274,13 +278,15 @@ impl<'a> Table<'a> {
                 {
                     Some(same) => {
                         if same.concern.is_none() || (same.is_routine && unread.concern.is_some()) {
-                            (same.concern, same.is_routine) = (unread.concern, unread.is_routine);
+                            same.concern = unread.concern;
+                            same.is_routine = unread.is_routine;
                         }
                         same.has_zero_arrears |= unread.has_zero_arrears;
                     }
                     None => summary.unread.push(unread),
                 }
             }
+
             for title in part.header.doubted() {
                 if part.role == Role::Read && !summary.doubted.contains(&title) {
                     summary.doubted.push(title);
@@ -369,7 +375,8 @@ impl<'a> Table<'a> {
                 return Ok(true);
             }
             self.current += 1;
-            (self.other_header, self.heading) = (None, None);
+            self.other_header = None;
+            self.heading = None;
         }
         Ok(false)
     }
@@ -388,6 +395,7 @@ impl<'a> Table<'a> {
         if outcome == Outcome::Data && is_other_header(&self.record, &self.matcher) {
             self.other_header.get_or_insert(self.record.line);
         }
+
         let is_left_out =
             self.record.is_hidden && self.matcher.options.hidden_rows == HiddenRows::Skip;
         let cells = &self.record.cells;

@@ -144,6 +144,7 @@ impl Lines {
         let Some(separator) = dialect.separator else {
             return Ok(None);
         };
+
         let mut count = 1;
         let mut bytes = 0;
         while splitter.is_open {
@@ -158,6 +159,7 @@ impl Lines {
             }
             count += 1;
         }
+
         let Some((_, width)) = dialect.header.filter(|(line, _)| *line < record.line) else {
             return Ok(Some(count));
         };
@@ -248,7 +250,8 @@ impl Splitter {
             if !self.is_open
                 && let Some(quoted) = line.trim_start_matches(' ').strip_prefix('"')
             {
-                (self.is_open, line) = (true, quoted);
+                self.is_open = true;
+                line = quoted;
             }
             let is_quoted = self.is_open;
             if is_quoted {
@@ -268,7 +271,8 @@ impl Splitter {
                 record.cells.push_field(text);
             }
             let Some((_, rest)) = split else { return };
-            (line, is_continued) = (rest, false);
+            line = rest;
+            is_continued = false;
         }
     }
 

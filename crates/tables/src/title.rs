@@ -143,6 +143,7 @@ impl Title {
     /// A title with any stars, bracketed notes, or a translation after a slash or a line break.
     pub(crate) fn new(cell: &str) -> Self {
         let text: String = clean(cell).chars().take(MAX_TITLE_CHARS).collect();
+
         let mut base = String::new();
         let mut note = String::new();
         let mut depth = 0_u32;
@@ -158,6 +159,7 @@ impl Title {
             .push(letter);
             depth = depth.saturating_sub(u32::from(")]】>".contains(letter)));
         }
+
         let base = folded(&base);
         let note = folded(&note);
         let mut readings = vec![folded(&text)];
@@ -170,6 +172,7 @@ impl Title {
                 (is_harmless(&note, &base) && !changes_meaning(&note, &base)).then_some(base),
             );
         }
+
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         Self {
             text,

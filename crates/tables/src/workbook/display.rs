@@ -38,6 +38,7 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
     if !format.contains("00") || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
+
     // Each piece is a literal character, or a place for a digit.
     let mut pieces: Vec<Option<char>> = Vec::new();
     let mut letters = format.chars();
@@ -54,10 +55,12 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
             literal => pieces.push(Some(literal)),
         }
     }
+
     let places = pieces.iter().filter(|piece| piece.is_none()).count();
     if places < 2 {
         return None;
     }
+
     let digits = format!("{digits:0>places$}");
     // The first place takes the digits that have none.
     let mut rest = digits.as_str();
@@ -68,7 +71,8 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
             shown.push(literal);
         } else {
             shown.push_str(&rest[..width]);
-            (rest, width) = (&rest[width..], 1);
+            rest = &rest[width..];
+            width = 1;
         }
     }
     Some(shown)

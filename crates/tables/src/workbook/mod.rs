@@ -129,13 +129,17 @@ impl Grid {
             end: (bottom, _),
         }: Dimensions,
     ) -> Result<(), Cause> {
+        if top >= bottom {
+            return Ok(());
+        }
         let first = self
             .rows
             .get(&top)
             .and_then(|cells| cells.get(column as usize));
-        let Some(text) = first.filter(|_| top < bottom).cloned() else {
+        let Some(text) = first.cloned() else {
             return Ok(());
         };
+
         let below: Vec<u32> = self
             .rows
             .range(top + 1..=bottom)

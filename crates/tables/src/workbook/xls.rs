@@ -62,11 +62,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         .iter()
         .map(|offset| View::read(stream.get(*offset..)?));
     let views: Vec<View> = views.collect::<Option<_>>().ok_or(DAMAGED)?;
+
     // Calamine holds every sheet as a rectangle, however few of its cells are filled.
     let area = |view: &View| (view.end.0 as usize + 1) * (view.end.1 as usize + 1);
     if views.iter().map(area).sum::<usize>() > limits.workbook_cells {
         return Err(too_large(limits).into());
     }
+
     // Strings are Unicode since Excel 97, whatever code page the workbook names.
     let mut options = XlsOptions::default();
     options.force_codepage = Some(UTF_16_CODE_PAGE);
@@ -75,11 +77,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         limits,
         ..Grid::default()
     };
+
     let mut sheets = Vec::new();
     for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
         if sheet.typ != SheetType::WorkSheet {
             continue;
         }
+
         let range = workbook.worksheet_range(&sheet.name)?;
         let (top, left) = range.start().unwrap_or_default();
         for (row, column, value) in range.used_cells() {
@@ -90,13 +94,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
                 .and_then(|style| globals.format(*style));
             grid.set_value(position, value.clone(), format)?;
         }
-        for position in view
-            .empty_formulas
-            .into_iter()
-            .filter(|_| !globals.is_calculated)
-        {
-            grid.set(position, NOT_CALCULATED.to_owned())?;
+
+        if !globals.is_calculated {
+            for position in view.empty_formulas {
+                grid.set(position, NOT_CALCULATED.to_owned())?;
+            }
         }
+
         for merged in workbook.merge_cells_by_sheet_name(&sheet.name)? {
             grid.merge(merged)?;
         }

@@ -34,11 +34,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         limits,
         ..Grid::default()
     };
+
     let mut sheets = Vec::new();
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ != SheetType::WorkSheet {
             continue;
         }
+
         let mut cells = workbook.worksheet_cells_reader(&sheet.name)?;
         while let Some((cell, style)) = cells.next_cell_with_style_id()? {
             let format = cells
@@ -48,15 +50,18 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
             let format = format.map(|format| format.format_code.as_str());
             grid.set_value(cell.get_position(), cell.get_value().clone().into(), format)?;
         }
+
         let path = index.paths.get(&sheet.name).ok_or("a sheet is missing")?;
         let view = View::read(&mut zip, path)?;
-        let zeros = view
-            .zero_formulas
-            .iter()
-            .filter(|_| index.is_calculated_on_load);
-        for position in view.empty_formulas.iter().chain(zeros) {
+        for position in &view.empty_formulas {
             grid.set(*position, NOT_CALCULATED.to_owned())?;
         }
+        if index.is_calculated_on_load {
+            for position in &view.zero_formulas {
+                grid.set(*position, NOT_CALCULATED.to_owned())?;
+            }
+        }
+
         view.merged
             .into_iter()
             .try_for_each(|range| grid.merge(range))?;
@@ -150,11 +155,14 @@ impl View {
         // Rows and cells without a reference follow the one before.
         let mut row = 0_u32;
         let mut column = 0_u32;
+
         walk(zip, path, |event| match event {
             Event::Start(element) => match element.local_name().as_ref() {
                 "row" => {
                     let number = attribute(element, "r").and_then(|it| it.parse::<u32>().ok());
-                    (row, column) = (number.map_or(row, |number| number.saturating_sub(1)), 0);
+                    row = number.map_or(row, |number| number.saturating_sub(1));
+                    column = 0;
+
                     let height = attribute(element, "ht").and_then(|it| it.parse::<f64>().ok());
                     let is_flat = height.is_some_and(|height| height < 1.0);
                     if is_set(element, "hidden") || (is_flat && is_set(element, "customHeight")) {
@@ -172,7 +180,8 @@ impl View {
                 }
                 "f" => cell.has_formula = true,
                 "v" | "is" if cell.has_formula => {
-                    (cell.is_in_value, cell.value) = (true, Some(Vec::new()));
+                    cell.is_in_value = true;
+                    cell.value = Some(Vec::new());
                 }
                 "mergeCell" => {
                     view.merged

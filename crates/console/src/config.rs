@@ -68,6 +68,7 @@ impl Config {
         if !is_loopback && !is_secure {
             return Err(Error::Unencrypted(self.listen));
         }
+
         let hosts = match &self.public_url {
             Some(url) => vec![host_of(url, scheme)?],
             None if is_loopback && self.transport != Transport::Proxy => {
@@ -82,6 +83,7 @@ impl Config {
             .iter()
             .map(|host| host.trim_end_matches(default_port).to_owned());
         let hosts: Vec<String> = hosts.collect();
+
         // Cookies ignore ports, so two consoles on one host need different names.
         let port = hosts[0]
             .rsplit_once(':')
@@ -91,6 +93,7 @@ impl Config {
             if is_secure { "__Host-" } else { "" },
             port.map(|port| format!("_{port}")).unwrap_or_default()
         );
+
         Ok(Site {
             url: format!("{scheme}://{}", hosts[0]),
             scheme,

@@ -66,6 +66,7 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> Sessio
     let mut issued = Instant::now();
     let mut lifetime = grant.lifetime();
     let mut is_failing = false;
+
     let error = loop {
         let interval = (lifetime / RENEWALS_PER_LIFETIME).max(MIN_RENEWAL_INTERVAL);
         let wait = if is_failing {
@@ -76,6 +77,7 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> Sessio
         if let Ok(end) = tokio::time::timeout(wait, &mut ended).await {
             return end.unwrap_or(SessionEnd::Closed);
         }
+
         let adopted = match grant.renew().await {
             Ok(Some(token)) => adopt(&client, token)
                 .await
@@ -91,13 +93,18 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> Sessio
             }
             Err(error) => break error.to_string(),
         };
+
         is_failing = false;
         match adopted {
-            Ok(()) => (issued, lifetime) = (Instant::now(), grant.lifetime()),
+            Ok(()) => {
+                issued = Instant::now();
+                lifetime = grant.lifetime();
+            }
             Err(error) if issued.elapsed() + interval >= lifetime => break error,
             Err(error) => tracing::warn!(error, "keeping the previous ID token"),
         }
     };
+
     tracing::info!(
         error,
         "a session ended because its ID token was not renewed"

@@ -78,7 +78,11 @@ impl Problem {
                 msg!(ui_problem_not_found_advice),
             ),
         };
-        let retry = staff.path.clone().filter(|_| status.is_server_error());
+        let retry = if status.is_server_error() {
+            staff.path.clone()
+        } else {
+            None
+        };
         let page = ProblemPage {
             title,
             advice,
@@ -119,21 +123,23 @@ impl IntoResponse for Problem {
 
 /// A failed call as a sentence for staff. Rare refusals include the node's own English message.
 pub(crate) fn describe(error: &Error) -> Message {
-    let unconfirmed =
-        matches!(error, Error::Unconfirmed { .. }).then(|| msg!(ui_error_unconfirmed));
     if error.reason() == Some(&ErrorReason::CounterBudgetUsed) {
         return msg!(ui_error_counter_budget);
     }
     if error.exceeds_approved_effect() {
         return msg!(ui_approval_effect_changed);
     }
+
     let counter = error.is_counter_failure().then(|| msg!(ui_error_counter));
+    let unconfirmed =
+        matches!(error, Error::Unconfirmed { .. }).then(|| msg!(ui_error_unconfirmed));
     if let Some(text) = Message::list(
         counter.into_iter().chain(unconfirmed),
         Message::verbatim(" "),
     ) {
         return text;
     }
+
     if error.is_unavailable() {
         return msg!(ui_error_unavailable);
     }
@@ -146,6 +152,7 @@ pub(crate) fn describe(error: &Error) -> Message {
     if refusal.code == Code::Unimplemented {
         return msg!(ui_error_old_node);
     }
+
     refusal
         .diagnostic
         .as_ref()

@@ -141,6 +141,7 @@ impl Console {
             .map_err(failed)?
             .handle(handle.clone());
         limit_slow_clients(server.http_builder());
+
         let serving = async {
             match tls.clone() {
                 Some(tls) => {
@@ -161,6 +162,7 @@ impl Console {
             served = serving => served.map_err(failed),
             never = background => never,
         };
+
         app.sessions.end_all();
         if tokio::time::timeout(STOP_TIMEOUT, app.grants.all_released())
             .await

@@ -126,6 +126,7 @@ async fn redeem(
     if !app.sso_attempts.begin(address, Instant::now()) {
         return visitor.refuse_for_now();
     }
+
     let grant = party.finish(&callback_url(app), attempt, code).await;
     if !matches!(grant, Err(Error::Refused(_))) {
         app.sso_attempts.refund(address);
@@ -134,6 +135,7 @@ async fn redeem(
         Ok(grant) => grant,
         Err(error) => return failed(visitor, &error),
     };
+
     let mut signed_in = None;
     let response = match visitor.identify(grant.id_token(), Credential::Sso).await {
         Ok(session) => {
@@ -144,7 +146,7 @@ async fn redeem(
                     secret,
                     client,
                     ended,
-                })
+                });
             })
         }
         Err(error) => {
@@ -160,6 +162,7 @@ async fn redeem(
             visitor.refuse(status, advice)
         }
     };
+
     grant::hold(app.clone(), grant, signed_in);
     response
 }

@@ -116,10 +116,13 @@ impl Staff {
         let caller = lock(&session.caller).clone();
         let source = Source::try_from(caller.source.unwrap_or_default())?;
         let language = locale::language(app, request.headers());
-        let path = request
-            .uri()
-            .path_and_query()
-            .filter(|_| request.method() == Method::GET);
+        let is_get = request.method() == Method::GET;
+        let path = if is_get {
+            request.uri().path_and_query()
+        } else {
+            None
+        };
+
         let faults = [
             DegradedReason::NoDatabase,
             DegradedReason::NoLeader,
@@ -128,6 +131,7 @@ impl Staff {
         let is_leaderless = faults
             .iter()
             .any(|fault| source.readiness.reasons.contains(fault));
+
         Ok(Self {
             client: match path {
                 Some(_) if is_leaderless => session.client.with_timeout(LEADERLESS_TIMEOUT),
@@ -178,6 +182,7 @@ pub(crate) async fn admit(
             Redirect::to(path).into_response()
         }
     };
+
     let Some(secret) = guard::cookie(request.headers(), &app.site.cookie) else {
         return sign_in("/sign-in");
     };
@@ -189,6 +194,7 @@ pub(crate) async fn admit(
     let Some(session) = app.sessions.find(&secret, address) else {
         return sign_in(&after_end(&page_of(&request).unwrap_or_default()));
     };
+
     // The next renewal either replaces a refused ID token or ends the session.
     let is_renewable = session.credential == Credential::Sso;
     let failure = match session.client.call(&v1::GetCallerRequest {}).await {
@@ -208,10 +214,12 @@ pub(crate) async fn admit(
     {
         session.touch();
     }
+
     let mut staff = match Staff::new(&app, session, &request) {
         Ok(staff) => staff,
         Err(error) => return (StatusCode::BAD_GATEWAY, error.to_string()).into_response(),
     };
+
     let unavailable = |advice| Problem::Other(StatusCode::SERVICE_UNAVAILABLE, advice);
     let mut response = if let Some(error) = failure {
         staff.is_node_reachable = !error.is_unavailable();
@@ -229,6 +237,7 @@ pub(crate) async fn admit(
         request.extensions_mut().insert(staff.clone());
         next.run(request).await
     };
+
     if let Some(limit) = app.sessions.nearing_limit(&staff.session) {
         response
             .headers_mut()

@@ -133,6 +133,7 @@ async fn audit_page(
         ..request
     };
     let found = staff.client.call(&request).await?;
+
     let mut acts = BTreeSet::from_iter(found.acts);
     acts.extend(Some(filter.action.clone()).filter(|act| !act.is_empty()));
     let name = |act: &str| {
@@ -142,7 +143,16 @@ async fn audit_page(
             other = msg!(ui_audit_act, act, other = msg!(report_act, act))
         )
     };
-    let entry = |it| Entry::new(staff, it);
+
+    let entries = if notice.is_none() {
+        found
+            .entries
+            .into_iter()
+            .map(|it| Entry::new(staff, it))
+            .collect()
+    } else {
+        Vec::new()
+    };
     let page = AuditPage {
         staff,
         filter,
@@ -150,12 +160,7 @@ async fn audit_page(
             .into_iter()
             .map(|act| (act.clone(), name(&act)))
             .collect(),
-        entries: found
-            .entries
-            .into_iter()
-            .filter(|_| notice.is_none())
-            .map(entry)
-            .collect(),
+        entries,
         is_first_page: query.to.is_none(),
         older: (found.next_start > 0 && notice.is_none()).then_some(found.next_start),
         notice,
@@ -219,6 +224,7 @@ impl Entry {
             .take()
             .filter(|it| !it.measures_hidden)
             .map(EffectSummary::new);
+
         let mut view = AuditView::from(entry);
         let request = view
             .approval
@@ -226,6 +232,7 @@ impl Entry {
         if view.why == NO_REASON {
             view.why.clear();
         }
+
         let act = match (view.act.as_str(), &view.subject) {
             ("EXPORT", None) => "EXPORT_DATA",
             ("REPORT", None) if view.detail.starts_with("results") => "REPORT_RESULTS",
@@ -239,6 +246,7 @@ impl Entry {
             .as_deref()
             .and_then(unhex)
             .map(|tag| link(staff, &tag, &customers));
+
         Self {
             view,
             act,
@@ -286,7 +294,8 @@ impl LookupsPage<'_> {
         self.has_more = self.lookups.len() > LOOKUPS_PER_PAGE;
         self.lookups.truncate(LOOKUPS_PER_PAGE);
         if self.has_more && self.page + 1 == MAX_LOOKUP_PAGES {
-            (self.has_more, self.notice) = (false, Some(msg!(ui_lookups_cut)));
+            self.has_more = false;
+            self.notice = Some(msg!(ui_lookups_cut));
         }
         Ok(())
     }

@@ -171,6 +171,7 @@ async fn export_log(
         .map_err(|advice| Problem::Other(StatusCode::UNPROCESSABLE_ENTITY, advice))?;
     let by = String::new();
     let why = reason(&form.why)?;
+
     let request = match form.what.as_str() {
         "AUDIT" => {
             let v1::SearchAuditRequest {
@@ -209,6 +210,7 @@ async fn download(
         "json" => (Format::JsonLines, "jsonl", "application/jsonl"),
         _ => (Format::Csv, "csv", CSV),
     };
+
     let mut export = Export::start(&staff.client, request)
         .await?
         .in_language(staff.locale.language);
@@ -226,6 +228,7 @@ async fn download(
     if format == Format::Csv && rows > MAX_EXCEL_ROWS {
         return Err(Failure::Form("TOO_MANY_ROWS"));
     }
+
     // Unlike a page, a file has no banner.
     let source = export.source();
     let caveat = if source.readiness.ready && !source.data_lost {

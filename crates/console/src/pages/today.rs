@@ -65,6 +65,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
     let list = if is_work_unavailable { None } else { work? };
+
     let tiles = list
         .as_ref()
         .map(|it| tiles(&staff, it))
@@ -84,6 +85,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         }
         None => (None, v1::GetOverviewResponse::default()),
     };
+
     let page = Today {
         staff: &staff,
         search: staff
@@ -119,6 +121,7 @@ fn tiles(
             .count() as u64
     };
     let requests = open(Kind::Approvals);
+
     // Each count, and whether there may be more.
     let counts = [
         staff.may(&[Role::Dispute]).then(|| {
@@ -151,6 +154,7 @@ fn tiles(
             name: msg!(ui_today_tile, kind = kind.code()),
             path: Position::start(kind).path(),
         });
+
     let waiting = items
         .iter()
         .filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);

@@ -118,6 +118,7 @@ impl Untold {
             }
             (msg!(report_act, act = entry.act), time(entry.at), facts)
         };
+
         let details = facts.iter().map(|(_, value)| value.clone()).collect();
         facts.insert(0, (msg!(report_result), result.clone()));
         facts.extend(at.map(|at| (msg!(report_time), Message::verbatim(staff.locale.time(at)))));

@@ -110,6 +110,7 @@ async fn form(
     let Some(approval) = staff.client.find_approval(*id).await? else {
         return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
     };
+
     let facts = item::approval(staff, &approval);
     let effect = RequestEffect::of(&approval);
     let change = approval.change.unwrap_or_default();
@@ -123,6 +124,7 @@ async fn form(
             details
         });
     }
+
     let status = if error.is_some() {
         StatusCode::CONFLICT
     } else {
@@ -135,6 +137,7 @@ async fn form(
     } else {
         claims.claim(staff, &task)
     };
+
     let page = ChangePage {
         task,
         position,
@@ -158,6 +161,7 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
     let id = *address.0;
     let Query(position) = &address.1;
     let here = format!("{}?{}", path(id), position.query());
+
     let done = match reason(&staff, &answer.why) {
         Err(problem) => return Ok(staff.redirect(&here, Tone::Warning, problem)),
         Ok(why) if answer.choice == YES => {
@@ -172,8 +176,12 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
                 .client
                 .write(&request, request.idempotency_key.clone())
                 .await;
-            done.map(|it: v1::ActResponse| {
-                let effect = it.effect.filter(|_| !answer.admits_import);
+            done.map(|response: v1::ActResponse| {
+                let effect = if answer.admits_import {
+                    None
+                } else {
+                    response.effect
+                };
                 with_effect((Tone::Done, msg!(ui_change_approved)), effect)
             })
         }
@@ -187,6 +195,7 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
             .await
             .map(|_| (Tone::Done, msg!(ui_done_rejected))),
     };
+
     match done {
         Ok((tone, notice)) => Ok(staff.redirect(&position.path(), tone, notice)),
         Err(error) if error.exceeds_approved_effect() => {
@@ -235,6 +244,7 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
                 .join(", "),
         ),
     };
+
     // The items that follow a recall are the flags that it restores.
     let restored = if act == "RECALL" {
         items.len().saturating_sub(1)
@@ -252,7 +262,8 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
         };
         (label(it), text)
     });
-    let import = import.filter(|_| act == "IMPORT");
+
+    let import = if act == "IMPORT" { import } else { None };
     let notes = [
         import.map(|it| {
             if it.answered.is_some() || it.applied > 0 {
@@ -265,6 +276,7 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
         recall.map(|it| msg!(ui_recall_count, flags = it.flags, subjects = it.subjects)),
         (restored > 0).then(|| msg!(ui_approval_restores, count = restored)),
     ];
+
     let note = notes
         .into_iter()
         .flatten()
@@ -289,6 +301,7 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
         "CURE" => msg!(report_cure, kind = term),
         _ => msg!(ui_change_term, term),
     });
+
     let parts = [
         term,
         given(staff.member_name(&it.issuer)).map(Message::verbatim),

@@ -55,6 +55,7 @@ impl Request {
                 ..Effect::default()
             });
         }
+
         let is_approval = matches!(*action, Action::Approve(_));
         let request = v1::PreviewActionRequest {
             borrower: Some(subject.borrower.clone()),
@@ -64,12 +65,13 @@ impl Request {
             ..Default::default()
         };
         let preview = staff.client.call(&request).await?;
+
         let caveat = preview
             .outcomes
             .into_iter()
             .find_map(|it| caveat(&it.into()));
         // An approval's page shows the summary above its choices.
-        let summary = preview.effect.filter(|_| !is_approval);
+        let summary = if is_approval { None } else { preview.effect };
         let mut effect = Effect {
             needs_approval: preview.needs_approval,
             ..Effect::default()
@@ -77,6 +79,7 @@ impl Request {
         let Some((before, after)) = preview.before.zip(preview.after) else {
             return Ok(effect.summarised(summary, caveat));
         };
+
         let before = SubjectView::from(before);
         let after = SubjectView::from(after);
         let later = preview
@@ -89,6 +92,7 @@ impl Request {
         ));
         effect.everywhere = Some((before.consortium.announced, after.consortium.announced))
             .filter(|(before, after)| before != after);
+
         if let Some(at) = later.and(after.own.effective_until) {
             let measure = msg!(ui_measure, measure = after.apply);
             effect

@@ -154,6 +154,7 @@ async fn submit(
     let refuse = async |status: StatusCode, error| {
         Ok((status, work.form(&entries, Some(error), None).await?).into_response())
     };
+
     if work.facts.is_none() {
         return refuse(StatusCode::CONFLICT, msg!(ui_action_not_sent)).await;
     }
@@ -165,6 +166,7 @@ async fn submit(
         )
         .await;
     };
+
     let read = (
         work.borrower(&entries),
         reason(&work.staff, &entries.why),
@@ -176,6 +178,7 @@ async fn submit(
             return refuse(StatusCode::UNPROCESSABLE_ENTITY, error).await;
         }
     };
+
     if let Some(end) = until.filter(|end| *end > work.staff.source.as_of.plus(LONG_PERIOD))
         && entries.questioned != entries.until
     {
@@ -186,6 +189,7 @@ async fn submit(
         };
         return work.form(&entries, Some(question), None).await;
     }
+
     let terms = Terms {
         borrower: &borrower,
         seen: entries.seen,
@@ -198,6 +202,7 @@ async fn submit(
         .send(&work.staff, &why)
         .await;
     drop(turn);
+
     let (tone, result) = match sent {
         Ok(done) => done,
         // The new form shows the colleague's action or the new effect, and needs a new choice.
@@ -213,6 +218,7 @@ async fn submit(
         }
         Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
     };
+
     let path = match entries.next.and(work.position.next_path()) {
         Some(next) => next,
         None => work.back(),
@@ -244,6 +250,7 @@ impl Work {
         } else {
             staff.require(&[task.role()])?;
         }
+
         let subject = Subject::find(&staff, &handle)?;
         let case = if staff.may(Section::Borrower.roles()) {
             Some(Case::get(&staff, &subject, staff.locale.language).await?)
@@ -262,6 +269,7 @@ impl Work {
             }
             _ => None,
         };
+
         let facts = item::facts(&staff, &task, case.as_ref(), pending.as_ref()).await?;
         let awaits_approval = item::awaits_approval(&staff, &task, case.as_ref()).await?;
         Ok(Self {
@@ -270,7 +278,7 @@ impl Work {
             subject,
             page: subject::path(&handle),
             case,
-            facts: facts.filter(|_| !awaits_approval),
+            facts: if awaits_approval { None } else { facts },
             awaits_approval,
             effect: pending.as_ref().and_then(RequestEffect::of),
             position: position.0,
@@ -303,18 +311,21 @@ impl Work {
         } else {
             Vec::new()
         };
+
+        let has_one_effect = choices.len() == 1
+            || (self.task.is_dispute() && choices.windows(2).all(|pair| pair[0].1 == pair[1].1));
+        let needs_approval = !choices.is_empty()
+            && choices
+                .iter()
+                .all(|(_, effect)| effect.as_ref().is_ok_and(|it| it.needs_approval));
+
         let requests = self.case.iter().flat_map(|case| &case.approvals);
         let requests = requests.filter(|it| self.task != Task::Approval(it.id));
         let page = ActionPage {
             work: self,
             entries,
-            has_one_effect: choices.len() == 1
-                || (self.task.is_dispute()
-                    && choices.windows(2).all(|pair| pair[0].1 == pair[1].1)),
-            needs_approval: !choices.is_empty()
-                && choices
-                    .iter()
-                    .all(|(_, it)| it.as_ref().is_ok_and(|it| it.needs_approval)),
+            has_one_effect,
+            needs_approval,
             choices,
             context: self.case.as_ref().map(|case| {
                 (
@@ -329,6 +340,7 @@ impl Work {
             error,
             earliest_end: self.day(Span::from_days(1)),
         };
+
         let section = if self.position.list_path().is_some() {
             Section::Work
         } else {
@@ -490,9 +502,13 @@ impl ActionPage<'_> {
             || case
                 .as_ref()
                 .is_some_and(|it| it.disputable_activities.len() > 1);
-        let (Task::DisputeActivity(chosen), true) = (task, has_both) else {
+        let Task::DisputeActivity(chosen) = task else {
             return Vec::new();
         };
+        if !has_both {
+            return Vec::new();
+        }
+
         let kinds = ActivityKind::ALL.iter().copied().map(Some).chain([None]);
         let links = kinds.filter(|kind| kind != chosen).map(|kind| {
             let label = msg!(

@@ -56,6 +56,7 @@ impl Request {
                 }
             };
         }
+
         let borrower = Some(terms.borrower.clone());
         let number = choice.number;
         let until = terms.until.map(timestamp);
@@ -77,6 +78,7 @@ impl Request {
                 if_unchanged_since
             }))
         };
+
         let action = match *task {
             Task::Review(_) if is_yes => Action::Confirm(request!(ConfirmRequest {
                 subject,

@@ -39,8 +39,9 @@ impl<'a> Answer<'a> {
     pub(crate) fn new(staff: &'a Staff, subject: &'a Subject, case: &Case) -> Self {
         // The node sets this only if it is more severe than the decision. The letter leads with it too.
         let own = case.account.borrower.reported_measure.as_ref();
-        let measure = own.map_or(case.account.decision.apply, |it| it.measure);
+        let mut measure = own.map_or(case.account.decision.apply, |it| it.measure);
         let is_restricted = measure != Measure::None;
+
         let references = case
             .account
             .decision
@@ -50,8 +51,9 @@ impl<'a> Answer<'a> {
         let references = words::items(references.map(Message::verbatim));
         let customers = references.map(|reference| msg!(ui_subject_customer, reference));
         let text = |message: &Message| message.text(staff.locale.language);
+
         let mut warnings = warnings(staff, subject, case);
-        let (mut measure, mut meaning) = (measure, msg!(ui_answer_meaning, measure));
+        let mut meaning = msg!(ui_answer_meaning, measure);
         // Without a counter, the account's measure already reflects today's applications and loans.
         if case.account.counter.is_some()
             && let Some(check) = case.last_check().filter(|it| it.measure > measure)
@@ -75,6 +77,7 @@ impl<'a> Answer<'a> {
                 };
             }
         }
+
         Self {
             staff,
             subject,
@@ -160,6 +163,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let part = &case.account.borrower;
     let name = |measure: Term<Measure>| msg!(ui_measure, measure);
     let mut notes = Vec::new();
+
     let own = part.reported_measure.as_ref();
     if let Some(own) = own {
         let date = own
@@ -172,14 +176,13 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     {
         notes.push(msg!(ui_answer_own_stays, measure = name(measure)));
     }
-    if case.flags.is_empty()
-        && decision.apply == Measure::None
-        && subject.shared_type().is_none()
+
+    let is_unrestricted = decision.apply == Measure::None
         && decision
             .customers
             .iter()
-            .all(|it| it.apply == Measure::None)
-    {
+            .all(|it| it.apply == Measure::None);
+    if case.flags.is_empty() && is_unrestricted && subject.shared_type().is_none() {
         notes.push(msg!(ui_answer_no_flags));
     }
     if case.account.counter.is_some()
@@ -189,6 +192,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     {
         notes.push(msg!(ui_check_none));
     }
+
     notes.extend(case.account.local.iter().map(|action| {
         let until = action.until.map(|at| staff.locale.time(at));
         let action_text = words::manual_action(action.kind, action.measure);
@@ -202,6 +206,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     }));
     let yields = case.account.local.iter().any(|action| action.yields);
     notes.extend(yields.then(|| msg!(ui_answer_yields)));
+
     if decision.consortium.effective != decision.apply {
         let cause = msg!(ui_answer_differs_because, because = decision.because);
         notes.push(msg!(
@@ -210,15 +215,14 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
             cause
         ));
     }
-    if let Some(at) = decision
-        .own
-        .effective_until
-        .filter(|_| decision.own.announced > decision.own.effective)
+    if decision.own.announced > decision.own.effective
+        && let Some(at) = decision.own.effective_until
     {
         let measure = name(decision.own.announced);
         let time = staff.locale.time(at);
         notes.push(msg!(ui_answer_announced, measure, time));
     }
+
     let is_disputed = part
         .disputes
         .iter()
@@ -242,6 +246,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
         Some(_) if own.is_none() => msg!(ui_answer_disputed),
         _ => msg!(ui_answer_dispute_open),
     }));
+
     notes.extend(
         case.notice
             .view
@@ -274,6 +279,7 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         let problem = problem.unwrap_or_else(|| Message::verbatim(text));
         warnings.push((msg!(explain_note_incomplete, problem), None));
     }
+
     warnings.extend(
         case.is_counter_unavailable()
             .then(|| (msg!(ui_check_unavailable), None)),
@@ -294,6 +300,7 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
             None,
         )
     }));
+
     // One identifier does not cover a customer's others, which may have a more severe measure.
     for customer in decision
         .customers
@@ -308,6 +315,7 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
             Some(whole.remember(staff)),
         ));
     }
+
     let shared = case
         .notice
         .view
@@ -315,18 +323,12 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         .iter()
         .flat_map(|it| &it.shared_id_types)
         .next();
-    warnings.extend(
-        shared
-            .filter(|_| decision.apply != Measure::None && subject.shared_type().is_none())
-            .map(|id_type| {
-                (
-                    msg!(
-                        ui_answer_shared,
-                        identifier = msg!(notice_identifier, id_type)
-                    ),
-                    None,
-                )
-            }),
-    );
+    if let Some(id_type) = shared
+        && decision.apply != Measure::None
+        && subject.shared_type().is_none()
+    {
+        let identifier = msg!(notice_identifier, id_type);
+        warnings.push((msg!(ui_answer_shared, identifier), None));
+    }
     warnings
 }

@@ -68,6 +68,7 @@ impl Case {
                 "the case has no decision".to_owned(),
             ));
         };
+
         // A first page has only the oldest flags, which do not explain today's points.
         if !explanation.next_page_token.is_empty() {
             let latest = case.flags.iter().filter(|it| !it.simulated);
@@ -84,6 +85,7 @@ impl Case {
         let flags = case.flags.iter().filter_map(|it| it.flag.as_ref());
         let mut details = ExplanationDetails::from(&explanation);
         details.cures = CureTimes::new(flags.chain(&explanation.flags));
+
         Ok(Self {
             details,
             overdue: attributes
@@ -176,14 +178,13 @@ impl Case {
         let index = Severity::ALL
             .iter()
             .position(|it| Term::Known(*it) == flag.severity);
-        let days = index
-            .filter(|_| flag.reason == Reason::Overdue)
-            .and_then(|index| {
-                Some((
-                    self.overdue_days.get(index)?,
-                    self.overdue_days.get(index + 1),
-                ))
-            });
+        let days = match index {
+            Some(index) if flag.reason == Reason::Overdue => self
+                .overdue_days
+                .get(index)
+                .map(|least| (least, self.overdue_days.get(index + 1))),
+            _ => None,
+        };
         match days {
             Some((from, next)) => {
                 msg!(ui_flag_days, from, to = next.map(|it| it.saturating_sub(1)))

@@ -85,17 +85,22 @@ pub(super) fn documents(case: &Case, copies: &[&FlagHistory]) -> Option<Message>
         .flags
         .windows(2)
         .any(|it| it[0].flag.id_type != it[1].flag.id_type);
+    if !has_types && copies.len() <= 1 {
+        return None;
+    }
+
     let names = copies
         .iter()
         .map(|it| msg!(report_id_type, id_type = it.flag.id_type));
-    Message::list(names, msg!(separator_items)).filter(|_| has_types || copies.len() > 1)
+    Message::list(names, msg!(separator_items))
 }
 
 /// The reference of this member's own flag.
 pub(crate) fn own_case(staff: &Staff, flag: &FlagView) -> Option<String> {
-    flag.case_number()
-        .filter(|_| flag.issuer == staff.source.member)
-        .map(masked)
+    if flag.issuer != staff.source.member {
+        return None;
+    }
+    flag.case_number().map(masked)
 }
 
 fn actions(

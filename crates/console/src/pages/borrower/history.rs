@@ -112,9 +112,11 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
         let name = lender(&history.issuer_name);
         let reason = msg!(report_reason, reason = flag.reason);
         let own = own_case(staff, flag).as_deref().and_then(reference);
-        let title = match flag.observed_at.filter(|_| flag.is_history()) {
-            Some(at) => msg!(ui_history_past_arrears, date = staff.locale.date(at)),
-            None => msg!(ui_history_flagged, reason),
+        let title = match flag.observed_at {
+            Some(at) if flag.is_history() => {
+                msg!(ui_history_past_arrears, date = staff.locale.date(at))
+            }
+            _ => msg!(ui_history_flagged, reason),
         };
         let details = [
             Some(name.clone()),

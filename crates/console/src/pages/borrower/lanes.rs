@@ -46,6 +46,7 @@ impl LenderLane {
         let main = flags
             .iter()
             .max_by_key(|it| (it.flag.points, !has_ended(it), it.flag.time))?;
+
         let mut spans = Vec::new();
         let mut marks = Vec::new();
         // Nightly repeats of a flag get one mark.
@@ -61,6 +62,7 @@ impl LenderLane {
                 spans.push((start, end));
             }
         }
+
         for (dispute, id) in case.disputes.iter().zip(&case.disputed_flags) {
             if case
                 .flag(&interlock_record::hex(id))
@@ -71,6 +73,7 @@ impl LenderLane {
         }
         marks.sort_unstable();
         marks.dedup();
+
         let flag = &main.flag;
         let state = if flag.points == 0 || flag.disputed_since.is_some() {
             main.state()

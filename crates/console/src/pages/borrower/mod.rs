@@ -84,13 +84,15 @@ async fn show(
     Query(options): Query<Options>,
 ) -> Page {
     staff.require(Section::Borrower.roles())?;
-    let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
+    let subject = Subject::find(&staff, &handle)?;
+    let path = subject::path(&handle);
     let is_letter_open = options.letter.is_some();
     let letter = options
         .letter
         .and_then(|code| code.parse().ok())
         .unwrap_or(staff.locale.language);
     let case = Case::get(&staff, &subject, letter).await?;
+
     // In a cluster, the case may come from another node or moment than the banner.
     if let Some(readiness) = case.notice.readiness.as_ref().filter(|it| !it.ready) {
         staff.source.readiness.clone_from(readiness);
@@ -99,6 +101,7 @@ async fn show(
     if subject.shared_type().is_some() && has_customers && options.alone.is_none() {
         return Ok(search::choose_customer(&staff, &subject, &case, &path));
     }
+
     let mut search = SearchForm::new(&staff);
     search.autofocus = false;
     let mut answer = Answer::new(&staff, &subject, &case);

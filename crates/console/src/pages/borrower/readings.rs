@@ -32,9 +32,14 @@ impl Readings {
             }
             _ => false,
         };
+
         let is_id = read(IdType::IdNumber).is_ok_and(|id| is_certain(&id, text));
         let other = if home == Country::CHINA {
-            identifier_in(text).filter(|_| !is_mistyped_id && !is_id)
+            if is_mistyped_id || is_id {
+                None
+            } else {
+                identifier_in(text)
+            }
         } else {
             // A mistyped CPF can be a mobile number, unless it is written like one.
             let is_dialled = text.starts_with(['+', '(']);
@@ -44,6 +49,7 @@ impl Readings {
         // A phone must not hide an ID number that has the same digits.
         let is_id = is_id || (other.is_some() && home != Country::CHINA);
         let certain = is_id.then_some(IdType::IdNumber).into_iter().chain(other);
+
         let is_offered = |id_type: &IdType| match id_type {
             IdType::Phone | IdType::BankCard => home != Country::CHINA,
             _ => id_type.is_document(),

@@ -140,6 +140,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         .into_iter()
         .find(|it| it.name() == query.id_type);
     let asks_country = chosen.is_none() && lacks_country(text);
+
     let ask = |status, problem, readings| {
         let form = SearchForm {
             typed: query.clone(),
@@ -158,10 +159,12 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         )
             .into_response())
     };
+
     if let Some(problem) = check(&staff, text, &query.purpose, consent) {
         return ask(StatusCode::UNPROCESSABLE_ENTITY, problem, Vec::new());
     }
     lock(&staff.session.state::<LastPurpose>().0).clone_from(&query.purpose);
+
     let purpose = msg!(ui_purpose, purpose = query.purpose).text(staff.locale.language);
     let link = |(label, borrower): (Message, v1::Borrower)| {
         let purpose = purpose.clone();
@@ -178,6 +181,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         )
     };
     let by_identifier = |id: &Normalised| named(id.id_type(), text);
+
     let country = Some(query.country.trim()).filter(|it| asks_country && !it.is_empty());
     let passport = country.map(|country| (IdType::Passport, format!("{country} {text}")));
     if let Some((id_type, value)) = passport.or_else(|| Some((chosen?, text.to_owned()))) {
@@ -205,6 +209,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
         .chain(identifiers.certain.iter().map(by_identifier))
         .map(link)
         .collect();
+
     match &certain[..] {
         // A mistyped customer number may happen to be the reference of somebody else's record.
         _ if !records.is_empty() => ask(
@@ -248,7 +253,11 @@ pub(crate) async fn only_reading(
             .iter()
             .map(|it| named(it.id_type(), text)),
     );
-    Ok(readings.pop().filter(|_| readings.is_empty()))
+    Ok(if readings.len() == 1 {
+        readings.pop()
+    } else {
+        None
+    })
 }
 
 /// References are case-sensitive, so another spelling is only a suggestion.

@@ -68,6 +68,7 @@ impl Subject {
                 code = tag.unwrap_or_default().to_uppercase()
             ),
         };
+
         let consent = if staff.consent_required {
             INTERNAL_CONSENT
         } else {

@@ -105,6 +105,7 @@ impl Cascade {
         else {
             return;
         };
+
         let subject = match &event {
             JournalEventView::Accepted(_, accepted) => accepted.subject.clone(),
             JournalEventView::Announced(change)
@@ -116,6 +117,7 @@ impl Cascade {
         };
         // Statements about applications and loans have none, so their lenders never appear.
         let Some(subject) = subject else { return };
+
         let lane = self.lanes.entry(subject).or_default();
         lane.latest = number;
         let kind = match event {
@@ -126,6 +128,7 @@ impl Cascade {
             JournalEventView::Applied(applied) => lane.enforce(applied),
             JournalEventView::Held(_) | JournalEventView::Erased(_) => None,
         };
+
         lane.steps.extend(kind.map(|kind| Step {
             number,
             at,
@@ -283,7 +286,8 @@ impl Lane {
             match &mut step.kind {
                 StepKind::Decision(decision) if decision.effective.is_some() => break,
                 StepKind::Decision(decision) if decision.to == to => {
-                    (decision.from, decision.effective) = (from, Some(at));
+                    decision.from = from;
+                    decision.effective = Some(at);
                     step.number = self.latest;
                     return None;
                 }

@@ -55,6 +55,7 @@ impl Live {
     /// Reads what is new. `charter` replaces the groups that the session knows.
     pub(super) async fn load(staff: &Staff, charter: Option<&Charter>) -> Result<Self, Problem> {
         let (status, peers) = tokio::try_join!(staff.client.status(), staff.client.peers())?;
+
         let reader = staff.session.state::<Mutex<Reader>>();
         let mut reader = reader.lock().await;
         if let Some(charter) = charter {
@@ -65,6 +66,7 @@ impl Live {
             reader.cascade.groups = groups.collect();
         }
         reader.update(&staff.client, staff.source.as_of).await?;
+
         let lanes = reader.cascade.latest(LANES_SHOWN);
         let view = |(index, lane)| {
             LaneView::new(
@@ -121,6 +123,7 @@ impl StepView {
         } = run.last()?;
         let clock = |at: Time| staff.locale.format(at, &msg!(ui_cascade_format_clock));
         let when = Message::verbatim(clock(*at));
+
         let (icon, measure, title, lines) = match kind {
             StepKind::Statement(statement) => {
                 let member = statement.record.member().map_or_else(
@@ -147,7 +150,7 @@ impl StepView {
                 } = *decision;
                 let is_eased = effective.is_some() && to < from;
                 let measure = words::measure(to);
-                let announced = announced.filter(|_| !is_eased);
+                let announced = if is_eased { None } else { announced };
                 let mut lines = Vec::from_iter(
                     announced.map(|at| msg!(ui_cascade_announced, time = clock(at))),
                 );
@@ -156,6 +159,7 @@ impl StepView {
                     Some(at) => msg!(ui_cascade_effective, time = clock(at)),
                     None => msg!(ui_cascade_not_effective),
                 });
+
                 if is_eased {
                     lines.insert(0, msg!(ui_cascade_now, measure));
                     ("unlock", Some(to), eased_title(from, to), lines)
@@ -182,6 +186,7 @@ impl StepView {
                 )
             }
         };
+
         let is_pending = match kind {
             StepKind::Decision(decision) => decision.effective.is_none(),
             StepKind::Statement(statement) => statement.is_held,

@@ -75,18 +75,19 @@ impl Map {
     pub(super) fn new(staff: &Staff, peers: &[PeerView], lane: Option<&Lane>) -> Self {
         let said = |member: &str| {
             lane?.steps.iter().rev().find_map(|step| {
-                let it = step
+                let statement = step
                     .statement()
                     .filter(|it| it.record.member() == Some(member))?;
                 Some(Said {
                     number: step.number,
-                    icon: icon(it.kind),
-                    title: statement_title(it),
+                    icon: icon(statement.kind),
+                    title: statement_title(statement),
                 })
             })
         };
         let in_force = lane.and_then(|lane| lane.in_force.as_ref());
         let has_receipt = |member: &str| in_force.is_some_and(|it| it.receipts.contains(member));
+
         let present = peers.iter().filter(|peer| !peer.has_left);
         let dot = |peer: &PeerView| MemberMarker {
             name: staff.member_name(&peer.member).to_owned(),
@@ -95,6 +96,7 @@ impl Map {
         };
         let mut dots: Vec<MemberMarker> = present.clone().map(dot).collect();
         dots.sort_by_key(|dot| (dot.link, !dot.has_receipt));
+
         let reports = lane
             .iter()
             .flat_map(|lane| &lane.steps)
@@ -110,6 +112,7 @@ impl Map {
         members.sort_by_key(|(peer, link, _)| (!reporters.contains(&peer.member.as_str()), *link));
         members.truncate(MAX_MEMBERS);
         members.sort_by_key(|(peer, ..)| &peer.member);
+
         let count = members.len();
         let columns = if count == MAX_MEMBERS {
             FULL_MAP_NAME_COLUMNS
@@ -139,6 +142,7 @@ impl Map {
                 said,
             }
         };
+
         Self {
             name: shortened(&staff.source.member_name, NAME_COLUMNS.1),
             members: members.into_iter().enumerate().map(place).collect(),

@@ -113,6 +113,7 @@ impl Members {
             counting,
             ..
         } = staff.client.call(&v1::ListMembersRequest {}).await?;
+
         let may_operate = staff.may(&[Role::Operate]);
         let mut absence = None;
         let (quota, counter, peers) = if may_operate {
@@ -128,6 +129,7 @@ impl Members {
         } else {
             (None, None, Vec::new())
         };
+
         let row = |record: &v1::MemberRecord| {
             let peer = peers.iter().find(|peer| peer.member == record.member);
             let others = members
@@ -145,6 +147,7 @@ impl Members {
         };
         let mut rows: Vec<Row> = members.iter().map(row).collect();
         rows.sort_by_key(|row| !row.is_own);
+
         let since = time(since).map(|at| staff.locale.date(at));
         let sections = TableSection::divide(rows);
         Ok(Self {

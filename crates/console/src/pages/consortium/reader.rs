@@ -71,6 +71,7 @@ impl Reader {
             ..Default::default()
         };
         let mut entries = client.stream(&request).await?;
+
         let mut has_gap = false;
         // The node may send more if its journal grows meanwhile.
         for _ in 0..latest {
@@ -89,6 +90,7 @@ impl Reader {
             }
             self.cascade.add(entry);
         }
+
         self.cascade.settle();
         Ok(has_gap)
     }

@@ -74,9 +74,7 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     if days.any(|it| fields.has(it) && fields.get(it).parse::<u16>().is_err()) {
         return Err(Trouble::Answer("DAYS"));
     }
-    let sheets = || draft.sheets.iter().enumerate();
-    let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
-    let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
+
     let mut edit = Edit::Entries;
     let mut answers = entries::answers(fields, draft, kind);
     let has_form = draft.form.is_some();
@@ -85,6 +83,10 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     } else {
         entries::qualifiers(fields, draft)
     };
+
+    let sheets = || draft.sheets.iter().enumerate();
+    let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
+    let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
     if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
         let ticked = sheets().filter(|(index, _)| is_ticked(*index));
         let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
@@ -93,10 +95,13 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
         }
         // Other sheets may have other titles.
         if is_changed || (answers.is_empty() && qualifiers.is_empty()) {
-            (edit, answers, qualifiers) = (Edit::Sheets, Vec::new(), Vec::new());
+            edit = Edit::Sheets;
+            answers.clear();
+            qualifiers.clear();
         }
         answers.push(Answer::Sheets(names));
     }
+
     let options = (Some(zone), fields.has("hidden_rows"));
     if answers.is_empty() && qualifiers.is_empty() {
         let is_same = options == (Some(draft.map.offset()), draft.map.read_hidden_rows);
@@ -107,6 +112,7 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
         };
     }
     (draft.map.time_zone, draft.map.read_hidden_rows) = options;
+
     // An answer that gives a column another field replaces these.
     for (position, names) in qualifiers {
         draft.qualify(position, &names);

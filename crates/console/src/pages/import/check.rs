@@ -56,6 +56,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
     else {
         return String::new();
     };
+
     let (trouble, examples) = match &state.stage {
         Stage::Checking(trouble) => (trouble.as_ref(), None),
         Stage::Confirming(examples) => (None, Some(examples.iter().map(sentence).collect())),
@@ -68,6 +69,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         (true, true) if state.map_status == MapStatus::Edited => "EDITED",
         (true, _) => "DRAFT",
     };
+
     let mut groups = entries::groups(draft, upload.kind);
     let mut settled = Vec::new();
     if draft.form.is_some() {
@@ -86,6 +88,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
     for list in [&mut groups, &mut settled] {
         list.retain(|group| !group.entries.is_empty());
     }
+
     let removals = match trouble {
         Some(Trouble::TooManyRemovals { missing, .. }) => Some(missing.to_string()),
         _ => answers
@@ -182,13 +185,12 @@ fn sentence(example: &Example) -> Message {
             if state == "CURRENT" || (example.days_overdue > 0 && state != "OVERDUE") {
                 row = msg!(ui_import_example_days, row, days);
             }
-            if let Some(amount) = example
-                .overdue_amount
-                .as_ref()
-                .filter(|_| state == "OVERDUE")
+            if state == "OVERDUE"
+                && let Some(amount) = &example.overdue_amount
             {
                 row = msg!(ui_import_example_amount, row, amount);
             }
+
             let usual = if example.fate == RowOutcome::Applied {
                 "RECORDED"
             } else {
@@ -203,6 +205,7 @@ fn sentence(example: &Example) -> Message {
         (RowOutcome::Refused, ..) => msg!(ui_import_example_refused, line),
         _ => msg!(ui_import_example_skipped, line),
     };
+
     match cause {
         Some(next) => msg!(ui_sentences, first, next),
         None => first,

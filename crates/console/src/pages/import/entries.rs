@@ -63,6 +63,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
         headings: headings(msg!(ui_import_column_title)),
         entries,
     };
+
     let (unread, read): (Vec<_>, Vec<_>) = columns()
         .map(|(index, it)| column(index, it, kind))
         .partition(|it| it.chosen == IGNORE);
@@ -70,6 +71,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
         of_columns(msg!(ui_import_columns), msg!(ui_import_columns_hint), read),
         of_columns(msg!(ui_import_unread), msg!(ui_import_unread_hint), unread),
     ];
+
     groups.extend(columns().map(|(index, it)| {
         MapSection {
             title: msg!(ui_import_codes, title = shown(&it.title)),
@@ -84,6 +86,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
                 .collect(),
         }
     }));
+
     let settings = draft.settings.iter().map(setting);
     groups.push(MapSection {
         title: msg!(ui_import_formats),
@@ -98,6 +101,7 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
             )
             .collect(),
     });
+
     groups.push(MapSection {
         title: msg!(ui_import_terms),
         hint: None,
@@ -136,6 +140,7 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
                 continue;
             }
         }
+
         for (name, entry) in codes(index, column) {
             let Some(&code) = column
                 .code_choices
@@ -148,7 +153,11 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
             let days = fields.get(&format!("{name}-days")).parse().ok();
             let meaning = CodeMeaning {
                 code,
-                days: days.filter(|_| keeps_code || code == "OVERDUE"),
+                days: if keeps_code || code == "OVERDUE" {
+                    days
+                } else {
+                    None
+                },
             };
             if entry.is_open || entry.meaning != Some(meaning) {
                 answers.push(Answer::Code {
@@ -158,6 +167,7 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
                 });
             }
         }
+
         let unit = fields.changed(
             &format!("unit{index}"),
             column.unit.as_deref().or(Some(COMMON_UNIT)),
@@ -167,10 +177,12 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
             unit,
         }));
     }
+
     for DraftSetting { setting, value, .. } in &draft.settings {
         let value = fields.changed(setting.name(), value.as_deref());
         answers.extend(value.map(|value| Answer::Setting(*setting, value)));
     }
+
     for (
         index,
         DraftTerm {
@@ -295,6 +307,7 @@ fn column(index: usize, column: &DraftColumn, kind: Kind) -> MapEntry {
         .into_iter()
         .chain(column.likely.iter().copied())
         .chain(kind.column_names());
+
     let qualifier = |(name, is_set): (&'static str, bool)| {
         (
             name,
@@ -307,6 +320,7 @@ fn column(index: usize, column: &DraftColumn, kind: Kind) -> MapEntry {
         .into_iter()
         .map(qualifier)
         .collect();
+
     MapEntry {
         hint: column.doubt.as_ref().map(doubt),
         qualifiers,
@@ -350,7 +364,11 @@ fn code(name: String, code: &DraftCode, column: &DraftColumn) -> MapEntry {
     let chosen = code.meaning.map(|it| it.code);
     let days = code.meaning.and_then(|it| it.days);
     let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
-    let chosen = chosen.filter(|_| !code.is_open || lacks_days);
+    let chosen = if code.is_open && !lacks_days {
+        None
+    } else {
+        chosen
+    };
     let label = if code.value == BLANK {
         msg!(ui_import_code_blank)
     } else {

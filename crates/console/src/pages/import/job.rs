@@ -186,7 +186,8 @@ impl Upload {
 
     /// The next stage, or `None` if nobody wants the upload any more.
     fn run(&self, task: &Task, caller: &Caller) -> Option<Stage> {
-        let (mut plan, mut is_wanted) = (lock(&self.plan), self.is_wanted.clone());
+        let mut plan = lock(&self.plan);
+        let mut is_wanted = self.is_wanted.clone();
         let work = async {
             if let (Task::Apply(why), Some((plan, _))) = (task, &mut *plan) {
                 return self.apply(plan, caller, why).await;
@@ -215,23 +216,28 @@ impl Upload {
         let draft = self
             .read_draft()
             .map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
-        let (state, ask) = (self.state(), |trouble| Stage::Checking(Some(trouble)));
+
+        let state = self.state();
+        let ask = |trouble| Stage::Checking(Some(trouble));
         let is_unconfirmed = state.needs_confirmation();
         let map = if is_unconfirmed {
             draft.confirm()
         } else {
             Some(draft.map.clone())
         };
-        let map = map
-            .filter(|_| !matches!(task, Task::Inspect))
-            .ok_or(Stage::Checking(None))?;
+        let map = match map {
+            Some(map) if !matches!(task, Task::Inspect) => map,
+            _ => return Err(Stage::Checking(None)),
+        };
         let request = answers::request(self.kind, &state.answers, &map).map_err(ask)?;
+
         let bytes = usize::try_from(draft.plan_bytes).unwrap_or(usize::MAX);
         let memory = self
             .shared
             .memory
             .reserve(bytes)
             .ok_or_else(|| ask(Trouble::Busy))?;
+
         let progress = |progress| self.report(progress);
         let failed = |error: Error| ask(error.into());
         let read = Request::read(request, self.source.clone(), &map, caller.now(), &progress);
@@ -241,6 +247,7 @@ impl Upload {
             .plan(&caller.client, caller.now(), &progress)
             .await;
         let plan = plan.map_err(failed)?;
+
         if is_unconfirmed {
             // The plan is dropped, so that nothing can apply it.
             return Err(Stage::Confirming(plan.examples().into()));
@@ -273,7 +280,7 @@ impl Upload {
     async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
         let result = plan
             .apply(&caller.client.with_reason(why), caller.now(), &|it| {
-                self.report(it)
+                self.report(it);
             })
             .await;
         if let Err(Error::ApprovalPending { import, .. } | Error::EffectExceeded { import, .. }) =
@@ -331,7 +338,8 @@ impl State {
                     && self.answers.has("confirm")
                     && let Some(map) = draft.confirm()
                 {
-                    (self.map, self.map_status) = (Arc::new(map), MapStatus::Confirmed);
+                    self.map = Arc::new(map);
+                    self.map_status = MapStatus::Confirmed;
                     self.draft = None;
                 }
             }
@@ -370,6 +378,7 @@ impl State {
             },
             (task, _) => (task, Ok(())),
         };
+
         let stage = match task {
             Task::Apply(_) => interlock_import::Stage::Applying,
             _ => interlock_import::Stage::Reading,

@@ -171,7 +171,8 @@ impl Summary {
                 .chain(&input.warnings)
                 .filter_map(causes::note),
         );
-        (self.counts, self.import) = (input.rows.counts(), input.import_id());
+        self.counts = input.rows.counts();
+        self.import = input.import_id();
         self.remarks = remarks(input);
         let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
         self.unlisted = unlisted.map(|remark| remark.rows).sum();
@@ -205,11 +206,12 @@ impl Summary {
                 .into_iter()
                 .filter(|it| it.1 > 0),
         );
-        (self.is_empty, self.measures) = (
-            plan.is_empty() && !plan.input.repeats_others(),
-            plan.measures.clone(),
-        );
-        (self.quota, self.remaining) = (plan.quota, plan.remaining);
+
+        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.measures.clone_from(&plan.measures);
+        self.quota = plan.quota;
+        self.remaining = plan.remaining;
+
         if let Some(flags) = plan.quota_to_propose() {
             self.warnings.push((msg!(ui_import_slow, flags), None));
         }
@@ -246,10 +248,9 @@ impl Summary {
             ("REMOVED", removed),
         ];
         self.figures = figures.map(|(name, count)| (name, count.into())).into();
-        (self.is_empty, self.measures) = (
-            plan.is_empty() && !plan.input.repeats_others(),
-            plan.measures.clone(),
-        );
+        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.measures.clone_from(&plan.measures);
+
         if not_removed > 0 {
             self.warnings
                 .push((msg!(ui_import_not_removed, count = not_removed), None));
@@ -273,10 +274,8 @@ impl Summary {
             ("CLOSED", closed),
             ("TOO_OLD", too_old),
         ];
-        (self.is_empty, self.measures) = (
-            plan.is_empty() && !plan.input.repeats_others(),
-            plan.measures.clone(),
-        );
+        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.measures.clone_from(&plan.measures);
     }
 
     fn title(&self) -> Message {
@@ -351,7 +350,7 @@ fn remarks(input: &Input) -> Vec<Remark> {
             RowOutcome::Skipped if remark.class.is_waiting => 2,
             RowOutcome::Skipped => 3,
         };
-        let sheet = remark.sheet.filter(|_| has_sheets);
+        let sheet = if has_sheets { remark.sheet } else { None };
         groups
             .entry((rank, cause, sheet))
             .or_default()
@@ -415,6 +414,7 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
             settings.push((field("kind"), kind));
         }
     }
+
     let Some(Draft { map, columns, .. }) = draft.as_deref() else {
         return settings;
     };

@@ -100,6 +100,7 @@ pub(super) async fn form(staff: Staff) -> Page {
 
 pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request: Request) -> Page {
     staff.require(Section::Import.roles())?;
+
     let uploads = staff.session.state::<Uploads>();
     let declared = guard::header(request.headers(), CONTENT_LENGTH).and_then(|it| it.parse().ok());
     let length = declared.unwrap_or(MAX_REQUEST_BYTES);
@@ -123,6 +124,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
             return Ok(refusal.page(&staff));
         }
     };
+
     let Ok(parts) = Multipart::from_request(request, &()).await else {
         return Ok(Refusal::Missing.page(&staff));
     };
@@ -137,6 +139,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         Err(refusal) => return Ok(refusal.page(&staff)),
     };
     staff.require(&[role])?;
+
     let (wanted, is_wanted) = watch::channel(());
     let source = Source::bytes(&name, bytes)
         .with_limits(LIMITS)
@@ -148,6 +151,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     if let Some(offset) = offset.and_then(|it| it.parse().ok()) {
         map.assume_zone(offset, staff.country);
     }
+
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held {
         upload: upload.clone(),
@@ -193,6 +197,7 @@ async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> 
             _ => return Err(Refusal::Broken),
         }
     }
+
     match (kind, name) {
         _ if bytes.len() > MAX_FILE_MIB * MIB => Err(Refusal::TooLarge),
         (Some(kind), Some(name)) if !bytes.is_empty() => Ok(Received {

@@ -78,6 +78,7 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
         status @ StatusCode::PAYLOAD_TOO_LARGE => Problem::Other(status, too_large()),
         status => Problem::Other(status, msg!(ui_problem_bad_request)),
     })?;
+
     let (text, outcome) = match file.map(String::from_utf8) {
         Some(Err(_)) => (text, Err(msg!(ui_policy_error_encoding).into())),
         file => {
@@ -94,6 +95,7 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
             (text, outcome)
         }
     };
+
     let (status, page) = match outcome {
         Ok(outcome) => (
             StatusCode::OK,
@@ -183,6 +185,7 @@ impl Outcome {
     async fn of(staff: &Staff, text: &str) -> Result<Self, Mistake> {
         let proposed = parse(text)?;
         let warnings = Warnings::new(policy::warnings::warnings(&proposed));
+
         let client = &staff.client;
         let (charters, effect) = tokio::try_join!(
             client.verified_charters(),
@@ -203,6 +206,7 @@ impl Outcome {
             customers,
             readiness,
         } = preview;
+
         let at = at.unwrap_or(staff.source.as_of);
         let current = charters.at(at);
         let changes = table::changes(

@@ -40,6 +40,7 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
         activities,
         release_k,
     } = policy;
+
     let ceiling = if *skin_in_game {
         msg!(ui_policy_skin_in_game)
     } else {
@@ -71,6 +72,7 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
             [receipts(*peer_receipts, peers, charter)],
         ),
     ];
+
     let disputes = [
         Row::fact(
             msg!(ui_policy_deadline_label),
@@ -86,6 +88,7 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
         Row::fact(msg!(ui_policy_dispute_scope_label), dispute_scope(policy)),
     ];
     let disputes = disputes.into_iter().chain(cures.iter().map(cure)).collect();
+
     let mut limits = limit_rows(charter.limits);
     limits.push(Row::fact(
         msg!(ui_policy_release_label),
@@ -93,6 +96,7 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
     ));
     let format = msg!(ui_policy_format, version, rules = charter.rules);
     limits.push(Row::fact(msg!(ui_policy_format_label), [format]));
+
     vec![
         measure_table(policy, measures, *exit_percent, *notice_delay),
         reason_table(reasons),
@@ -135,6 +139,7 @@ fn measure_table(
         } else {
             begins
         };
+
         let effect = match policy.confirm_of(*measure) {
             Confirm::Auto => msg!(ui_policy_automatic),
             Confirm::Manual => msg!(ui_policy_manual),
@@ -150,6 +155,7 @@ fn measure_table(
             cells,
         }
     };
+
     Table {
         id: "measures",
         title: msg!(ui_policy_measures_title),
@@ -237,6 +243,7 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
             msg!(ui_policy_decay_step, percent, period = duration(*after))
         };
         let expiry = msg!(ui_policy_expires, period = duration(*max_life));
+
         let mut most = vec![words::ceiling(ceiling)];
         most.extend((!propagates).then(|| msg!(ui_policy_own_only)));
         let mut cells: Vec<_> = points
@@ -251,6 +258,7 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
             cells,
         }
     };
+
     let undefined = Reason::ALL.iter().filter(|it| !reasons.contains_key(it));
     let undefined = items(undefined.map(|it| words::reason(*it)));
     let undefined = undefined.map(|reasons| msg!(ui_policy_undefined, reasons));
@@ -288,6 +296,7 @@ fn severity_table(policy: &Policy) -> Table {
         measure: None,
         cells,
     }];
+
     for (reason, ReasonPolicy { criteria, .. }) in &policy.reasons {
         let cell = |severity: &Severity| {
             criteria
@@ -305,6 +314,7 @@ fn severity_table(policy: &Policy) -> Table {
             });
         }
     }
+
     Table {
         id: "severities",
         title: msg!(ui_policy_severities_title),

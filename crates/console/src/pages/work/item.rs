@@ -86,6 +86,7 @@ impl WorkItem {
             .map(|it| it.reference.clone())
             .collect();
         let subject = Subject::of_tag(staff, &item.subject, &customers, &msg!(ui_purpose_review));
+
         let reasons: BTreeSet<_> = item
             .flags
             .iter()
@@ -99,6 +100,7 @@ impl WorkItem {
             .iter()
             .map(|it| staff.member_name(&it.issuer))
             .collect();
+
         let confirm = Action::Confirm(v1::ConfirmRequest {
             subject: item.subject.clone(),
             measure: item.measure,
@@ -128,6 +130,7 @@ impl WorkItem {
             &open.customers,
             &msg!(ui_purpose_dispute),
         );
+
         let view = DisputeView::from(open.clone());
         let details = [
             (!view.own).then(|| Message::verbatim(staff.member_name(&view.issuer))),
@@ -135,6 +138,7 @@ impl WorkItem {
                 .then(|| msg!(report_case_note, case = masked(&view.case_ref))),
             view.ground.map(|ground| msg!(report_ground, ground)),
         ];
+
         let may_answer = view.own && staff.may(&[Role::Dispute]);
         let uphold = Action::ResolveDispute(v1::ResolveDisputeRequest {
             flag: open.flag.clone(),
@@ -150,10 +154,10 @@ impl WorkItem {
             },
             details: details.into_iter().flatten().collect(),
             since: view.since,
-            deadline: view
-                .deadline
-                .filter(|_| !view.moot)
-                .map(|at| (at, Expiry::RecordLapses)),
+            deadline: match view.deadline {
+                Some(at) if !view.moot => Some((at, Expiry::RecordLapses)),
+                _ => None,
+            },
             effect_source: if may_answer {
                 EffectSource::Preview(Box::new(uphold))
             } else {
@@ -185,6 +189,7 @@ impl WorkItem {
             .as_ref()
             .or(approval.requested_effect.as_ref());
         let expires_at = time(approval.expires_at);
+
         let mut item = Self {
             state: if approval.own {
                 ItemState::Requested
@@ -202,6 +207,7 @@ impl WorkItem {
             task: staff.may(&[Role::Review]).then_some(Task::Approval(id)),
             ..Self::of_request(staff, approval)
         };
+
         // Counting the effect of an import or a recall can take seconds, so only its own page does.
         if item.task.is_some() && item.subject.is_some() {
             let approve = Action::Approve(v1::ApproveRequest {
@@ -387,16 +393,17 @@ impl WorkItem {
 
     /// The task, if the person can decide it now.
     pub(super) fn open_task(&self) -> Option<&Task> {
-        self.task.as_ref().filter(|_| self.stage() == Stage::Open)
+        if self.stage() != Stage::Open {
+            return None;
+        }
+        self.task.as_ref()
     }
 
     pub(super) fn label(&self) -> Message {
-        let request = || msg!(ui_work_request, id = self.request);
-        let subject = self
-            .subject
-            .as_ref()
-            .filter(|_| !matches!(self.state, ItemState::Decided(_)));
-        subject.map_or_else(request, |it| it.label.clone())
+        match &self.subject {
+            Some(subject) if !matches!(self.state, ItemState::Decided(_)) => subject.label.clone(),
+            _ => msg!(ui_work_request, id = self.request),
+        }
     }
 
     /// The task's form, or else the Borrower page.
@@ -409,7 +416,8 @@ impl WorkItem {
             }
             (Some(task), Some(page)) => Some(format!("{}&{query}", task.path(&page))),
             (Some(_), None) => Some(format!("{}?{query}", action::change::path(self.request))),
-            (None, page) => page.filter(|_| staff.may(Section::Borrower.roles())),
+            (None, page) if staff.may(Section::Borrower.roles()) => page,
+            (None, _) => None,
         }
     }
 }

@@ -119,11 +119,10 @@ impl ListReader<'_> {
             self.disputes(),
         )?;
         let imports = self.imports(&own.decided).await?;
-        let (requests, disputes, more_disputes) = (
-            all.unwrap_or(own.pending),
-            disputes.disputes,
-            !disputes.next_page.is_empty(),
-        );
+        let requests = all.unwrap_or(own.pending);
+        let more_disputes = !disputes.next_page.is_empty();
+        let disputes = disputes.disputes;
+
         let counting = disputes.iter().filter(|it| !it.moot);
         let lapses: BTreeMap<_, _> = counting
             .filter_map(|it| Some((it.pending_answer, time(it.deadline)?)))
@@ -154,6 +153,7 @@ impl ListReader<'_> {
                 .map(|it| WorkItem::remedy(staff, it)),
         );
         items.extend(ResultGroup::all(&untold.results).map(|it| WorkItem::untold(staff, &it)));
+
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
         let incomplete = [

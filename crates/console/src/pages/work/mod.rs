@@ -92,6 +92,7 @@ async fn show(
 ) -> Page {
     staff.require(Section::Work.roles())?;
     lock(&staff.session.state::<Skipped>().0).clear();
+
     let position = position.or_kind(kind);
     let path = |page| {
         Position {
@@ -110,11 +111,16 @@ async fn show(
     if earlier > 0 && items.len() <= earlier {
         return Ok(Redirect::to(&path(0)).into_response());
     }
-    let start = position
-        .next_path()
-        .filter(|_| items.iter().any(|it| it.open_task().is_some()));
+
+    let has_open_task = items.iter().any(|it| it.open_task().is_some());
+    let start = if has_open_task {
+        position.next_path()
+    } else {
+        None
+    };
     let first_page = (earlier > 0).then(|| path(0));
     let next_page = (items.len() > earlier + PAGE_SIZE).then(|| path(position.page + 1));
+
     let items = items.into_iter().skip(earlier).take(PAGE_SIZE).collect();
     let mut table = WorkTable::new(&staff, &claims, &position, items).await;
     let choices = [
@@ -127,6 +133,7 @@ async fn show(
         .filter(|(kind, _)| table.has_routine(*kind));
     let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
     table.is_selectable = !choices.is_empty();
+
     let page = WorkPage {
         may_review: staff.may(&[Role::Review]),
         position,
@@ -155,7 +162,10 @@ async fn next(
             .and_then(|(name, item)| Task::parse(name, item))
     });
     let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
-    lock(&skipped.0).extend(skip.filter(|_| has_room));
+    if has_room {
+        lock(&skipped.0).extend(skip);
+    }
+
     let position = Position {
         page: 0,
         ..position.or_kind(Kind::All)

@@ -83,6 +83,7 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
     if !staff.may(&[v1::Role::Review]) {
         return Ok(Redirect::to(PATH).into_response());
     }
+
     let tokens = staff.session.state::<PageTokens>();
     let known = lock(&tokens.0)
         .iter()
@@ -93,6 +94,7 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
         None if selection.page.is_empty() => String::new(),
         None => return Err(Problem::NotFound),
     };
+
     let (tab, (rows, next)) = match tab {
         Tab::Manual => ("MANUAL", manual(&staff, &page).await?),
         Tab::Restricted => (
@@ -107,6 +109,7 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
         tokens.truncate(MAX_PAGES);
         handle
     });
+
     let measures = Measure::ALL
         .iter()
         .copied()
@@ -133,6 +136,7 @@ async fn manual(staff: &Staff, page: &str) -> Result<(Vec<Row>, Option<String>),
             && time(act.until) > Some(staff.source.as_of)
             && act.audit >= first
     };
+
     let mut pages = staff.client.pages(v1::ListLocalRequest {
         limit: 1_000,
         ..Default::default()
@@ -153,6 +157,7 @@ async fn manual(staff: &Staff, page: &str) -> Result<(Vec<Row>, Option<String>),
             }
         }
     }
+
     let next = found.keys().nth(PAGE_SIZE).map(ToString::to_string);
     let rows = found.into_values().take(PAGE_SIZE).map(|(act, part)| {
         let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
@@ -188,6 +193,7 @@ async fn restricted(
         measure,
         purpose,
     };
+
     let mut rows = Vec::new();
     for _ in 0..MAX_READS {
         request.limit = u32::try_from(PAGE_SIZE - rows.len()).expect("a page is small");
@@ -205,6 +211,7 @@ async fn restricted(
                 ..Row::new(staff, subject, what, time(customer.since))
             }
         }));
+
         request.page = response.next_page;
         if request.page.is_empty() || rows.len() >= PAGE_SIZE {
             break;

@@ -37,6 +37,7 @@ pub(super) async fn decide(
         Ok(why) => why,
         Err(error) => return back(Tone::Warning, error),
     };
+
     let list = WorkList::read(&staff, &position, 0, &|_| true).await?;
     let mut count = 0_u32;
     let mut notes = Vec::new();
@@ -56,6 +57,7 @@ pub(super) async fn decide(
             Err(result) => notes.push(msg!(ui_done, subject = item.label(), result)),
         }
     }
+
     notes.extend((!selected.is_empty()).then(|| msg!(ui_together_closed, count = selected.len())));
     let tone = if notes.is_empty() {
         Tone::Done
@@ -84,6 +86,7 @@ async fn request(
     let effect = current
         .filter(|it| it.to_string() == shown)
         .ok_or_else(|| msg!(ui_together_changed))?;
+
     let by = String::new();
     let why = why.to_owned();
     let idempotency_key = secret();

@@ -67,6 +67,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         By::Value(value) => v1::subject::By::Identifier(v1::RawIdentifier { id_type, value }),
         By::Tag(tag) => v1::subject::By::Tag(tag),
     };
+
     let flag = v1::FlagDraft {
         subject: Some(v1::Subject { by: Some(by) }),
         id_type,
@@ -83,6 +84,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         idempotency_key: values.get("key").to_owned(),
         ..Default::default()
     }));
+
     let mut effect = Request::Action(action.clone())
         .preview(staff, &person.subject)
         .await?;

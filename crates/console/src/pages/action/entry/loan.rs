@@ -47,13 +47,17 @@ pub(super) async fn show(
     let person = Person::open(&staff, &handle).await?;
     let mut values = Values::default();
     values.set("as_of", today(&staff).to_string());
+
     let loan = person
         .case
         .loans
         .iter()
         .find(|it| start.item == Some(fingerprint(&it.loan)));
     values.set("loan", loan.map_or("", |it| &it.loan));
-    if let Some(loan) = loan.filter(|_| start.correct.is_some()) {
+
+    if start.correct.is_some()
+        && let Some(loan) = loan
+    {
         let state = loan.history.iter().find(|it| it.as_of == loan.as_of);
         for (name, value) in [
             ("correction", Some("on".to_owned())),
@@ -128,6 +132,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     let stored = staff.client.loans(vec![loan.clone()]).await?.pop();
     let status = v1::LoanStatus::from_str_name(&format!("LOAN_STATUS_{}", values.get("status")));
     let as_of = as_of(staff, values, stored.as_ref())?;
+
     // A correction replaces the whole report, so it must repeat that the loan is shared.
     let granted_at = stored
         .as_ref()
@@ -154,6 +159,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         loans: vec![report],
         ..Default::default()
     };
+
     let mut preview = staff.client.call(&PreviewLoans(request.clone())).await?;
     let needs_approval = preview.needs_approval();
     let summary = preview.effect.take();
@@ -173,6 +179,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
             .or_else(|| loan_caveat(&outcome));
         return Err(error.unwrap_or_else(|| invalid("loan")).into());
     }
+
     let mut effect = Effect {
         needs_approval,
         ..effect(&outcome)

@@ -176,6 +176,7 @@ impl EntryForm<'_> {
         } else {
             StatusCode::OK
         };
+
         let page = EntryPage {
             form: self,
             values,

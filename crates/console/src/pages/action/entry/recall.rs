@@ -65,6 +65,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     if to <= from {
         return Err(form_problem("PERIOD").into());
     }
+
     let replaced = match values.get("replaced") {
         "RESTORE" => Replaced::Restore,
         "LEAVE" => Replaced::Leave,
@@ -79,6 +80,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         idempotency_key: values.get("key").to_owned(),
         ..Default::default()
     };
+
     let client = &staff.client;
     let (preview, plan) = match replaced {
         Replaced::Restore => client
@@ -92,6 +94,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }
+
     let mut notes = vec![msg!(
         ui_recall_count,
         flags = summary.flags,
@@ -109,6 +112,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
             notes.push(msg!(ui_recall_restore_uncounted));
         }
     }
+
     let recall = Some(v1::RecallRequest {
         restore,
         ..request.clone()
@@ -130,6 +134,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         needs_approval: plan.map_or(summary.needs_approval, |it| it.needs_approval),
         ..Effect::default()
     };
+
     Ok(Plan {
         request: Request::Recall(request, replaced),
         effect,

@@ -35,6 +35,7 @@ impl DraftEffect {
                 exceptions,
             )
         };
+
         let lead = msg!(ui_draft_evaluated, count = words::number(review.accounts));
         let notices = notices(&review);
         let has_customers = review.accounts > 0;
@@ -43,6 +44,7 @@ impl DraftEffect {
             .at
             .map(|at| staff.locale.time(at))
             .unwrap_or_default();
+
         let mut groups = Vec::new();
         let mut add = |titles: [Message; 2],
                        effect: CustomerEffectView,
@@ -57,6 +59,7 @@ impl DraftEffect {
                 [(Exception::Kept, kept)],
             ));
         };
+
         // This comes first, because lenders will renew many flags that decay in the dated figures.
         if let Some(today) = review.differs_today().cloned() {
             let titles = [
@@ -70,6 +73,7 @@ impl DraftEffect {
                 today.borrowers_kept,
             );
         }
+
         let titles = [
             msg!(ui_draft_customers_then, time),
             msg!(ui_draft_borrowers_then),
@@ -80,6 +84,7 @@ impl DraftEffect {
             review.borrowers,
             review.borrowers_kept,
         );
+
         // A policy has no effect before its date, and zeros would suggest that it is harmless.
         let immediate = customers(msg!(ui_draft_customers_now), review.now);
         groups.extend(immediate.affects_anyone().then_some(immediate));

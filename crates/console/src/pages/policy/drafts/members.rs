@@ -46,6 +46,7 @@ fn facts(member: &Member, locale: &Locale) -> Vec<(Message, Vec<Message>)> {
         recovery_key,
         feeds,
     } = member;
+
     let status = match status {
         Status::Active => msg!(ui_charter_active),
         Status::Suspended => msg!(ui_charter_suspended),
@@ -84,6 +85,7 @@ fn feed(feed: &Feed, locale: &Locale) -> Vec<Message> {
         last,
         trustee,
     } = feed;
+
     let quota = quota.map_or_else(
         || msg!(ui_charter_no_quota),
         |it| {
@@ -104,6 +106,7 @@ fn feed(feed: &Feed, locale: &Locale) -> Vec<Message> {
             until
         )
     });
+
     let lines = [
         last.map(|it| msg!(ui_charter_feed_ends, sequence = it.sequence)),
         trustee.map(|member| msg!(ui_charter_trustee, member)),

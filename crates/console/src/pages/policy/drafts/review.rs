@@ -50,6 +50,7 @@ pub(crate) async fn show(
     staff.require(Section::Policy.roles())?;
     let listed = staff.client.call(&v1::ListDraftsRequest {}).await?;
     let charters = staff.client.verified_charters().await?;
+
     let closed = || Problem::Other(StatusCode::NOT_FOUND, msg!(ui_draft_closed));
     let draft = listed
         .drafts
@@ -62,6 +63,7 @@ pub(crate) async fn show(
     if next.previous != Some(base.id()) {
         return Err(closed());
     }
+
     let effect = if !staff.may(preview::ROLES) {
         Some(Err(msg!(ui_draft_needs_role)))
     } else if uri.query() == Some("effect=1") {
@@ -69,6 +71,7 @@ pub(crate) async fn show(
     } else {
         None
     };
+
     let [from, until] = [next.effective_from, time(draft.expires_at)]
         .map(|at| at.map(|at| staff.locale.time(at)).unwrap_or_default());
     let mut cautions = cautions(base, &next, staff.source.as_of, &staff.locale);
@@ -84,6 +87,7 @@ pub(crate) async fn show(
     } else {
         ""
     };
+
     let page = DraftPage {
         summary: DraftSummary::new(&staff, draft),
         dates: msg!(ui_draft_dates, from, until),

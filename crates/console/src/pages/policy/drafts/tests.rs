@@ -133,20 +133,20 @@ fn every_change_outside_the_policy_is_listed_once_and_as_text() {
             feed(it).quota = Some(Quota {
                 flags: 7,
                 window: Span::from_days(1),
-            })
+            });
         },
         |it| {
             feed(it).allowance = Some(Allowance {
                 flags: 7,
                 from: day(1),
                 until: day(2),
-            })
+            });
         },
         |it| {
             feed(it).last = Some(LastHead {
                 sequence: 0,
                 id: None,
-            })
+            });
         },
         |it| feed(it).trustee = "bolt".parse().ok(),
     ];

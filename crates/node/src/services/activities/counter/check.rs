@@ -30,7 +30,7 @@ impl CounterSharing<'_> {
         let at = self.node.now();
         let activity = &application.activity;
         let (mut read, mut found) = read_applicant(node, &application, at, |_, _, _| None).await?;
-        let most = self.most_for_person(&read.profile, at);
+        let most = self.manual_measure_cap(&read.profile, at);
         let asked = self.ask(origin, &application, &read.profile, most).await;
         let (response, mut answer) = match asked {
             Ok(answered) => answered,
@@ -63,7 +63,8 @@ impl CounterSharing<'_> {
         if response.known {
             found.applications = self.possible_ids(&application, &read.profile);
         }
-        found.own_measure = self.with_own_rings(found.own_measure, &answer, &read.profile, at);
+        found.own_measure =
+            self.with_own_shared_identifiers(found.own_measure, &answer, &read.profile, at);
         // The response also shows a REVIEW that an exemption lifts.
         answer.exempt.clear();
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
@@ -116,7 +117,7 @@ impl CounterSharing<'_> {
 
     /// Raises the measure of this member's flags to what its own applicants' shared identifiers call for.
     /// Returns `None` if that depends on links that the counter has not read.
-    fn with_own_rings(
+    fn with_own_shared_identifiers(
         &self,
         flagged: Option<Measure>,
         answer: &Answer,
@@ -129,7 +130,7 @@ impl CounterSharing<'_> {
             }
             let tag = profile.identifiers.get(ring.index as usize)?.current;
             let rows = profile.tags.iter().find(|it| it.tag == tag)?;
-            let measure = self.most_for_person(profile, at).min(Measure::Review);
+            let measure = self.manual_measure_cap(profile, at).min(Measure::Review);
             let local = profile.local(rows, &self.node.settings);
             Some(local.adjusted(measure, &self.node.own_view().policies, at))
         };
@@ -165,7 +166,7 @@ impl CounterSharing<'_> {
 
     /// What an override or exemption on the applicant's document leaves of a shared identifier's REVIEW.
     /// Staff could otherwise clear one person only by exempting the device for all of its users.
-    fn most_for_person(&self, profile: &Profile, at: Time) -> Measure {
+    fn manual_measure_cap(&self, profile: &Profile, at: Time) -> Measure {
         self.manual_limit(profile, at, |index| {
             profile.identifiers[index].is_document()
         })
@@ -242,7 +243,7 @@ impl CounterSharing<'_> {
         origin: &Origin,
         application: &Application,
         profile: &Profile,
-        most_for_person: Measure,
+        manual_measure_cap: Measure,
     ) -> Result<(CallResponse, Answer), Status> {
         let Self { node, counter } = self;
         let Application {
@@ -270,7 +271,7 @@ impl CounterSharing<'_> {
         let mut exempt = shared.clone();
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
-            own.min(most_for_person) < Measure::Review
+            own.min(manual_measure_cap) < Measure::Review
         });
         let number = application.number();
         let mut response = if application.is_drawdown() {

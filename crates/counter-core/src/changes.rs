@@ -28,12 +28,14 @@ impl Transaction {
         if !self.consortium.keeps_history() {
             return self.rewrite(subject, change);
         }
+
         let stored = self
             .row(subject)
             .expect("the operation has asked for the row");
         let mut row = stored.clone();
         change(&mut row);
         remove_deleted(&mut row.entries);
+
         let mut before: BTreeMap<_, _> = stored.entries.iter().map(|it| (key(it), it)).collect();
         // Each changed entry, and its previous stamp if it existed.
         let mut changed = Vec::new();
@@ -48,6 +50,7 @@ impl Transaction {
                 .into_iter()
                 .map(|(key, old)| (key, Some(old.changed_at))),
         );
+
         self.rewrite(subject, |stored| *stored = row);
         for ((member, id), previous) in changed {
             if self.entry(&member, subject, &id).is_some() {
@@ -74,13 +77,16 @@ impl Transaction {
             entry.changed_at = entry.created_at;
             return true;
         };
-        (entry.created_at, entry.changed_at) = (old.created_at, old.changed_at);
+
+        entry.created_at = old.created_at;
+        entry.changed_at = old.changed_at;
         if entry == old {
             return false;
         }
         if body(entry) == body(old) {
             return entry.dispute != old.dispute || entry.earlier_disputes != old.earlier_disputes;
         }
+
         let known = old.unlinked.iter().chain(&old.applications);
         let mut unlinked: Vec<_> = known
             .filter(|it| !entry.applications.contains(it))

@@ -1,4 +1,9 @@
-//! The counts in the answer to a check: lenders by the engine's rules, and the users of shared identifiers.
+//! Computes the answer to an application check or a drawdown check. It has two parts:
+//!
+//! - The person's own applications and loans at all lenders, counted by the same rules that the
+//!   engine applies to activity in the feeds. Arrears and defaults play no part here.
+//! - For each phone, card or device, how many other people have used it, at how many lenders, and
+//!   how many of them have defaulted since.
 
 use std::collections::BTreeSet;
 
@@ -26,11 +31,14 @@ fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
 }
 
 impl Transaction {
-    /// `shared` has the indexes of the phones, cards and devices whose users are counted.
+    /// The counts for a person. `shared` has the indexes in `person` of the phones, cards and devices
+    /// whose other users are counted.
     pub(crate) fn answer(&self, caller: MemberId, person: &[Identifier], shared: &[u32]) -> Answer {
         let charters = &self.consortium.charters;
         let at = time(self.now);
         let setting = EvaluationContext::consortium(charters);
+
+        // The activity rules apply to each identifier separately. One that is met has an end.
         let mut rules = Vec::new();
         for (identifier, Identifier { pseudonyms, .. }) in (0..).zip(person) {
             let accounts = activity_accounts(&setting, &self.evidence(pseudonyms.iter()), at);
@@ -40,13 +48,17 @@ impl Transaction {
                 account: Some(it.into()),
             }));
         }
+
+        // The totals cover all identifiers whose activity is the person's own.
         let counted = self.evidence(
             person
                 .iter()
                 .filter(|it| it.is_counted)
                 .flat_map(|it| &it.pseudonyms),
         );
-        // A database that was set up again gets the earlier entries back from the nodes.
+
+        // The history starts when the charter's counter did, even if this database is younger: one
+        // that was set up again gets the earlier entries back from the nodes.
         let created_at = time(self.consortium.created_at);
         let activities = charters
             .counter()
@@ -56,6 +68,7 @@ impl Transaction {
             activities,
         };
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
+
         let mut answer = Answer {
             exempt: Vec::new(),
             at: self.now,
@@ -87,6 +100,7 @@ impl Transaction {
         }
     }
 
+    /// All lenders' applications and loans under these pseudonyms, as input for the rules.
     fn evidence<'a>(&self, subjects: impl Iterator<Item = &'a Vec<u8>>) -> Evidence {
         let rows = subjects
             .collect::<BTreeSet<_>>()
@@ -101,7 +115,8 @@ impl Transaction {
         }
     }
 
-    /// Adds the counts at all lenders, and at the caller alone if it has seen enough people.
+    /// Counts the other users of one identifier at all lenders. If the caller itself has seen at
+    /// least [`MIN_PEOPLE`] of them, it also counts those alone.
     fn add_shared(&self, answer: &mut Answer, caller: MemberId, person: &[Identifier], index: u32) {
         let identifier = &person[index as usize];
         let search = self.user_search(person);
@@ -111,10 +126,12 @@ impl Transaction {
             windows,
             review: false,
         };
+
         let ranges = search.ranges(identifier);
         if !ranges.iter().any(|it| self.ranges.is_cut(it)) {
             answer.fully_read.push(index);
         }
+
         let found = search.by_lender(&ranges);
         let own: Vec<_> = found
             .users
@@ -126,6 +143,7 @@ impl Transaction {
                 .shared_alone
                 .push(count(self.windows(&own, |it| *it == caller)));
         }
+
         let all = search.across_lenders(found);
         let all: Vec<_> = all.iter().collect();
         answer
@@ -133,7 +151,8 @@ impl Transaction {
             .push(count(self.windows(&all, &search.is_trusted)));
     }
 
-    /// Only the defaults that trusted members have reported count.
+    /// Counts users, lenders and defaulters in each period of [`WINDOW_DAYS`]. Only the defaults
+    /// that trusted members have reported count. A period with too few users gets no counts.
     fn windows(
         &self,
         users: &[&User<'_>],
@@ -145,6 +164,8 @@ impl Transaction {
             .filter(|it| it.defaults.iter().any(&is_trusted))
             .collect();
         let policy = self.consortium.charters.policy_at(time(self.now));
+
+        // When each lender last saw one of the users.
         let mut last_uses: Vec<(MemberId, i64)> = Vec::new();
         for (member, at) in users.iter().flat_map(|it| it.uses.iter()) {
             match last_uses.iter_mut().find(|it| it.0 == *member) {
@@ -152,10 +173,12 @@ impl Transaction {
                 None => last_uses.push((*member, *at)),
             }
         }
+
         let windows = WINDOW_DAYS.map(|days| {
             let since = self.now - Span::from_days(days).micros();
             let is_recent = |(_, at): &&(MemberId, i64)| *at > since;
             let is_recent_user = |user: &&&User<'_>| user.uses.iter().any(|it| is_recent(&it));
+
             let lenders: BTreeSet<_> = last_uses
                 .iter()
                 .filter(is_recent)
@@ -171,6 +194,7 @@ impl Transaction {
                 defaulters.iter().filter(is_recent_user).count(),
             ]
             .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
+
             let defaulted = defaulted.min(MAX_PEOPLE);
             let counts = v1::SharedCounts {
                 people,
@@ -187,11 +211,18 @@ impl Transaction {
     }
 }
 
-/// An application or loan as the engine knows it. What is stored has happened, even if the clock is set back.
+/// An application or loan in the form that the rules take; `None` for a link. Its times are capped
+/// at `now`, so that a stored event still counts if the clock is set back.
 fn activity(entry: &Entry, now: i64) -> Option<Activity> {
     let closed_at = entry.closed_at.map(|at| at.min(now));
+    let retracted_at = if entry.is_retracted() {
+        closed_at
+    } else {
+        None
+    };
     let disproved_at = entry.disproved_at();
     let earliest = |at: Option<i64>| at.into_iter().chain(disproved_at).min().map(time);
+
     Some(Activity {
         kind: entry.kind().try_into().ok()?,
         position: Position::last(entry.member.parse().ok()?, time(entry.recorded_at.min(now))),
@@ -199,7 +230,7 @@ fn activity(entry: &Entry, now: i64) -> Option<Activity> {
         observed_at: time(entry.observed_at.min(now)),
         journey: (!entry.journey.is_empty()).then(|| hex(&entry.journey)),
         withdrawn_at: earliest(closed_at),
-        retracted_at: earliest(closed_at.filter(|_| entry.is_retracted())),
+        retracted_at: earliest(retracted_at),
         disputes: Vec::new(),
         answers: Vec::new(),
     })

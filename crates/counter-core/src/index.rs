@@ -79,8 +79,8 @@ pub(crate) fn defaulted_links(identifier: &[u8], limit: usize) -> Range {
 
 /// The prefix of a key in [`links`] or [`defaulted_links`], and the rest.
 pub(crate) fn split_link(key: &[u8]) -> Option<(&[u8], &[u8])> {
-    key.split_at_checked(1 + HASH_BYTES)
-        .filter(|_| matches!(key[0], b'l' | b'f'))
+    let (prefix, rest) = key.split_at_checked(1 + HASH_BYTES)?;
+    matches!(prefix[0], b'l' | b'f').then_some((prefix, rest))
 }
 
 /// The id at the end of a key.
@@ -105,6 +105,7 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
     let mut rows = BTreeMap::new();
     let now = row.updated_at;
     let has_link = row.entries.iter().any(Entry::is_link);
+
     for entry @ Entry { member, id, .. } in &row.entries {
         let mut keys = Vec::new();
         // Only a dispute names a link.
@@ -128,6 +129,7 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
             keys.extend(others.map(|it| List::Joined.key(member, &[it, subject])));
         }
         rows.extend(keys.into_iter().map(|key| (key, subject.to_vec())));
+
         if let Some(link) = link_row(entry, row) {
             let key =
                 |range: Range| [&range.prefix[..], &(!link.used_at).to_be_bytes(), id].concat();
@@ -138,6 +140,7 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
             rows.insert(key(links(&entry.linked, 0)), value);
         }
     }
+
     for dispute in row.disputes.iter().flat_map(|it| &it.dispute) {
         rows.insert(
             List::Opened.key(&dispute.member, &[subject]),
@@ -177,12 +180,14 @@ fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
         .filter(|it| it.is_true(row.updated_at))
         .map(time_of)
         .min();
+
     let mut documents: Vec<_> = uses(link, row)
         .flat_map(|it| &it.documents)
         .map(|it| short(it))
         .collect();
     documents.sort_unstable();
     documents.dedup();
+
     Some(LinkRow {
         member: link.member.clone(),
         documents,

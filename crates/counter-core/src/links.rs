@@ -61,6 +61,7 @@ impl Links {
         let Some((prefix, rest)) = index::split_link(key) else {
             return;
         };
+
         let least = Range {
             prefix: prefix.to_vec(),
             from: Vec::new(),

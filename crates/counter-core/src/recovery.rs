@@ -84,6 +84,7 @@ impl Transaction {
         let (stale, lost): (Vec<&Mark>, Vec<&Mark>) = marks
             .filter(|it| !is_kept(it))
             .partition(|it| it.number < history.oldest);
+
         let Some(lost_at) = lost.iter().map(|it| it.at).max() else {
             return if stale.is_empty() {
                 Verdict::Kept
@@ -108,12 +109,14 @@ impl Transaction {
         if is_lost && self.now < recovery.until {
             insert(&mut recovery.awaited, member);
         }
+
         if recovery.awaited.iter().all(|it| it != member) {
             return;
         }
         if sync.is_settled && sync.cursor.is_some() && verdict == Verdict::Kept {
             recovery.awaited.retain(|it| it != member);
         }
+
         // A copy that is newer than a lost commit, but not lost itself, was taken after the loss.
         let had_copies = sync
             .copied_at

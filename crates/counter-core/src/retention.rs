@@ -34,6 +34,7 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
         due_at = due_at.min(if at > now { at } else { i64::MAX });
         at > now
     };
+
     row.entries.retain(|entry| {
         if let Some(dispute) = &entry.dispute {
             is_ahead(dispute.deadline);
@@ -46,6 +47,7 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
             .as_ref()
             .is_some_and(|it| is_ahead(it.deadline + RESULT_KEPT))
     });
+
     drop_surplus(&mut row.entries);
     drop_orphaned_links(&mut row.entries);
     row.updated_at = now;

@@ -22,7 +22,8 @@ pub(crate) fn note_close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
             is_stolen(entry) || (not_mine_outcome(entry).is_some() && entry.is_true(now));
     } else if entry.is_disowned {
         // The node deletes a mistake's checks, and must not rebuild them from the answer.
-        (entry.is_disowned, entry.answer) = (false, None);
+        entry.is_disowned = false;
+        entry.answer = None;
     }
 }
 

@@ -58,7 +58,8 @@ impl Tables {
     pub fn add_history(&mut self) {
         let revision = self.next_version();
         if let Some(settings) = &mut self.settings {
-            (settings.identity[0], settings.revision) = (HISTORY_SCHEMA, revision);
+            settings.identity[0] = HISTORY_SCHEMA;
+            settings.revision = revision;
         }
     }
 
@@ -82,6 +83,7 @@ impl Tables {
             rows.map(|(key, value)| (key.clone(), value.clone()))
                 .collect()
         });
+
         Some(Snapshot {
             now,
             settings: (settings.revision != query.revision).then(|| settings.clone()),
@@ -109,6 +111,7 @@ impl Tables {
         else {
             return None;
         };
+
         for (account, (amount, _)) in &mut commit.charges {
             *amount += usage
                 .get(account)
@@ -124,12 +127,14 @@ impl Tables {
         {
             return None;
         }
+
         if commit.changes_settings() {
             settings.revision = version;
         }
         if let Some(recovery) = commit.index.remove(RECOVERY_KEY) {
             settings.recovery = recovery;
         }
+
         for (key, value, due_at) in commit.subjects {
             match value {
                 Some(value) => subjects.insert(
@@ -149,6 +154,7 @@ impl Tables {
                 None => index.remove(&key),
             };
         }
+
         log.extend(commit.questions);
         usage.extend(
             commit
@@ -221,6 +227,7 @@ impl Tables {
         let Some(list) = self.changes.get(member) else {
             return History::default();
         };
+
         let mut page = BTreeMap::new();
         let mut bytes = 0;
         let later = after
@@ -232,6 +239,7 @@ impl Tables {
             }
             bytes += changes.len();
         }
+
         let named = numbers
             .iter()
             .chain(page.keys())

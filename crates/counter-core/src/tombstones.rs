@@ -58,6 +58,7 @@ impl Transaction {
         let loan = version
             .map(|it| [&it[..], moved_to].concat())
             .unwrap_or_default();
+
         let key = key(member, id);
         let time = at.to_be_bytes();
         self.commit

@@ -90,23 +90,21 @@ struct Subject {
 impl Transaction {
     /// A transaction that has read nothing yet.
     pub fn new(consortium: Arc<Consortium>) -> Self {
-        let (usage, commit, subjects, ranges) = Default::default();
-        let (histories, touched, restored, stamps, changes) = Default::default();
         let recovery = consortium.recovery.clone();
         Self {
             now: 0,
             consortium,
-            usage,
-            commit,
+            usage: BTreeMap::new(),
+            commit: Commit::default(),
             recovery,
-            histories,
-            touched,
-            restored,
-            stamps,
+            histories: BTreeMap::new(),
+            touched: Touched::default(),
+            restored: BTreeMap::new(),
+            stamps: StampClock::default(),
             links: Links::default(),
-            changes,
-            subjects,
-            ranges,
+            changes: BTreeMap::new(),
+            subjects: BTreeMap::new(),
+            ranges: ReadRanges::default(),
         }
     }
 
@@ -115,7 +113,9 @@ impl Transaction {
     /// # Errors
     /// If a row is damaged.
     pub fn load(&mut self, query: Query, snapshot: Snapshot) -> Result<(), DecodeError> {
-        (self.now, self.usage) = (snapshot.now, snapshot.usage);
+        self.now = snapshot.now;
+        self.usage = snapshot.usage;
+
         for (subject, (version, value)) in snapshot.subjects {
             let row = SubjectRow::decode(&value[..])?;
             self.subjects.entry(subject).or_insert(Subject {
@@ -125,6 +125,7 @@ impl Transaction {
             });
         }
         self.add_empty_rows(query.subjects);
+
         for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
             self.links.load(&range, &rows);
             self.ranges.0.insert(range, rows);
@@ -191,11 +192,10 @@ impl Transaction {
 
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
-        let rows = self
-            .ranges
-            .0
-            .get(range)
-            .filter(|_| self.ranges.is_cut(range))?;
+        if !self.ranges.is_cut(range) {
+            return None;
+        }
+        let rows = self.ranges.0.get(range)?;
         rows.iter().map(|(key, _)| &key[..]).max()
     }
 
@@ -212,6 +212,7 @@ impl Transaction {
         *due_at = Some(retention::apply(row, self.now, change));
         // Set afterwards, because the change may replace the whole row.
         row.layout = self.consortium.keeps_history().into();
+
         for (key, value) in index::derive(subject, row) {
             if old.remove(&key).as_ref() != Some(&value) {
                 self.links.set(&key, Some(&value));
@@ -301,6 +302,7 @@ impl Transaction {
                 .index
                 .insert(RECOVERY_KEY.to_vec(), Some(self.recovery.encode_to_vec()));
         }
+
         for (
             subject,
             Subject {
@@ -321,11 +323,12 @@ impl Transaction {
             }
             commit.read.push((subject, version));
         }
-        if commit.subjects.is_empty()
+
+        let changes_nothing = commit.subjects.is_empty()
             && commit.index.is_empty()
             && commit.questions.is_empty()
-            && commit.charters.is_none()
-        {
+            && commit.charters.is_none();
+        if changes_nothing {
             // A batch that only needs marks must not conflict with every check of the people that it has read.
             commit.read.clear();
             return (!self.changes.is_empty()).then_some(commit);

@@ -102,6 +102,7 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
     pub(crate) fn by_lender(&self, ranges: &[Range]) -> UsersByLender<'a> {
         let links = self.links.within(ranges);
         let repeated = repeated_documents(&links);
+
         let mut by_lender: Vec<User<'_>> = Vec::with_capacity(links.len());
         for link in links {
             let member = link.last_use.0;
@@ -110,6 +111,7 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
                 uses: Cow::from(from_ref(&link.last_use)),
                 defaults: Cow::from(&link.defaults),
             };
+
             let is_repeat = link
                 .documents
                 .iter()
@@ -125,6 +127,7 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
             }
             by_lender.push(user);
         }
+
         by_lender.retain(|it| !it.has_any(&self.applicant));
         UsersByLender {
             users: by_lender,

@@ -86,6 +86,7 @@ fn copies(
         .iter()
         .all(|it| [0, HASH_BYTES].contains(&it.moved_to.len()));
     require(are_valid, "an id in moved_to")?;
+
     let are_own = entries.iter().all(|copy| {
         copy.subject.len() == HASH_BYTES
             && copy
@@ -163,6 +164,7 @@ pub fn update(update: &Update) -> Checked {
         }
         None => false,
     };
+
     require(
         is_valid && update.id.len() == HASH_BYTES,
         "a known action, and an id of 32 bytes",

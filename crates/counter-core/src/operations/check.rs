@@ -1,17 +1,24 @@
-//! Records an application with its links, and counts.
+//! An application check: records the application, and answers with the counts of all lenders.
+//!
+//! A *link* is an entry which says that the applicant has used a phone, card or device. `counting`
+//! finds the other users of such a *shared identifier* through their links.
 
 use interlock_record::{IdType, StatementId};
-use interlock_wire::counter::{Answer, CallResponse, Check, Entry, Identifier};
+use interlock_wire::counter::{
+    Answer, CallResponse, Check, Draft, Entry, Identifier, RepeatedCheck,
+};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
-use super::{Call, entries, identifiers, owned, pseudonyms};
+use super::{Call, Found, entries, identifiers, owned, pseudonyms};
+use crate::store::Pseudonym;
 use crate::transaction::Transaction;
 
 /// How many of a member's answers about one person are kept, in case it deletes the latest applications.
 const MAX_ANSWERS: usize = 4;
 
 impl Call {
+    /// Records the application before it counts, so the counts include it.
     pub(super) fn check(
         &self,
         check: &Check,
@@ -24,67 +31,78 @@ impl Call {
             .as_ref()
             .expect("the request was validated");
         self.admit("CHECK", person, rows)?;
-        let subjects = pseudonyms(person);
-        let same = entries(&subjects, rows)
-            .filter(|(_, it)| it.member == self.member() && draft.ids.contains(&it.id));
-        let same: Vec<_> = same.map(owned).collect();
-        let (subject, application, is_known) = self.record(draft, &same, rows);
-        // Without a document, nobody can tell whether two applicants are one person.
-        if application
-            .id_type()
-            .try_into()
-            .is_ok_and(IdType::is_document)
-            && !check.shared.is_empty()
-        {
-            let times = (draft.observed_at.min(rows.now), rows.now);
-            rows.update(&subject, |row| {
-                for index in &check.shared {
-                    link(
-                        &mut row.entries,
-                        (&subject, &application),
-                        &person[*index as usize],
-                        times,
-                    );
-                }
-            });
-        }
-        let repeats = if same.is_empty() {
+
+        let earlier = self.entries_of_case(person, draft, rows);
+        let (subject, application, is_known) = self.record(draft, &earlier, rows);
+        let recorded: Found<'_> = (&subject, &application);
+        link_shared_identifiers(check, draft, recorded, rows);
+
+        // If the database turns out to have lost this case's end, `recheck` applies these again.
+        let repeats = if earlier.is_empty() {
             Vec::new()
         } else {
-            self.repeats(check, (&subject, &application), rows)
+            self.repeats(check, recorded, rows)
         };
-        let is_recovering = rows.recovering_until().is_some();
-        let is_partial = rows.is_partial();
         let answer = Answer {
-            is_recovering,
-            is_partial,
+            is_recovering: rows.recovering_until().is_some(),
+            is_partial: rows.is_partial(),
             ..rows.answer(self.feed.member, person, &check.shared)
         };
-        let exempt = check
-            .shared
-            .iter()
-            .copied()
-            .filter(|it| check.exempt.contains(it));
-        rows.change_answers(&subject, |row| {
-            let own = row
+        self.store_answer(check, recorded, &answer, &repeats, rows);
+
+        if is_known {
+            // The caller may have missed the response to an earlier attempt.
+            self.return_copies(recorded, rows);
+        }
+        response.answer = Some(answer);
+        response.known = is_known;
+        response.id = application.id;
+        Ok(())
+    }
+
+    /// The caller's entries about this person that have the application's case number.
+    fn entries_of_case(
+        &self,
+        person: &[Identifier],
+        draft: &Draft,
+        rows: &Transaction,
+    ) -> Vec<(Pseudonym, Entry)> {
+        let subjects = pseudonyms(person);
+        entries(&subjects, rows)
+            .filter(|(_, it)| it.member == self.member() && draft.ids.contains(&it.id))
+            .map(owned)
+            .collect()
+    }
+
+    /// Stores the answer with its application, and drops the caller's answers beyond [`MAX_ANSWERS`].
+    fn store_answer(
+        &self,
+        check: &Check,
+        (subject, application): Found<'_>,
+        answer: &Answer,
+        repeats: &[RepeatedCheck],
+        rows: &mut Transaction,
+    ) {
+        let is_checked = |entry: &Entry| entry.id == application.id;
+        rows.change_answers(subject, |row| {
+            let mut answered: Vec<_> = row
                 .entries
                 .iter_mut()
-                .filter(|it| it.member == self.member());
-            let mut answered: Vec<_> = own
-                .filter(|it| it.id == application.id || it.answer.is_some())
+                .filter(|it| it.member == self.member())
+                .filter(|it| is_checked(it) || it.answer.is_some())
                 .collect();
             answered
-                .sort_by_key(|it| (it.id == application.id, it.answer.as_ref().map(|it| it.at)));
+                .sort_by_key(|entry| (is_checked(entry), entry.answer.as_ref().map(|it| it.at)));
+
             for (age, entry) in answered.into_iter().rev().enumerate() {
-                if entry.id == application.id {
-                    let exempt = exempt.clone().collect();
-                    let repeats = repeats.clone();
+                if is_checked(entry) {
+                    let shared = check.shared.iter().copied();
                     entry.answer = Some(Answer {
                         attributes: None,
                         shared_alone: Vec::new(),
                         fully_read: Vec::new(),
-                        exempt,
-                        repeats,
+                        exempt: shared.filter(|it| check.exempt.contains(it)).collect(),
+                        repeats: repeats.to_vec(),
                         ..answer.clone()
                     });
                 } else if age >= MAX_ANSWERS || entry.answer.iter().any(|it| it.at >= answer.at) {
@@ -92,20 +110,44 @@ impl Call {
                 }
             }
         });
-        if is_known {
-            // The caller may have missed the response to an earlier attempt.
-            let own = self.entries_under(&subject, rows);
-            let named = own
-                .filter(|it| it.id == application.id || it.applications.contains(&application.id));
-            let named: Vec<_> = named.map(|it| (it.id.clone(), subject.clone())).collect();
-            rows.touched.shown.extend(named);
-        }
-        (response.answer, response.known, response.id) = (Some(answer), is_known, application.id);
-        Ok(())
+    }
+
+    /// Adds copies of an application and its links to the response, even if they have not changed.
+    fn return_copies(&self, (subject, application): Found<'_>, rows: &mut Transaction) {
+        let named: Vec<_> = self
+            .entries_under(subject, rows)
+            .filter(|it| it.id == application.id || it.applications.contains(&application.id))
+            .map(|it| (it.id.clone(), subject.to_vec()))
+            .collect();
+        rows.touched.shown.extend(named);
     }
 }
 
-/// Notes that an application has named a phone, card or device.
+/// Links the applicant to each phone, card and device that the application names.
+fn link_shared_identifiers(
+    check: &Check,
+    draft: &Draft,
+    (subject, application): Found<'_>,
+    rows: &mut Transaction,
+) {
+    // Without a document, nobody can tell whether two applicants are one person.
+    let has_document = IdType::try_from(application.id_type()).is_ok_and(IdType::is_document);
+    if !has_document || check.shared.is_empty() {
+        return;
+    }
+
+    let person = identifiers(check.person.as_ref());
+    let times = (draft.observed_at.min(rows.now), rows.now);
+    rows.update(subject, |row| {
+        for index in &check.shared {
+            let identifier = &person[*index as usize];
+            link(&mut row.entries, (subject, application), identifier, times);
+        }
+    });
+}
+
+/// Notes that an application has named a phone, card or device at `named_at`. It reuses the
+/// lender's link between the person and that identifier where it can.
 pub(super) fn link(
     entries: &mut Vec<Entry>,
     (subject, application): (&[u8], &Entry),
@@ -118,19 +160,23 @@ pub(super) fn link(
         observed_at,
         ..
     } = application;
+    // Whether a later check of the application has named the identifier.
     let is_added = named_at > *observed_at;
     let is_same = |it: &Entry| it.member == *member && identifier.pseudonyms.contains(&it.linked);
+
     if let Some(link) = entries
         .iter_mut()
         .find(|it| is_same(it) && it.applications.contains(id))
     {
         // An application that was closed and recorded again has a new date.
         if *observed_at > link.observed_at {
-            (link.observed_at, link.is_added) = (*observed_at, false);
+            link.observed_at = *observed_at;
+            link.is_added = false;
         }
         return;
     }
-    // A dispute covers only the applications before it.
+
+    // A dispute covers only the applications before it, so a disputed link takes no further ones.
     let is_open = |it: &Entry| it.dispute.is_none() && it.closed_at.is_none() && !it.is_added;
     if let Some(link) = entries
         .iter_mut()
@@ -141,6 +187,7 @@ pub(super) fn link(
         link.sealed.clone_from(&application.sealed);
         return;
     }
+
     let linked = identifier.pseudonyms[0].clone();
     let id_of = |hash: &[u8]| {
         StatementId::of_counter(Sha256::digest(hash).into())
@@ -148,7 +195,8 @@ pub(super) fn link(
             .to_vec()
     };
     let mut link_id = id_of(&[member.as_bytes(), subject, id, &linked].concat());
-    // A link outlives the application that it is named after, which may be recorded again.
+    // The id can be taken: a link outlives the application from which its id is derived, and that
+    // application may be recorded again.
     while entries.iter().any(|it| it.id == link_id) {
         link_id = id_of(&link_id);
     }

@@ -41,7 +41,13 @@ impl Call {
             moved: rows.recovery.moved.clone(),
             ..Synced::default()
         };
-        let Some(after) = query.after.filter(|_| verdict == Verdict::Kept) else {
+
+        let after = if verdict == Verdict::Kept {
+            query.after
+        } else {
+            None
+        };
+        let Some(after) = after else {
             // The worker sets the cursor to the mark of this commit.
             rows.changes_of(self.member());
             let is_stale = verdict == Verdict::Stale || sync.cursor.is_none();
@@ -51,6 +57,7 @@ impl Call {
                 ..synced
             };
         };
+
         let history = &rows.histories[&query];
         let last = history
             .page
@@ -95,20 +102,23 @@ impl Call {
                 .unwrap_or_default();
             return;
         }
+
         let page = self.entries_page(token);
         let listed = self.listed(&page, rows, response).into_iter();
         let (subjects, ids): (Vec<_>, Vec<_>) = listed
             .map(|(subject, it)| (subject.to_vec(), it.id.clone()))
             .unzip();
+
         // The first copy after an upgrade visits every row, so it also indexes their defaults.
         for subject in &subjects {
-            if rows
+            let has_old_defaults = rows
                 .row(subject)
-                .is_some_and(|it| it.layout == 0 && !it.defaults.is_empty())
-            {
+                .is_some_and(|row| row.layout == 0 && !row.defaults.is_empty());
+            if has_old_defaults {
                 rows.rewrite(subject, |_| ());
             }
         }
+
         response.next = match (self.fetch(&subjects, rows, response), rows.cut_at(&page)) {
             (Some(unserved), _) => [&[ENTRIES][..], &ids[unserved]].concat(),
             (None, Some(last)) => after(ENTRIES, last),
@@ -134,6 +144,7 @@ impl Call {
             if bytes >= FULL_BYTES {
                 return Some(index);
             }
+
             let mut own: Vec<_> = self.entries_under(subject, rows).collect();
             // The order within a row depends on other members' entries.
             own.sort_by(|a, b| a.id.cmp(&b.id));
@@ -173,6 +184,7 @@ impl Call {
                 response.copies.get_or_insert_default().entries.push(copy);
             }
         }
+
         for ((member, _), tombstone) in deleted {
             if member == self.member() {
                 shown.remove(&tombstone.id);
@@ -184,6 +196,7 @@ impl Call {
             }
             rows.changes_of(&member).tombstones.push(tombstone);
         }
+
         for (id, subject) in shown {
             let copies = response.copies.get_or_insert_default();
             copies
@@ -191,6 +204,7 @@ impl Call {
                 .extend(self.entry(&subject, &id, rows).map(|it| copy(&subject, it)));
             copies.tombstones.extend(rows.tombstone(self.member(), &id));
         }
+
         // Every copy comes with a mark, so that its owner notices if the database loses that state.
         if response.copies.is_some() {
             rows.changes_of(self.member());

@@ -40,12 +40,14 @@ impl Call {
     ) -> Result<(), Status> {
         let person = identifiers(request.person.as_ref());
         self.admit("DISPUTE", person, rows)?;
+
         let dispute = EntryDispute {
             token: request.token.clone(),
             ..self.new_dispute(&person[0].pseudonyms[0], request.ground, rows)
         };
         let is_repeat =
             |it: &EntryDispute| (&it.member, &it.token) == (&dispute.member, &dispute.token);
+
         let subjects = pseudonyms(person);
         if request.shared.is_empty() {
             let is_asked = |it: &Entry| !it.is_link() && [0, it.kind].contains(&request.kind);
@@ -75,6 +77,7 @@ impl Call {
                 response.over_limit += u32::from(!is_opened);
             }
         }
+
         response.disputes = self.totals(&subjects, rows);
         response
             .disputes
@@ -99,6 +102,7 @@ impl Call {
         {
             return false;
         }
+
         let ranges = link_ranges(identifier, MAX_LINKS_DISPUTED);
         let users: BTreeSet<_> = ranges
             .iter()
@@ -117,6 +121,7 @@ impl Call {
                 },
             );
         }
+
         let total = DisputeTotal {
             dispute: Some(dispute.clone()),
             entries: 1,

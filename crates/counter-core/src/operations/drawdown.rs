@@ -1,4 +1,8 @@
-//! Counts for the borrower of a running loan, without recording an application.
+//! A drawdown check: counts for the borrower of a running loan, without recording an application.
+//!
+//! It is charged and logged like an application check, and gets the same counts. It changes no
+//! entry, so other lenders' counts do not include it. A loan that is overdue or has defaulted is
+//! still running.
 
 use interlock_wire::counter::{Answer, Drawdown};
 use interlock_wire::v1::ActivityKind;
@@ -10,36 +14,45 @@ use crate::store::Pseudonym;
 use crate::transaction::Transaction;
 
 impl Call {
-    /// Answers only for the identifiers that the caller's entries tie to the borrower. One loan would otherwise
-    /// let a lender ask about anybody without being counted.
+    /// Answers only for the identifiers that the caller's own entries tie to the borrower. One loan
+    /// would otherwise let a lender ask about anybody, without an application that others count.
+    ///
+    /// # Errors
+    /// If the caller has no such running loan, which costs nothing, or has used its budget.
     pub(super) fn drawdown(
         &self,
         drawdown: &Drawdown,
         rows: &mut Transaction,
     ) -> Result<Answer, Status> {
         let asked = identifiers(drawdown.person.as_ref());
-        let mut known = self.borrower_pseudonyms(drawdown, rows).ok_or_else(|| {
+        let mut tied = self.borrower_pseudonyms(drawdown, rows).ok_or_else(|| {
             refusal(
                 ErrorReason::NoSuchEntry,
                 "the counter has no such running loan of this borrower",
             )
         })?;
-        let own = known.iter().flat_map(|it| self.entries_under(it, rows));
+
+        // The phones, cards and devices of the borrower's applications at this lender are tied too.
+        let own = tied.iter().flat_map(|it| self.entries_under(it, rows));
         let links = own.filter(|it| it.is_link() && it.is_true(rows.now));
         let linked: Vec<_> = links.map(|it| it.linked.clone()).collect();
-        known.extend(linked);
+        tied.extend(linked);
+
         self.admit("DRAWDOWN", asked, rows)?;
 
+        // Any other identifier loses its pseudonyms, but keeps its place, because the answer refers
+        // to identifiers by index. The answer is partial if its activity would have been counted.
         let mut person = asked.to_vec();
         let mut is_partial = rows.is_partial();
         for identifier in &mut person {
-            if !identifier.pseudonyms.iter().any(|it| known.contains(it)) {
+            if !identifier.pseudonyms.iter().any(|it| tied.contains(it)) {
                 is_partial |= identifier.is_counted;
                 identifier.pseudonyms.clear();
             }
         }
         let mut shared = drawdown.shared.clone();
         shared.retain(|index| !person[*index as usize].pseudonyms.is_empty());
+
         Ok(Answer {
             is_recovering: rows.recovering_until().is_some(),
             is_partial,
@@ -47,19 +60,21 @@ impl Call {
         })
     }
 
-    /// The pseudonyms that the loan names, if it is the caller's, runs, and belongs to this person.
+    /// The pseudonyms that the loan's entry names. `None` unless the loan is the caller's, is
+    /// running, and is stored under one of this person's pseudonyms.
     fn borrower_pseudonyms(
         &self,
         drawdown: &Drawdown,
         rows: &Transaction,
     ) -> Option<Vec<Pseudonym>> {
         let subjects = pseudonyms(identifiers(drawdown.person.as_ref()));
-        let (subject, loan) = entries(&subjects, rows).find(|(_, it)| {
-            it.member == self.member()
-                && it.kind() == ActivityKind::Granted
-                && it.is_running(rows.now)
-                && drawdown.loan_ids.contains(&it.id)
+        let (subject, loan) = entries(&subjects, rows).find(|(_, entry)| {
+            entry.member == self.member()
+                && entry.kind() == ActivityKind::Granted
+                && entry.is_running(rows.now)
+                && drawdown.loan_ids.contains(&entry.id)
         })?;
+
         let mut named = loan.documents.clone();
         named.push(subject.to_vec());
         Some(named)

@@ -51,6 +51,7 @@ impl DryRun {
             rows.add_empty_rows([subject.clone()]);
             rows.put(subject, entry);
         }
+
         for operation in operations {
             let call = Call::new(
                 self.feed,
@@ -68,6 +69,7 @@ impl DryRun {
                 _ => {}
             }
         }
+
         rows.subjects()
             .iter()
             .filter_map(|it| rows.row(it))

@@ -76,6 +76,7 @@ impl Call {
             .into_iter()
             .map(|(_, it)| shown(it))
             .collect();
+
         match list.of {
             Some(Of::Disputed(_)) => {
                 response
@@ -168,13 +169,15 @@ impl Call {
                 .chain([dispute])
                 .max_by_key(|it| it.answered_at);
         }
+
         let of_identifiers = subjects
             .iter()
             .filter_map(|it| rows.row(it))
             .flat_map(|row| row.disputes.clone());
         let all = groups.into_values().chain(of_identifiers);
-        all.filter(|it| {
-            it.dispute
+        all.filter(|total| {
+            total
+                .dispute
                 .as_ref()
                 .is_some_and(|it| it.member == self.member())
         })

@@ -1,5 +1,10 @@
-//! Runs a member's call on a transaction. [`Call::want`] names the rows that [`Call::run`] needs, and
-//! is repeated until all of them have been read.
+//! Runs a member's call on a transaction, in two phases without I/O. [`Call::want`] names the rows
+//! that the call needs. One row can lead to others, so the caller reads them and asks again, until
+//! nothing is missing. [`Call::run`] then works on those rows in memory.
+//!
+//! An *entry* is one lender's application or loan, or a link between a person and a phone, card or
+//! device. All entries under one pseudonym, their *subject*, are one row. A loan report arrives in
+//! a `Put`, and goes through `put` to `loan`. The two kinds of check are in `check` and `drawdown`.
 
 mod check;
 mod copy;
@@ -22,7 +27,8 @@ use interlock_rules::charter::file::{self, ChainFile};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    CallResponse, Check, Drawdown, Entry, Identifier, Loan, MAX_BATCH, Person, Update, time,
+    CallResponse, Check, Drawdown, Entry, Identifier, Loan, MAX_BATCH, Person, Tombstone, Update,
+    time,
 };
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
@@ -44,15 +50,15 @@ pub struct Call {
     pub daily_entries: u64,
     /// How many identifiers it may name in disputes beyond its budget.
     pub dispute_allowance: u64,
-    /// How long answers are incomplete at most after a loss.
+    /// The longest time for which answers are marked as incomplete after the database has lost data.
     pub recovery_window: Span,
     /// The check value of the caller's counter key.
     pub key_check: Digest,
     /// The id of the caller's newest charter version, and how many versions it knows.
     pub charters: (Vec<u8>, usize),
-    /// What the caller asks for.
+    /// The requested operation.
     pub operation: Operation,
-    /// The copies that were taken out of `operation`.
+    /// The caller's copies of its own entries, taken out of `operation`. They restore lost entries.
     held: HeldCopies,
 }
 
@@ -86,9 +92,10 @@ impl Call {
         }
     }
 
-    /// Adds the rows that the call needs, as far as those already read show.
+    /// Adds the rows that the call needs to `query`, as far as the rows already read reveal them.
     pub fn want(&self, rows: &Transaction, query: &mut Query) {
         self.want_held(rows, query);
+
         let mut want_person = |person| query.subjects.extend(pseudonyms(identifiers(person)));
         match &self.operation {
             Operation::Check(Check { person, shared, .. })
@@ -106,19 +113,20 @@ impl Call {
             }
             Operation::Read(person) => want_person(Some(person)),
             Operation::Put(put) => {
-                query
-                    .ranges
-                    .extend(put.updates.is_empty().then(|| self.position_row()));
-                put.updates
-                    .iter()
-                    .for_each(|it| self.want_update(it, rows, query));
+                if put.updates.is_empty() {
+                    query.ranges.insert(self.position_row());
+                }
+                for update in &put.updates {
+                    self.want_update(update, rows, query);
+                }
             }
             Operation::Get(get) => {
                 self.want_entries(&get.ids, rows, query);
-                let ids = get.ids.iter().filter(|_| get.with_tombstones);
-                query
-                    .ranges
-                    .extend(ids.map(|id| tombstones::of_entry(self.member(), id)));
+                if get.with_tombstones {
+                    for id in &get.ids {
+                        query.ranges.insert(tombstones::of_entry(self.member(), id));
+                    }
+                }
             }
             Operation::List(list) => list::want(self.page(list), rows, query),
             Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
@@ -140,9 +148,12 @@ impl Call {
             at: rows.now,
             ..CallResponse::default()
         };
-        let known = || rows.consortium.charters.known();
-        let (newest, count) = &self.charters;
+
+        // If the counter lacks one of the caller's charter versions, the node sends them in an
+        // `Offer` and repeats the call.
         if !matches!(self.operation, Operation::Offer(_)) {
+            let known = || rows.consortium.charters.known();
+            let (newest, count) = &self.charters;
             if known().count() < *count || known().all(|it| it.id().0[..] != *newest) {
                 return Ok(CallResponse {
                     needs_charters: true,
@@ -151,6 +162,7 @@ impl Call {
             }
             self.authorise(rows)?;
         }
+
         match &self.operation {
             Operation::Check(check) => self.check(check, rows, &mut response)?,
             Operation::Drawdown(drawdown) => response.answer = Some(self.drawdown(drawdown, rows)?),
@@ -164,16 +176,16 @@ impl Call {
                 response
                     .entries
                     .extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
-                let ids = get.ids.iter().filter(|_| get.with_tombstones);
-                response
-                    .tombstones
-                    .extend(ids.filter_map(|id| rows.tombstone(self.member(), id)));
+                if get.with_tombstones {
+                    response.tombstones.extend(self.tombstones(&get.ids, rows));
+                }
             }
             Operation::List(list) => self.list(list, rows, &mut response),
             Operation::Undo(undo) => self.undo(undo, rows, &mut response),
             Operation::Offer(file) => {
                 offer(file, rows).map_err(|it| Status::invalid_argument(it.to_string()))?;
             }
+            // The remaining operations are about the members' copies, which need the history.
             _ if !rows.consortium.keeps_history() => {
                 return Err(refusal(
                     ErrorReason::CounterUnavailable,
@@ -190,25 +202,29 @@ impl Call {
             Operation::Resend(_) => self.apply_updates(&[], rows)?,
             Operation::CopyFrom(token) => self.copy_page(token, rows, &mut response),
         }
+
         if rows.consortium.keeps_history() {
             self.report_changes(rows, &mut response);
         }
-        // The order within a row depends on other members' entries.
+        // The order within a row depends on other members' entries, so it must not show.
         response
             .entries
             .sort_by(|a, b| (a.recorded_at, &a.id).cmp(&(b.recorded_at, &b.id)));
         Ok(response)
     }
 
-    /// Merges the held copies first, so that the updates are right even before a loss is detected.
+    /// Applies a batch from the caller's outbox. It merges the caller's copies first, so that the
+    /// updates meet the right entries even if the database has lost data and nobody has noticed yet.
     fn apply_updates(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
         self.admit_entries(updates, rows)?;
         if rows.consortium.keeps_history() {
             self.restore(rows);
         }
+
         for update in updates {
             self.update(update, rows);
-            // The caller may have missed the response to an earlier attempt.
+
+            // Return copies even of unchanged entries: the caller may have missed an earlier response.
             let ids = match &update.action {
                 Some(
                     Action::Record(draft)
@@ -227,6 +243,7 @@ impl Call {
         Ok(())
     }
 
+    /// Checks that the charter allows this caller to make this call.
     fn authorise(&self, rows: &Transaction) -> Result<(), Status> {
         let charters = &rows.consortium.charters;
         let name = self.feed;
@@ -236,12 +253,14 @@ impl Call {
                 format!("the counter refuses feed {name}, which the charter has ended"),
             ));
         };
+
         if !charters.policy_at(time(rows.now)).has_case_disputes() {
             return Err(refusal(
                 ErrorReason::NeedsRules,
                 "a counter needs rules = 3 and policy version 3",
             ));
         }
+
         if charters
             .counter_at(time(rows.now))
             .is_some_and(|it| it.key_check != self.key_check)
@@ -251,12 +270,12 @@ impl Call {
                 "this counter's key_check is not the one in the charter",
             ));
         }
-        if feed.trustee.is_some()
-            && matches!(
-                self.operation,
-                Operation::Check(_) | Operation::Drawdown(_) | Operation::Dispute(_)
-            )
-        {
+
+        let is_question = matches!(
+            self.operation,
+            Operation::Check(_) | Operation::Drawdown(_) | Operation::Dispute(_)
+        );
+        if feed.trustee.is_some() && is_question {
             return Err(refusal(
                 ErrorReason::NotEntitled,
                 "a trustee can only close activity and resolve disputes",
@@ -269,14 +288,16 @@ impl Call {
         self.feed.member.as_str()
     }
 
-    /// Charges a question about other lenders' entries to the member's budget, and logs it.
+    /// Charges a question about other lenders' entries to the member's daily budget, and logs it
+    /// under the name `call`.
     fn admit(
         &self,
         call: &str,
         person: &[Identifier],
         rows: &mut Transaction,
     ) -> Result<(), Status> {
-        // A node may have the next pepper already. Further pseudonyms must be further identifiers.
+        // An identifier costs 1. It has a pseudonym for each pepper of the charter, and perhaps one
+        // for the next pepper. Any more are charged as further identifiers.
         let epochs: BTreeSet<_> = rows
             .consortium
             .charters
@@ -288,9 +309,11 @@ impl Call {
             .iter()
             .map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1))
             .sum();
+
         let member = self.member();
         let budget = self.budget;
         let at = rows.now;
+        // Drawdown checks stop early, which leaves a fifth of the budget for other questions.
         let (limit, used) = match self.operation {
             Operation::Drawdown(_) => (
                 budget - budget.div_ceil(5),
@@ -298,6 +321,7 @@ impl Call {
             ),
             _ => (budget, "its"),
         };
+        // Disputes have an allowance of their own for when the budget is used up.
         let is_admitted = rows.charge(member, cost, limit)
             || (matches!(self.operation, Operation::Dispute(_))
                 && rows.charge(&format!("{member}/allowance"), cost, self.dispute_allowance));
@@ -307,23 +331,23 @@ impl Call {
             );
             return Err(refusal(ErrorReason::CounterBudgetUsed, why));
         }
+
         let is_shared = |subject: &Vec<u8>| {
             let mut named = person.iter().filter(|it| it.pseudonyms.contains(subject));
             named.all(|it| IdType::try_from(it.id_type()).is_ok_and(|it| !it.is_document()))
         };
-        let questions = pseudonyms(person).into_iter().map(|subject| Question {
-            at,
-            member: member.to_owned(),
-            call: [
-                call,
-                if is_shared(&subject) {
-                    SHARED_SUFFIX
-                } else {
-                    ""
-                },
-            ]
-            .concat(),
-            subject,
+        let questions = pseudonyms(person).into_iter().map(|subject| {
+            let suffix = if is_shared(&subject) {
+                SHARED_SUFFIX
+            } else {
+                ""
+            };
+            Question {
+                at,
+                member: member.to_owned(),
+                call: [call, suffix].concat(),
+                subject,
+            }
         });
         rows.commit.questions.extend(questions);
         Ok(())
@@ -331,16 +355,20 @@ impl Call {
 
     /// Limits new entries and tombstones, so that no member can fill the database.
     fn admit_entries(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
-        let drafts = updates.iter().filter_map(|it| match it.action.as_ref()? {
-            Action::Record(draft) => Some(draft),
-            Action::Loan(loan) => loan.draft.as_ref().filter(|_| loan.has_run),
-            _ => None,
-        });
+        let drafts = updates
+            .iter()
+            .filter_map(|update| match update.action.as_ref()? {
+                Action::Record(draft) => Some(draft),
+                Action::Loan(loan) if loan.has_run => loan.draft.as_ref(),
+                _ => None,
+            });
         let held = self.held.ids();
-        let new = drafts.filter(|it| {
-            self.find(&it.ids, rows).next().is_none() && !it.ids.iter().any(|id| held.contains(id))
+        let new = drafts.filter(|draft| {
+            self.find(&draft.ids, rows).next().is_none()
+                && !draft.ids.iter().any(|id| held.contains(id))
         });
         let count = new.count() + self.new_tombstones(rows).len();
+
         // A whole batch must fit, or the node would repeat it indefinitely.
         let limit = self.daily_entries.max(MAX_BATCH.max(count) as u64);
         if count == 0 || rows.charge(&format!("{}/entries", self.member()), count, limit) {
@@ -377,6 +405,13 @@ impl Call {
         })
     }
 
+    /// The tombstones of the caller's deleted entries with these ids.
+    fn tombstones(&self, ids: &[Vec<u8>], rows: &Transaction) -> impl Iterator<Item = Tombstone> {
+        ids.iter()
+            .filter_map(move |id| rows.tombstone(self.member(), id))
+    }
+
+    /// The caller's entry with this id under a pseudonym.
     fn entry<'a>(&self, subject: &[u8], id: &[u8], rows: &'a Transaction) -> Option<&'a Entry> {
         rows.entry(self.member(), subject, id)
     }
@@ -405,13 +440,14 @@ pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
     {
         return Ok(());
     }
-    let (first, mut later) = file::read(
-        NAME,
-        rows.commit
-            .charters
-            .as_ref()
-            .unwrap_or(&rows.consortium.file),
-    )?;
+
+    // An earlier call of this batch may have added versions already.
+    let stored = rows
+        .commit
+        .charters
+        .as_ref()
+        .unwrap_or(&rows.consortium.file);
+    let (first, mut later) = file::read(NAME, stored)?;
     let known = later.len();
     let mut charters = rows.consortium.charters.clone().with_stored(NAME, &later)?;
     for signed in offered {
@@ -420,6 +456,7 @@ pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
             later.push(signed);
         }
     }
+
     if later.len() > known {
         later.insert(
             0,

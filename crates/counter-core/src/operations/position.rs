@@ -28,7 +28,10 @@ impl Call {
         if put.updates.is_empty() {
             return OutboxPosition::decode(rows.range(&row).pop()?.1).ok();
         }
-        if let Some(position) = put.position.filter(|_| rows.consortium.keeps_history()) {
+
+        if rows.consortium.keeps_history()
+            && let Some(position) = put.position
+        {
             rows.commit
                 .index
                 .insert(row.prefix, Some(position.encode_to_vec()));

@@ -19,6 +19,7 @@ use crate::transaction::Transaction;
 use crate::{index, tombstones};
 
 impl Call {
+    /// Adds the rows that [`Self::update`] needs to `query`.
     pub(super) fn want_update(&self, update: &Update, rows: &Transaction, query: &mut Query) {
         let (draft, ids) = match &update.action {
             Some(Action::Record(draft)) => (Some(draft), &[][..]),
@@ -26,6 +27,7 @@ impl Call {
             _ => (None, from_ref(&update.id)),
         };
         self.want_entries(ids, rows, query);
+
         if let Some(Draft {
             ids: current,
             subject,
@@ -45,6 +47,7 @@ impl Call {
                     .filter(|it| !it.is_empty())
                     .cloned(),
             );
+
             let Some(Action::Loan(loan)) = &update.action else {
                 return;
             };
@@ -59,6 +62,7 @@ impl Call {
         }
     }
 
+    /// Applies one update. A trustee cannot record anything, or open a dispute.
     pub(super) fn update(&self, update: &Update, rows: &mut Transaction) {
         let is_trustee = rows.consortium.charters.is_trustee_feed(self.feed);
         let id = from_ref(&update.id);
@@ -66,6 +70,7 @@ impl Call {
         if update.action == Some(Action::Dispute(DisputeGround::NotMine.into())) {
             self.change(id, rows, crate::stolen::note_ground);
         }
+
         match &update.action {
             Some(Action::Close(cause)) => {
                 self.close_by_call(update, (*cause).try_into().unwrap_or_default(), rows);
@@ -74,12 +79,15 @@ impl Call {
                 if entry.open_dispute(now).is_some()
                     && let Some(dispute) = &mut entry.dispute
                 {
-                    (dispute.answered_at, dispute.outcome) = (Some(now), *outcome);
+                    dispute.answered_at = Some(now);
+                    dispute.outcome = *outcome;
                 }
             }),
             Some(Action::Erase(may_return)) => {
                 self.change(id, rows, |entry| {
-                    (entry.dispute, entry.earlier_disputes, entry.closed_at) = Default::default();
+                    entry.dispute = None;
+                    entry.earlier_disputes = Vec::new();
+                    entry.closed_at = None;
                     close(entry, WithdrawCause::Error, now);
                 });
                 if !may_return {
@@ -116,14 +124,12 @@ impl Call {
                 } else {
                     draft.documents.clone()
                 };
-                self.record(
-                    &Draft {
-                        documents,
-                        ..draft.clone()
-                    },
-                    &self.find(&draft.ids, rows).map(owned).collect::<Vec<_>>(),
-                    rows,
-                );
+                let draft = Draft {
+                    documents,
+                    ..draft.clone()
+                };
+                let same: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
+                self.record(&draft, &same, rows);
             }
             Some(Action::Loan(loan)) => self.apply_loan(loan, rows),
             Some(Action::Carry(it)) => self.carry(id, it, rows),
@@ -131,16 +137,19 @@ impl Call {
         }
     }
 
-    /// A reported loan's entry, or else its tombstone, keeps the time of the close.
+    /// Closes an entry that a call names. For a reported loan, the entry or else its tombstone keeps
+    /// the time of the close, so that an older report does not reopen it.
     fn close_by_call(&self, update: &Update, cause: WithdrawCause, rows: &mut Transaction) {
         let id = from_ref(&update.id);
         let now = rows.now;
         let affected = self.find(id, rows).find(|(_, it)| it.is_closed_by(cause));
         let closed_until = affected.and_then(|(_, it)| it.date_close(update.queued_at, now));
+
         self.change(id, rows, |entry| {
             close(entry, cause, now);
             entry.closed_until = entry.closed_until.max(closed_until);
         });
+
         if closed_until.is_some() && self.find(id, rows).next().is_none() {
             let version = LoanVersion {
                 closed_until,
@@ -150,8 +159,8 @@ impl Call {
         }
     }
 
-    /// Records a draft, unless one of the entries with its case number stands for it. Returns the entry,
-    /// and whether it existed.
+    /// Records a draft, unless one of `same`, the entries with its case number, already stands for
+    /// it. Returns the entry with its pseudonym, and whether it existed.
     pub(super) fn record(
         &self,
         draft: &Draft,
@@ -165,6 +174,8 @@ impl Call {
         let is_known = known.is_some();
         let (subject, mut entry) =
             known.unwrap_or_else(|| (draft.subject.clone(), self.new_entry(draft, rows.now)));
+
+        // A case that is recorded again replaces its old entry, but keeps that entry's disputes.
         if let Some((subject, replaced)) = same.iter().find(|it| !is_known && it.1.id == entry.id) {
             entry.earlier_disputes = latest_disputes(replaced);
             entry.generation = replaced.generation.saturating_add(1);
@@ -180,19 +191,21 @@ impl Call {
                 });
             }
         }
+
         let may_be_resent = draft.kind() == ActivityKind::Granted || draft.sender != 0;
         if !is_known && may_be_resent && (!same.is_empty() || self.was_deleted(draft, rows)) {
             entry.resumed_at = Some(rows.now);
         }
+
         entry.add_sender(draft.sender, &draft.lost_senders);
-        if !entry.is_reported
-            && entry
-                .documents
-                .iter()
-                .all(|it| draft.documents.contains(it))
-        {
+        let keeps_documents = entry
+            .documents
+            .iter()
+            .all(|it| draft.documents.contains(it));
+        if !entry.is_reported && keeps_documents {
             entry.documents.clone_from(&draft.documents);
         }
+
         rows.put(&subject, &entry);
         (subject, entry, is_known)
     }
@@ -215,21 +228,19 @@ impl Call {
         }
     }
 
+    /// Whether one of the draft's ids has a tombstone.
     pub(super) fn was_deleted(&self, draft: &Draft, rows: &Transaction) -> bool {
-        draft
-            .ids
-            .iter()
-            .any(|id| rows.tombstone(self.member(), id).is_some())
+        self.tombstones(&draft.ids, rows).next().is_some()
     }
 
+    /// When a loan was erased, if that bars recording it again and it has no entry now.
     pub(super) fn barred_since(&self, draft: &Draft, rows: &Transaction) -> Option<i64> {
-        let tombstones = draft
-            .ids
-            .iter()
-            .filter_map(|id| rows.tombstone(self.member(), id));
-        Tombstone::barred_since(tombstones).filter(|_| self.find(&draft.ids, rows).next().is_none())
+        let since = Tombstone::barred_since(self.tombstones(&draft.ids, rows))?;
+        let has_entry = self.find(&draft.ids, rows).next().is_some();
+        (!has_entry).then_some(since)
     }
 
+    /// Changes and stores each of the caller's entries with these ids.
     pub(super) fn change(
         &self,
         ids: &[Vec<u8>],
@@ -263,17 +274,19 @@ pub(super) fn latest_disputes(entry: &Entry) -> Vec<EntryDispute> {
     all.split_off(all.len().saturating_sub(MAX_EARLIER_DISPUTES))
 }
 
+/// Closes an entry as a call does. One that is closed already changes only if the cause retracts it.
 pub(super) fn close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
     crate::stolen::note_close(entry, cause, now);
     if entry.is_closed_by(cause) {
         entry.set_cause(cause);
         entry.closed_at.get_or_insert(now);
-        (entry.is_closed_by_report, entry.as_of) = (false, now);
+        entry.is_closed_by_report = false;
+        entry.as_of = now;
     }
 }
 
 impl Transaction {
-    /// Stores an entry, with its default.
+    /// Stores an entry. If it is a loan, this also adds, changes or removes its default.
     pub(super) fn put(&mut self, subject: &[u8], entry: &Entry) {
         let is_same = |it: &Entry| it.id == entry.id && it.member == entry.member;
         let old = self
@@ -282,6 +295,7 @@ impl Transaction {
         if old == Some(entry) {
             return;
         }
+
         let old = old.cloned();
         self.update(subject, |row| {
             row.entries.retain(|it| !is_same(it));
@@ -290,8 +304,8 @@ impl Transaction {
         self.note_default(old.as_ref(), entry);
     }
 
-    /// Replaces a loan's default under each of the borrower's documents. Empty rows get it too, because
-    /// an earlier application may still arrive.
+    /// Replaces a loan's default in the row of each of the borrower's documents, and of each
+    /// pseudonym in `joined`. Empty rows get it too, because an earlier application may still arrive.
     pub(super) fn note_default(&mut self, old: Option<&Entry>, entry: &Entry) {
         let Entry {
             id,
@@ -304,13 +318,12 @@ impl Transaction {
             .chain([entry])
             .filter(|it| it.defaulted_at.is_some());
         let noted: BTreeSet<_> = defaulted.flat_map(Entry::default_subjects).collect();
-        // Without its entry, nobody could correct a default.
+
+        // A default ends with its entry at the latest, because nobody could correct it afterwards.
         let expires_at =
             entry.observed_at + activity_kept(interlock_record::ActivityKind::Granted).micros();
-        let default = entry
-            .defaulted_at
-            .filter(|_| !entry.is_retracted())
-            .map(|at| LoanDefault {
+        let default = match entry.defaulted_at {
+            Some(at) if !entry.is_retracted() => Some(LoanDefault {
                 member: member.clone(),
                 id: id.clone(),
                 at,
@@ -320,30 +333,33 @@ impl Transaction {
                     .min(at + LINK_LIFE.micros())
                     .min(expires_at),
                 via: Vec::new(),
-            });
+            }),
+            _ => None,
+        };
+
         for document in noted {
-            if self.row(&document).is_some() {
-                self.update(&document, |row| {
-                    let is_other = |it: &LoanDefault| it.id != *id || it.member != *member;
-                    // The loan still names a pseudonym whose joining application has been removed.
-                    let was_removed = old.is_some_and(|it| it.joined.contains(&document))
-                        && row.defaults.iter().all(is_other);
-                    row.defaults.retain(is_other);
-                    if documents.contains(&document) {
-                        row.defaults.extend(default.clone());
-                    } else if entry.joined.contains(&document) {
-                        let via = documents.clone();
-                        let joined =
-                            default
-                                .clone()
-                                .map(|it| LoanDefault { via, ..it })
-                                .filter(|it| {
-                                    !was_removed || is_persons(it, &row.entries, row.updated_at)
-                                });
-                        row.defaults.extend(joined);
-                    }
-                });
+            if self.row(&document).is_none() {
+                continue;
             }
+            self.update(&document, |row| {
+                let is_other = |it: &LoanDefault| it.id != *id || it.member != *member;
+                // The loan still names this pseudonym, but the default has left its row together
+                // with the application that joined the two.
+                let was_removed = old.is_some_and(|it| it.joined.contains(&document))
+                    && row.defaults.iter().all(is_other);
+
+                row.defaults.retain(is_other);
+                if documents.contains(&document) {
+                    row.defaults.extend(default.clone());
+                } else if entry.joined.contains(&document) {
+                    let via = documents.clone();
+                    let joined = default
+                        .clone()
+                        .map(|it| LoanDefault { via, ..it })
+                        .filter(|it| !was_removed || is_persons(it, &row.entries, row.updated_at));
+                    row.defaults.extend(joined);
+                }
+            });
         }
     }
 }

@@ -33,6 +33,7 @@ impl Call {
             link.applications.contains(&application.id)
                 && named.any(|it| it.pseudonyms.contains(&link.linked))
         });
+
         let mut repeats = repeats_of(application).to_vec();
         repeats.push(RepeatedCheck {
             at: rows.now,
@@ -56,6 +57,7 @@ impl Call {
                 continue;
             };
             self.date_new_links((subject, &application), stale, before, rows);
+
             for check in repeats_of(stale)
                 .iter()
                 .filter(|it| it.at >= application.recorded_at)
@@ -67,6 +69,7 @@ impl Call {
                     {
                         continue;
                     }
+
                     let id_type = old.id_type;
                     let pseudonyms = vec![old.linked.clone()];
                     let named = Identifier {
@@ -87,16 +90,20 @@ impl Call {
     fn record_again(&self, subject: &[u8], stale: &Entry, rows: &mut Transaction) {
         let merged = self.entry(subject, &stale.id, rows).cloned();
         let ended_at = if let Some(entry) = &merged {
-            entry
-                .closed_at
-                .filter(|_| !entry.stands_for(stale.id_type()))
+            if entry.stands_for(stale.id_type()) {
+                None
+            } else {
+                entry.closed_at
+            }
         } else {
             rows.tombstone(self.member(), &stale.id)
                 .filter(|it| it.deletes(stale))
                 .map(|it| it.at)
         };
+
         let first = ended_at.and_then(|end| repeats_of(stale).iter().find(|it| it.at > end));
         let Some(check) = first else { return };
+
         let draft = Draft {
             ids: vec![stale.id.clone()],
             subject: subject.to_vec(),
@@ -111,6 +118,7 @@ impl Call {
         let same = merged.map(|it| (subject.to_vec(), it));
         let (_, recorded, _) = self.record(&draft, same.as_slice(), rows);
         let closed_at = stale.closed_at.filter(|at| *at >= check.at);
+
         let entry = Entry {
             recorded_at: check.at,
             closed_at,
@@ -142,6 +150,7 @@ impl Call {
             {
                 continue;
             }
+
             let observed_at = application.observed_at;
             let is_too_late = observed_at < stale.observed_at
                 && link.observed_at == stale.observed_at
@@ -153,6 +162,7 @@ impl Call {
                 && links
                     .iter()
                     .all(|it| it.id == link.id || it.linked != link.linked);
+
             if is_too_late && is_new_identifier {
                 rows.put(
                     subject,

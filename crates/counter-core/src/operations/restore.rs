@@ -94,15 +94,14 @@ impl Call {
             );
             rows.put_tombstone(self.member(), tombstone);
         }
+
         for subject in subjects {
-            self.merge(
-                &subject,
-                self.held
-                    .entries
-                    .get(&subject)
-                    .map_or(&[][..], Vec::as_slice),
-                rows,
-            );
+            let copies = self
+                .held
+                .entries
+                .get(&subject)
+                .map_or(&[][..], Vec::as_slice);
+            self.merge(&subject, copies, rows);
         }
     }
 
@@ -117,7 +116,7 @@ impl Call {
             .shown
             .extend(copies.iter().map(|it| (it.id.clone(), subject.to_vec())));
         let before = by_id(rows);
-        let mut merged = EntriesById::new();
+
         // The links of a case that was recorded again must not extend the life of its predecessor.
         let stored = Expiry::new(before.values());
         let sent = Expiry::new(copies);
@@ -130,6 +129,8 @@ impl Call {
                         && it.created_at > old.created_at
                 })
         };
+
+        let mut merged = EntriesById::new();
         let stored = before.values().filter(|it| !is_replaced(it, stored.of(it)));
         for entry in stored.chain(copies.iter().filter(|it| !is_replaced(it, sent.of(it)))) {
             if rows
@@ -146,10 +147,12 @@ impl Call {
         if merged == before {
             return;
         }
+
         rows.rewrite(subject, |row| {
             row.entries.retain(|it| it.member != self.member());
             row.entries.extend(merged.into_values());
         });
+
         let after = by_id(rows);
         for old in before.values().filter(|it| !after.contains_key(&it.id)) {
             rows.note_default(
@@ -180,6 +183,7 @@ impl Call {
                 deadline: carried.deadline.min(new.deadline),
                 ..new
             };
+
             let is_repeat = entry
                 .earlier_disputes
                 .iter()

@@ -37,7 +37,7 @@ pub(crate) struct CheckLog {
     disk: DiskWatch,
 }
 
-/// What has become of the checks since the node started.
+/// How many checks have been stored and dropped since the node started.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct CheckCounts {
     pub stored: u64,
@@ -121,12 +121,14 @@ impl CheckLog {
         let _ = Box::pin(timeout(FLUSH_TIMEOUT, self.write_queued(writer))).await;
     }
 
-    /// Returns whether it succeeded. It can be cancelled, because writing a row twice does no harm.
+    /// Writes the checks that are queued now, and returns whether it succeeded. It can be cancelled, because
+    /// writing a row twice does no harm.
     async fn write_queued(&self, writer: &WriterView) -> bool {
         let goal = {
             let queue = self.queue();
             queue.counts.stored + queue.rows.len() as u64
         };
+
         let _writing = self.writing.lock().await;
         while self.counts().stored < goal {
             let batch: Vec<_> = self.queue().rows.iter().take(MAX_BATCH).cloned().collect();
@@ -134,6 +136,7 @@ impl CheckLog {
             if self.disk.check().is_err() || writer.store_checks(batch).await.is_err() {
                 return false;
             }
+
             let mut queue = self.queue();
             queue.rows.drain(..count);
             queue.counts.stored += count as u64;

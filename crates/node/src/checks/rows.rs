@@ -26,7 +26,7 @@ pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: T
     }
 }
 
-/// The counts of a check, and the measure that they called for.
+/// The counts of a check, and the measure that they required.
 pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
     let findings = v1::LastCheck::decode(row.findings.as_deref()?).ok()?;
     Some(v1::LastCheck {
@@ -46,6 +46,7 @@ pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
         .collect();
     shared_id_types.sort_unstable();
     shared_id_types.dedup();
+
     (check.measure() != v1::Measure::None).then(|| v1::CheckReasons {
         at: check.at,
         drawdown: check.drawdown,

@@ -57,6 +57,7 @@ impl InstanceClient {
         let is_drawdown = matches!(request.operation, Some(Operation::Drawdown(_)));
         let may_batch = (is_check && self.takes_batches.load(Relaxed))
             || (is_drawdown && self.takes_drawdowns.load(Relaxed));
+
         let permit = self.unbatched.try_acquire();
         if may_batch
             && permit.is_err()
@@ -67,6 +68,7 @@ impl InstanceClient {
                 .await
                 .unwrap_or_else(|_| Err(Status::unavailable("its batch has no result")));
         }
+
         let response = Box::pin(self.client.clone().call(request))
             .await?
             .into_inner();
@@ -101,6 +103,7 @@ impl InstanceClient {
             .into_iter()
             .filter(|(_, reply)| !reply.is_closed())
             .unzip();
+
         let abandoned = async {
             for reply in &mut replies {
                 reply.closed().await;
@@ -112,6 +115,7 @@ impl InstanceClient {
             () = abandoned => return,
             answered = client.check_batch(CheckBatchRequest { checks }) => answered,
         };
+
         match answered {
             Ok(response) => {
                 for (reply, result) in replies.into_iter().zip(response.into_inner().results) {

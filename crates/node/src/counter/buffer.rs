@@ -109,7 +109,9 @@ impl CopyBuffer {
         for next in buffered {
             let size = next.len();
             bytes += size;
-            if let Some(batch) = batches.last_mut().filter(|_| bytes <= MAX_BATCH_BYTES) {
+            if bytes <= MAX_BATCH_BYTES
+                && let Some(batch) = batches.last_mut()
+            {
                 batch.push(next);
             } else {
                 batches.push(vec![next]);
@@ -222,6 +224,7 @@ impl CopyWriter<'_> {
             Ok((result, draft.changes, draft.deleted, draft.sent))
         })
         .await?;
+
         let mut inputs: Vec<_> = self.forget_checks(&deleted).into_iter().collect();
         if !inputs.is_empty() {
             self.node.checks.flush(&self.node.writer).await;
@@ -230,6 +233,7 @@ impl CopyWriter<'_> {
             inputs.push(Input::CounterCopies(changes));
         }
         inputs.extend(sent.map(Input::SentToCounter));
+
         self.commit(inputs).await?;
         self.counter.buffer.remove(&batch);
         Ok(result)

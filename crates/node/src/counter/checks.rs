@@ -23,7 +23,8 @@ pub(crate) fn counted_row(
     row.id_type = id_type.number().into();
     row.lender_ranges = lender_ranges(answer, id_type, node.charters.now().policy_at(at));
     if id_type.is_document() && !answer.shared.is_empty() {
-        (row.has_links, row.expires_at) = (true, observed_at.min(at).plus(LINK_LIFE).micros());
+        row.has_links = true;
+        row.expires_at = observed_at.min(at).plus(LINK_LIFE).micros();
     }
     row
 }
@@ -41,6 +42,7 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
     if entry.is_retracted() && entry.cause() != v1::WithdrawCause::DisputeUpheld {
         return None;
     }
+
     let counter = node.configured.as_ref()?;
     let answer = entry.answer.as_ref()?;
     let owned = counter.key.open(node.me, entry)?;
@@ -54,6 +56,7 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
     Some((owned.subject, row))
 }
 
+/// The least and the most lenders that the answer allows, for each kind of activity and period.
 fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<LenderRange> {
     let micros = |within: Option<prost_types::Duration>| {
         within.map_or(0, |it| {
@@ -68,6 +71,7 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
         least,
         most,
     };
+
     let counts = answer.counts.unwrap_or_default();
     let mut ranges = vec![
         range(
@@ -78,6 +82,7 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
         ),
         range(ActivityKind::Granted, i64::MAX, 0, counts.loans.into()),
     ];
+
     for rule in policy
         .activities
         .iter()
@@ -92,8 +97,11 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
             None => range(rule.kind, within, 0, rule.lenders.saturating_sub(1)),
         });
     }
+
     // Attributes cover only documents, and also count what has been closed since.
-    if let Some(all) = answer.attributes.as_ref().filter(|_| id_type.is_document()) {
+    if id_type.is_document()
+        && let Some(all) = &answer.attributes
+    {
         for (kind, windows) in [
             (ActivityKind::Applied, &all.applied),
             (ActivityKind::Granted, &all.granted),

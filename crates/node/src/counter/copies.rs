@@ -110,6 +110,7 @@ impl<'a> CopyDraft<'a> {
         {
             return Ok(());
         }
+
         self.put(
             &CopyKey::Tombstone.of(&tombstone.id),
             &Tombstone {
@@ -117,6 +118,7 @@ impl<'a> CopyDraft<'a> {
                 ..tombstone.clone()
             },
         );
+
         if let Some(subject) = self.subject(&tombstone.id)? {
             let row = self.row(&subject)?;
             let deleted = self.delete(&subject, row, |it| tombstone.deletes(it));
@@ -130,6 +132,7 @@ impl<'a> CopyDraft<'a> {
         let mut row = self.row(subject)?;
         let mut is_changed = false;
         let expiry = Expiry::new(row.iter().map(|it| &it.0));
+
         for copy in copies {
             let Some(new) = copy.read() else { continue };
             let mut same = row.iter().filter(|(old, _)| old.id == new.id);
@@ -141,6 +144,7 @@ impl<'a> CopyDraft<'a> {
                 self.deleted.push((new, at));
                 continue;
             }
+
             if row.iter().all(|(old, _)| old.id != new.id) {
                 self.put(&CopyKey::Subject.of(&new.id), &copy.subject);
             }
@@ -152,12 +156,14 @@ impl<'a> CopyDraft<'a> {
                 // A correction has removed a stranger's document.
                 self.changes.purged.push(CopyKey::Entries.of(subject));
             }
+
             let had_expired =
                 |old: &Entry| old.created_at < new.created_at && expiry.of(old) <= new.recorded_at;
             row.retain(|(old, _)| old.id != new.id || !(had_expired(old) || new.covers(old)));
             row.push((new, copy.clone()));
             is_changed = true;
         }
+
         if is_changed {
             self.put_row(subject, row);
         }
@@ -189,6 +195,7 @@ impl<'a> CopyDraft<'a> {
     ) -> Result<Option<Vec<u8>>, LedgerError> {
         let page = self.page_with_values(kind.prefix(), after)?;
         let oldest_tombstone = now.saturating_sub(activity_kept(ActivityKind::Granted).micros());
+
         for (name, committed) in &page {
             if matches!(kind, CopyKey::Entries) {
                 if is_unexpired(committed, now) {
@@ -216,6 +223,7 @@ impl<'a> CopyDraft<'a> {
         let mut page = Copies::default();
         let mut last = Vec::new();
         let mut bytes = 0;
+
         for name in self.page(kind.prefix(), after)? {
             if matches!(kind, CopyKey::Entries) {
                 let row = self.stored(&name)?;

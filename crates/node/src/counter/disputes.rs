@@ -30,6 +30,7 @@ impl Counter {
             .await?;
         let store = node.store.clone();
         let queued = read_for_stream(move || counter_disputes(&store)).await?;
+
         // A dispute may be missing only because the counter has lost it.
         let ids: BTreeSet<_> = listed.entries.iter().map(|it| it.id.clone()).collect();
         let missing: Vec<_> = queued
@@ -42,6 +43,7 @@ impl Counter {
             found.retain(|it| it.open_dispute(listed.at).is_some());
             listed.entries.extend(found);
         }
+
         let mut open: Vec<_> = listed
             .entries
             .iter()

@@ -56,6 +56,7 @@ impl CopyWriter<'_> {
         {
             return Ok(());
         }
+
         let mut next = Some(Vec::new());
         while let Some(after) = next {
             let page = self.change_erasures(move |it| it.page(CopyKey::Erasure.prefix(), &after));
@@ -70,6 +71,7 @@ impl CopyWriter<'_> {
             self.bar_erased_loans(loans).await?;
             next = ids.pop();
         }
+
         // A reported loan may have returned under another document or pepper.
         let mut next = Some(Vec::new());
         while let Some(after) = next {
@@ -78,6 +80,7 @@ impl CopyWriter<'_> {
                 .change_erasures(move |draft| finder.note_page(&after, draft))
                 .await?;
         }
+
         self.change_erasures(|draft| {
             draft.remove(PENDING.to_vec());
             Ok(())
@@ -158,6 +161,7 @@ impl ErasureFinder {
             }
             places.push(first..keys.len());
         }
+
         let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
         let rows = ledger.get_many(Column::Retention, &keys)?;
         let found = loans
@@ -181,6 +185,7 @@ impl ErasureFinder {
             number,
             tags.iter().copied(),
         );
+
         for (tag, id) in tags.into_iter().zip(&ids) {
             let audited = erased_at(draft.ledger, id)?.filter(|at| *at > self.oldest);
             let barred = match draft.tombstone(id)? {
@@ -190,19 +195,23 @@ impl ErasureFinder {
             let Some(at) = audited.max(barred) else {
                 continue;
             };
+
             let known = ErasedLoan::known_until(draft.ledger, number, tag)?;
             if known < Some(at) {
-                let returned = ids.iter().filter(|_| known < audited).cloned();
-                let erase = |id| {
+                let erase = |id: &Vec<u8>| {
                     Update {
-                        id,
+                        id: id.clone(),
                         action: Some(Action::Erase(false)),
                         queued_at: 0,
                     }
                     .encode_to_vec()
                 };
+                let updates = if known < audited {
+                    ids.iter().map(erase).collect()
+                } else {
+                    Vec::new()
+                };
                 let number = number.to_owned();
-                let updates = returned.map(erase).collect();
                 draft.changes.erased_loans.push(ErasedLoan {
                     number,
                     tag,
@@ -247,6 +256,7 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
     let searched = draft
         .get::<u64>(CopyKey::AuditPosition.prefix())?
         .unwrap_or(0);
+
     let mut count = 0;
     while count < AUDIT_ENTRIES_PER_PAGE
         && let Some(sealed) = row::<SealedRow>(draft.ledger, &number_key(searched + count + 1))?
@@ -262,6 +272,7 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
             draft.put(CopyKey::ErasuresPending.prefix(), &true);
         }
     }
+
     if count > 0 {
         draft.put(CopyKey::AuditPosition.prefix(), &(searched + count));
     }
@@ -270,10 +281,10 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
 
 /// Release 0.3.0 audits an erasure at a counter with the text `of ID, ground GROUND`.
 fn erased_entry(entry: &AuditRow) -> Option<StatementId> {
-    let text = entry
-        .detail
-        .strip_prefix("of ")
-        .filter(|_| entry.act == CounterWrite::ERASE)?;
+    if entry.act != CounterWrite::ERASE {
+        return None;
+    }
+    let text = entry.detail.strip_prefix("of ")?;
     let id = unhex(text.split_once(", ground ")?.0)?;
     StatementId::from_slice(&id).filter(|it| it.is_of_counter())
 }

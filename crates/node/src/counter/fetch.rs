@@ -24,6 +24,7 @@ impl Counter {
         if node.settings.mode == Mode::Simulated {
             return Ok(planner);
         }
+
         if let Some(lost) = planner.replay.lost {
             planner.deleted = self.tombstones(node, all_ids(&cases), lost).await?;
         }
@@ -33,6 +34,7 @@ impl Counter {
             }
             planner.replay = node.replay_state(cases.clone()).await?;
         }
+
         planner.entries = by_id(self.get(node, &all_ids(&cases)).await?);
         Ok(planner)
     }

@@ -47,6 +47,7 @@ impl Counter {
                     .open(node.me, &entry)
                     .is_some_and(|it| loan_key(&it.case_ref) == key)
         };
+
         let copies = CopyDraft::new(&node.store);
         for tag in tags(&loan.counted().borrower) {
             let stored = copies.stored(&self.key.pseudonym(tag))?;
@@ -73,6 +74,7 @@ impl Counter {
         if held.entries.is_empty() {
             return Ok(false);
         }
+
         let get = Operation::Get(Ids {
             ids: ids.to_vec(),
             with_tombstones: true,
@@ -80,6 +82,7 @@ impl Counter {
         let found = timeout(self.config.timeout(), self.call(node, get))
             .await
             .map_err(|_| unavailable("the counter has not answered in time"))??;
+
         let copies = held.entries.iter().filter_map(EntryCopy::read);
         Ok(copies.filter(|it| ids.contains(&it.id)).any(|copy| {
             let stored = found.entries.iter().find(|it| it.id == copy.id);
@@ -106,6 +109,7 @@ impl Counter {
         if outdated.is_empty() || !self.keeps_history(node).await? {
             return Ok(found);
         }
+
         let buffer = self.buffer.clone();
         let store = node.store.clone();
         let parts = read_for_stream(move || {

@@ -126,6 +126,7 @@ impl CounterContext {
             })?),
             Err(missing) => Err(missing),
         };
+
         let unsent = OutboxRow::read(&self.store).map_or(0, |it| it.last - it.sent);
         Some(match health {
             Ok(Usage {
@@ -188,6 +189,7 @@ impl Counter {
             roster,
             clock: clock.clone(),
         };
+
         channels.get_or_init(|| {
             config
                 .addresses
@@ -211,13 +213,15 @@ impl Counter {
         if node.settings.mode == Mode::Simulated {
             return Err(unavailable(SIMULATED));
         }
+
         let is_urgent = operation.is_check() || matches!(operation, Operation::Read(_));
-        let deadline = Instant::now()
-            + self.config.timeout().max(if is_urgent {
-                Duration::ZERO
-            } else {
-                SLOW_TIMEOUT
-            });
+        let least_timeout = if is_urgent {
+            Duration::ZERO
+        } else {
+            SLOW_TIMEOUT
+        };
+        let deadline = Instant::now() + self.config.timeout().max(least_timeout);
+
         let channels = self
             .channels
             .get()
@@ -233,6 +237,7 @@ impl Counter {
                 Ok(answer) => return answer,
                 Err(_) => "no answer in time".to_owned(),
             };
+
             why = format!(
                 "the counter at {} is unavailable: {cause}",
                 self.config.addresses[index]
@@ -264,6 +269,7 @@ impl Counter {
             operation: Some(operation),
             keeps_copies: true,
         };
+
         // The first offer may be one that began before the newest version arrived.
         for _ in 0..3 {
             let mut response = client.call(request(operation.clone())).await?;
@@ -275,6 +281,7 @@ impl Counter {
                 }
                 return Ok(response);
             }
+
             let key_check = self.key.check();
             Box::pin(
                 CharterOffer {
@@ -349,9 +356,12 @@ impl Counter {
                     }),
                 )
                 .await?;
+
             all.entries.extend(page.entries);
             all.disputes.extend(page.disputes);
-            (all.at, all.next, all.usage) = (page.at, page.next, page.usage);
+            all.at = page.at;
+            all.next = page.next;
+            all.usage = page.usage;
             if all.next.is_empty() {
                 break;
             }

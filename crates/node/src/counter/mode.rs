@@ -29,6 +29,7 @@ impl CounterContext {
                 .is_used_by(&self.store)
                 .map_err(|it| refusal(ErrorReason::StoreFailed, it))
         };
+
         let Some(counter) = &self.configured else {
             return match started {
                 Some(_) => Err(unavailable(NOT_CONFIGURED)),
@@ -41,6 +42,7 @@ impl CounterContext {
         if started.is_some_and(|it| it.key_check != counter.key.check()) {
             return Err(refusal(ErrorReason::CounterWrongKey, WRONG_KEY));
         }
+
         if !counter.is_active()
             && ((self.cluster.is_none() && !self.awaits_counter_start()) || is_in_store()?)
         {

@@ -45,9 +45,9 @@ pub(crate) struct CounterMonitor {
 impl CounterContext {
     /// Whether a counter has only some members' activity.
     pub(crate) fn counts_are_partial(&self) -> bool {
-        let comparison = match self.cluster.as_ref().filter(|_| self.writer.is_mirror()) {
-            Some(cluster) => cluster.member_comparison(),
-            None => *self.monitor.comparison.borrow(),
+        let comparison = match &self.cluster {
+            Some(cluster) if self.writer.is_mirror() => cluster.member_comparison(),
+            _ => *self.monitor.comparison.borrow(),
         };
         // The node has just started or switched, or its leader is of 0.3.0.
         let is_unknown =
@@ -84,6 +84,7 @@ pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut 
     let Some(counter) = &node.configured else {
         return;
     };
+
     let unheard = counter
         .config
         .addresses
@@ -94,6 +95,7 @@ pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut 
             problem: "it has not answered yet".to_owned(),
         });
     node.monitor.instances.send_replace(unheard.collect());
+
     for index in 0..counter.config.addresses.len() {
         tasks.spawn(until_shutdown(
             node.clone(),
@@ -135,7 +137,10 @@ async fn probe(node: CounterContext, counter: Arc<Counter>, index: usize) {
         node.monitor.instances.send_modify(|instances| {
             let instance = &mut instances[index];
             match answer {
-                Ok(rules) => (instance.newest_rules, instance.problem) = (rules, String::new()),
+                Ok(rules) => {
+                    instance.newest_rules = rules;
+                    instance.problem = String::new();
+                }
                 Err(problem) => instance.problem = problem,
             }
         });
@@ -149,6 +154,7 @@ impl Counter {
         if node.settings.mode == Mode::Simulated {
             return Err("it is not called in simulated mode".to_owned());
         }
+
         let channel = &self
             .channels
             .get()
@@ -161,6 +167,7 @@ impl Counter {
             .await
             .map_err(|_| "no answer in time".to_owned())?
             .map_err(|error| describe(&error))?;
+
         // Release 0.3.0 does not report its rules.
         Ok(response
             .usage
@@ -199,6 +206,7 @@ async fn is_activity_split(
     if node.has_uncounted_activity() {
         return Ok(true);
     }
+
     let uses_counter = node.uses_counter();
     let mut unreported = Vec::new();
     let charters = node.charters.now();
@@ -212,6 +220,7 @@ async fn is_activity_split(
             _ => {}
         }
     }
+
     // Every member then tells the counter, which stands in for the hello of one that is out of reach.
     if let Some(counter) = node.started_counter().and(node.configured.as_ref()) {
         let moved = counter.moved_members.borrow().clone();
@@ -221,6 +230,7 @@ async fn is_activity_split(
         };
         return Ok(node.feeds_have_activity() && !unreported.into_iter().all(is_empty));
     }
+
     let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {
         let store = node.store.clone();
@@ -251,6 +261,7 @@ impl SearchedFeed {
             let Some(row) = record_at(store, feed, sequence)? else {
                 break;
             };
+
             let record = row.verified()?;
             let body = &record.signed().body;
             let mut statements = body
@@ -262,6 +273,7 @@ impl SearchedFeed {
                     last_activity: Some(record.header().time),
                 });
             }
+
             read += body.len().max(1);
             if read >= MAX_SEARCHED_STATEMENTS {
                 break;

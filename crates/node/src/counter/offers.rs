@@ -129,6 +129,7 @@ fn next_batch(
         bytes += signed.document.len() + signed.signatures.len() * SIGNATURE_BYTES;
         versions.push(signed);
     }
+
     if bytes == 0 {
         return Ok(None);
     }

@@ -1,4 +1,8 @@
 //! The background work for a counter: sending the outbox in order, and copying the open disputes.
+//!
+//! The outbox is a numbered queue in the ledger, which the replica fills in the step of each write. An item
+//! leaves it only after the counter has answered, so it survives an outage and is sent at least once. Checks
+//! bypass the outbox, and wait only for the items that they must not overtake.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -20,10 +24,11 @@ use super::{Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, unavailable};
 use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
+/// How often the counter is asked for its health, its open disputes and its changes.
 pub(super) const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How often the outbox is checked for items that no call waits for, and tried again after a failure.
 const SEND_EVERY: Duration = Duration::from_millis(250);
-/// How often a check looks whether the writes that it must not overtake have been sent.
+/// How often a waiting check tests whether the writes that it must not overtake have been sent.
 const BARRIER_POLL: Duration = Duration::from_millis(5);
 const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
 
@@ -32,9 +37,10 @@ pub(crate) async fn keep_connected(node: CounterContext) {
     let Some(counter) = &node.configured else {
         return;
     };
+
     let poll = async {
         loop {
-            // The router learns from this that the cluster has switched.
+            // This notices when the cluster has switched to the counter, which the router must know.
             node.uses_counter();
             let health = counter.usage(&node).await;
             match (counter.health.send_replace(health.clone()), health) {
@@ -51,13 +57,14 @@ pub(crate) async fn keep_connected(node: CounterContext) {
             sleep(POLL_EVERY).await;
         }
     };
+
     tokio::select! {
         () = node.shutdown.begun() => {}
         () = poll => {}
     }
 }
 
-/// Runs beside the writer.
+/// Runs wherever the writer does: sends the outbox, and copies disputes and entries from the counter.
 pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle) {
     let Some(counter) = &node.configured else {
         return;
@@ -68,7 +75,9 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
         writer: &writer,
     };
     counter.has_searched_audit_log.store(false, Relaxed);
+
     let send = async {
+        // Items that were queued before this task started may have been delivered already.
         let mut inherited = OutboxRow::read(&node.store)
             .ok()
             .filter(|it| it.sent < it.last);
@@ -93,6 +102,7 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
             }
         }
     };
+
     let copy = async {
         let mut has_erased = false;
         let mut problem = None;
@@ -112,6 +122,7 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
             sleep(POLL_EVERY).await;
         }
     };
+
     tokio::select! {
         () = node.shutdown.begun() => {}
         () = send => {}
@@ -124,9 +135,10 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
 impl Counter {
     /// Remembers why a repeated task has failed, and returns whether to log it. [`keep_connected`] logs outages.
     pub(super) fn is_new_problem(&self, error: Option<Status>, last: &mut Option<String>) -> bool {
-        let why = error
-            .filter(|_| self.health.borrow().is_ok())
-            .map(|it| it.message().to_owned());
+        let why = match error {
+            Some(error) if self.health.borrow().is_ok() => Some(error.message().to_owned()),
+            _ => None,
+        };
         let is_new = why.is_some() && why != *last;
         *last = why;
         is_new
@@ -138,6 +150,7 @@ impl Counter {
         let outbox =
             OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;
         let mut done = outbox.sent.max(sent.borrow().as_ref().map_or(0, |it| *it));
+
         let wait = async {
             while done < outbox.last {
                 self.has_work.notify_one();
@@ -150,7 +163,8 @@ impl Counter {
         waited.unwrap_or_else(|_| Err(unavailable(STILL_SENDING)))
     }
 
-    /// Waits for the queued writes that a check of this application must follow. A standby may call this too.
+    /// Waits for the queued writes that a check of this application must not overtake, such as its close.
+    /// A standby may call this too.
     pub(crate) async fn await_barrier(
         &self,
         node: &CounterContext,
@@ -161,7 +175,7 @@ impl Counter {
             .await
     }
 
-    /// The same for all writes that are queued now.
+    /// As [`Self::await_barrier`], for all writes that are queued now.
     pub(crate) async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
         let last = OutboxRow::read(&node.store)
             .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
@@ -170,7 +184,8 @@ impl Counter {
             .await
     }
 
-    /// `queued` returns the awaited item's number for as long as the store has that item.
+    /// Waits until an item is sent, for at most a check's timeout. `queued` returns the item's number for as
+    /// long as the store has it.
     async fn await_item(
         &self,
         queued: impl Fn() -> Result<Option<u64>, LedgerError> + Send,
@@ -178,6 +193,7 @@ impl Counter {
         let deadline = Instant::now() + self.config.timeout();
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
+
         while queued()
             .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
             .is_some_and(is_unsent)
@@ -190,7 +206,8 @@ impl Counter {
         Ok(())
     }
 
-    /// Gives a write the time of a check to arrive, so that the next check normally counts it.
+    /// Waits for the outbox for at most a check's timeout, so that the next check normally counts a new write.
+    /// It does not wait while sending fails.
     pub(crate) async fn flush_briefly(&self, node: &CounterContext) {
         if self.sent.borrow().is_ok() {
             let _ = timeout(self.config.timeout(), self.flush(node)).await;
@@ -204,19 +221,21 @@ impl Counter {
         outbox: OutboxRow,
         copies: CopyWriter<'_>,
     ) -> Result<(), Status> {
+        // A `Put` without updates returns the position of the last item that the counter has applied.
         let answer = self
             .call(copies.node, Operation::Put(Put::default()))
             .await?;
         let Some(position) = answer.position else {
             return Ok(());
         };
+
         let store = copies.node.store.clone();
         let last = read_for_stream(move || last_delivered(outbox, position, &store)).await?;
         if last > outbox.sent {
-            // Their copies may not have been stored.
+            // The copies of the entries that these items have changed may not have been stored.
             copies.reconcile(ReconcileStage::Copy).await?;
             let acknowledge = copies.update(move |draft| {
-                // It is unknown which of their loan states the counter has ignored.
+                // The counter may have ignored any of these loan states, so no next report may be left out.
                 draft.changes.doubts_all_loans = true;
                 draft.sent = Some(last);
                 Ok(())
@@ -226,7 +245,7 @@ impl Counter {
         Ok(())
     }
 
-    /// Sends the oldest items. Returns whether there were any.
+    /// Sends the oldest items, and removes them from the outbox. Returns whether there were any.
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let node = copies.node;
         let (last, batch) = self.clone().next_batch(node.clone()).await?;
@@ -240,7 +259,9 @@ impl Counter {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
         };
-        // This comes first, because a restarted node skips the whole batch once the counter has it.
+
+        // Damaged items are set aside first, because a restarted node skips the whole batch once the
+        // counter has it.
         if !unreadable.is_empty() {
             for item in &unreadable {
                 tracing::error!(
@@ -254,17 +275,20 @@ impl Counter {
             });
             Box::pin(set_aside).await?;
         }
+
         for mut put in puts {
-            // An older counter would refuse the whole batch, and so block the outbox.
+            // An older counter does not know disputes that are carried over from the feeds. It would refuse
+            // the whole batch, and so block the outbox.
             let has_disputes = put.updates.iter().any(carries_dispute);
             if has_disputes && !self.keeps_history(node).await? {
                 put.updates.retain(|it| !carries_dispute(it));
             }
             self.call(node, Operation::Put(put)).await?;
         }
+
         let has_undo = undo.is_some();
         if let Some(undo) = undo {
-            // An undo names no entries, so the counter must have all of them.
+            // An undo names no entries and so brings no copies. Any that the counter has lost go first.
             copies.reconcile(ReconcileStage::Copy).await?;
             while !self
                 .call(node, Operation::Undo(undo.clone()))
@@ -272,15 +296,17 @@ impl Counter {
                 .next
                 .is_empty()
             {}
-            // Unlike other writes, a repeated undo does not return the tombstones of the first attempt.
+            // Unlike other writes, a repeated undo does not return the tombstones of the first attempt, so
+            // they have to be copied.
             copies.reconcile(ReconcileStage::Copy).await?;
         }
+
         self.sent.send_modify(|it| *it = Ok(last));
         let acknowledge = copies.update(move |draft| {
             for entry in expected {
                 entry.verify(draft)?;
             }
-            // A reported loan keeps the date from an undone import until its next report arrives.
+            // After an undo, a reported loan's entry keeps the import's date until its next report arrives.
             draft.changes.doubts_all_loans = has_undo;
             draft.sent = Some(last);
             Ok(true)
@@ -311,7 +337,8 @@ impl Counter {
     }
 }
 
-/// The last item up to the counter's position. One that was queued later only has a reused number.
+/// The last item that the counter has applied, according to its position. Numbers are used again after a
+/// restore, so an item that was queued after that position has not been delivered.
 fn last_delivered(
     outbox: OutboxRow,
     position: OutboxPosition,

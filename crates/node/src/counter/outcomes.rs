@@ -55,6 +55,7 @@ impl Counter {
         if ended.is_empty() {
             return Ok(EndingReports(BTreeSet::new()));
         }
+
         let this = self.clone();
         let reader = node.clone();
         let ids_of = move |(at, mut loan): (usize, NamedLoan)| -> Result<_, LedgerError> {
@@ -65,13 +66,14 @@ impl Counter {
             Ok((at, this.ids_of(&reader, &loan)))
         };
         let ids: Vec<_> = read_for_stream(move || ended.into_iter().map(ids_of).collect()).await?;
+
         let all: Vec<_> = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        let entries = if self
+        let has_no_copies = self
             .health
             .borrow()
             .as_ref()
-            .is_ok_and(|it| !it.keeps_history)
-        {
+            .is_ok_and(|it| !it.keeps_history);
+        let entries = if has_no_copies {
             // An outage must not fail the reports.
             let asked = timeout(self.config.timeout(), self.get_sent(node, &all)).await;
             asked.ok().and_then(Result::ok).unwrap_or_default()
@@ -83,6 +85,7 @@ impl Counter {
                 .filter_map(EntryCopy::read)
                 .collect()
         };
+
         let running = entries
             .into_iter()
             .filter(|it| it.is_running(node.now().micros()));
@@ -117,9 +120,11 @@ impl Counter {
         if running.is_empty() {
             return;
         }
+
         let this = self.clone();
         let node = node.clone();
         let refused = read_for_stream(move || this.refusals(&node, &running)).await;
+
         let outcomes = outcomes.iter_mut().filter(|it| it.running.is_some());
         // The reports are stored, so the call must succeed. A failed read is logged.
         for (outcome, is_refused) in outcomes.zip(refused.unwrap_or_default()) {
@@ -159,6 +164,7 @@ impl Counter {
             .map(|it| (it.id.clone(), it))
             .collect();
         let tombstones: BTreeMap<_, _> = held.tombstones.iter().map(|it| (&it.id, it)).collect();
+
         let refused = ids.iter().zip(loans).map(|(ids, (_, loan))| {
             let own = ids.iter().filter_map(|id| entries.get(id));
             own.min_by_key(|it| it.closed_at).map_or_else(

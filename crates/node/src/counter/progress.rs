@@ -79,7 +79,8 @@ impl ReconcileProgress {
 
     /// Starts to send everything again.
     pub(super) fn begin_resend(&mut self) {
-        (self.is_after_loss, self.is_rejected) = (true, false);
+        self.is_after_loss = true;
+        self.is_rejected = false;
         self.begin(ReconcileStage::ResendTombstones);
     }
 
@@ -98,10 +99,12 @@ impl ReconcileProgress {
         {
             self.copied_at = synced.cursor.as_ref().map(|it| it.at);
         }
+
         self.is_unawaited = (self.is_unawaited || synced.is_lost)
             && !synced.is_awaited
             && (self.is_resending() || self.is_rejected);
-        (self.public_key, self.has_gap) = (public_key, synced.has_gap);
+        self.public_key = public_key;
+        self.has_gap = synced.has_gap;
     }
 
     /// Whether the counter has everything that this node can give back.
@@ -121,6 +124,7 @@ impl ReconcileProgress {
                 it.as_of.max(it.changed_at)
             }
         };
+
         let entries = held
             .entries
             .iter()

@@ -1,7 +1,10 @@
-//! Keeps the copies and the counter in agreement. The leader asks the counter what has changed, and whether
-//! it still has every commit that it acknowledged. If not, the leader sends its copies back.
+//! Keeps this member's copies of its entries and the counter in agreement. The leader asks the counter what
+//! has changed, and whether it still has every commit that it acknowledged. If not, the leader sends its
+//! copies back. A *mark* is the counter's receipt for a commit, and the *cursor* is the mark up to which this
+//! node has copied the changes.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 use std::sync::atomic::Ordering::Relaxed;
 
 use interlock_engine::ledger::rows::{
@@ -20,7 +23,7 @@ use tonic::Status;
 
 use super::buffer::{CopyWriter, STORE_EVERY, STORE_TIMEOUT};
 use super::checks::refill_check;
-use super::copies::CopyDraft;
+use super::copies::{CopyDraft, StoredMarks};
 use super::keys::tags;
 use super::outbox::POLL_EVERY;
 use super::progress::{ReconcileProgress, ReconcileStage};
@@ -35,7 +38,12 @@ pub(super) struct StandbyMarksTimer(Option<Instant>);
 
 impl StandbyMarksTimer {
     fn follow(&mut self, synced: &Synced, now: Instant) {
-        let since = self.0.filter(|_| !synced.is_lost).unwrap_or(now);
+        // A further loss starts the wait again.
+        let since = if synced.is_lost {
+            now
+        } else {
+            self.0.unwrap_or(now)
+        };
         self.0 = synced.is_awaited.then_some(since);
     }
 
@@ -44,6 +52,17 @@ impl StandbyMarksTimer {
         self.0
             .is_some_and(|since| since + STORE_EVERY + STORE_TIMEOUT <= now)
     }
+}
+
+/// What this node knows before a `Sync` call.
+struct SyncState {
+    progress: ReconcileProgress,
+    cursor: Option<Mark>,
+    /// A page of the marks that the cursor does not cover yet.
+    unconfirmed: StoredMarks,
+    outbox: OutboxRow,
+    /// False while a standby may still have marks that the leader lacks.
+    has_all_marks: bool,
 }
 
 impl CounterContext {
@@ -80,6 +99,7 @@ impl CopyWriter<'_> {
                 let _ = self.store_buffer().await;
             }
         };
+
         let reconcile = async {
             let mut problem = None;
             loop {
@@ -91,6 +111,7 @@ impl CopyWriter<'_> {
                 sleep(POLL_EVERY).await;
             }
         };
+
         let expire = async {
             let mut due_at = Time::MIN;
             loop {
@@ -101,6 +122,7 @@ impl CopyWriter<'_> {
                 }
             }
         };
+
         tokio::select! {
             () = store => {}
             () = reconcile => {}
@@ -108,11 +130,13 @@ impl CopyWriter<'_> {
         }
     }
 
-    /// Works until it has all changes and has reached a stage. Returns false if the counter keeps no history.
+    /// Works until the node has copied all changes and has reached the stage `until`. Returns false if the
+    /// counter keeps no history.
     pub(crate) async fn reconcile(self, until: ReconcileStage) -> Result<bool, Status> {
         if !Box::pin(self.counter.keeps_history(self.node)).await? {
             return Ok(false);
         }
+
         loop {
             let mut awaited = self.counter.reconciling.lock().await;
             let (mut progress, has_more) = Box::pin(self.sync(&mut awaited)).await?;
@@ -122,6 +146,7 @@ impl CopyWriter<'_> {
             if progress.stage() >= until {
                 return Ok(true);
             }
+
             let next_sync = Instant::now() + POLL_EVERY;
             while progress.stage() < until && Instant::now() < next_sync {
                 progress = Box::pin(self.advance(progress)).await?;
@@ -129,59 +154,89 @@ impl CopyWriter<'_> {
         }
     }
 
-    /// Has the marks confirmed, and copies one page of changes. Also returns whether there is more of either.
+    /// Asks the counter to confirm a page of marks, and copies a page of changes. Returns the new progress,
+    /// and whether there are more marks or changes.
     async fn sync(
         self,
         awaited: &mut StandbyMarksTimer,
     ) -> Result<(ReconcileProgress, bool), Status> {
+        let mut before = self.read_sync_state(awaited).await?;
+
+        let (mut synced, cursor) = self.call_sync(&mut before).await?;
+        awaited.follow(&synced, Instant::now());
+        let progress = self.progress_after(&before.progress, &synced);
+        self.counter
+            .moved_members
+            .send_replace(take(&mut synced.moved));
+
+        // The cursor advances only once the changes before it are stored.
+        self.copy_changes(synced.changes.take().unwrap_or_default())
+            .await?;
+        self.save_progress(before, &synced, cursor, &progress)
+            .await?;
+        Ok((progress, synced.has_more))
+    }
+
+    /// Stores the buffered copies and marks, and then reads the cursor and all else that `Sync` needs.
+    async fn read_sync_state(self, awaited: &StandbyMarksTimer) -> Result<SyncState, Status> {
         let has_all_marks =
             self.node.cluster.is_none() || awaited.have_standbys_forwarded(Instant::now());
         self.store_buffer().await?;
+
         let store = self.node.store.clone();
-        let (before, cursor, stored, outbox) = read_for_stream(move || {
+        read_for_stream(move || {
             let draft = CopyDraft::new(&store);
-            let cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?;
-            Ok((
-                ReconcileProgress::read(&store)?,
-                cursor,
-                draft.marks()?,
-                OutboxRow::read(&store)?,
-            ))
+            Ok(SyncState {
+                cursor: draft.get::<Mark>(CopyKey::Cursor.prefix())?,
+                progress: ReconcileProgress::read(&store)?,
+                unconfirmed: draft.marks()?,
+                outbox: OutboxRow::read(&store)?,
+                has_all_marks,
+            })
         })
-        .await?;
+        .await
+    }
+
+    /// Sends the cursor and the marks, which it takes out of `state`. Returns the answer and the next cursor.
+    async fn call_sync(self, state: &mut SyncState) -> Result<(Synced, Mark), Status> {
+        let progress = &state.progress;
+        let has_more_marks = state.unconfirmed.has_more;
         let request = counter::Sync {
-            cursor: cursor.clone(),
-            marks: stored.marks,
-            is_settled: before.is_settled(outbox) && has_all_marks && !stored.has_more,
-            // A further loss can take the counter's record of the gap.
-            copied_at: before.copied_at.filter(|_| !before.has_gap),
+            cursor: state.cursor.clone(),
+            marks: take(&mut state.unconfirmed.marks),
+            is_settled: progress.is_settled(state.outbox) && state.has_all_marks && !has_more_marks,
+            // A node with a gap keeps saying that it lacks copies, because a further loss can take the
+            // counter's record of that gap.
+            copied_at: if progress.has_gap {
+                None
+            } else {
+                progress.copied_at
+            },
             has_moved: self.node.has_moved_activity(),
         };
         let response = self
             .counter
             .call(self.node, Operation::Sync(request))
             .await?;
+
         let mut synced = response.synced.unwrap_or_default();
-        let Some(next) = synced.cursor.clone() else {
+        let Some(cursor) = synced.cursor.clone() else {
             return Err(unavailable("the counter has answered without its changes"));
         };
-        synced.has_more |= stored.has_more;
-        awaited.follow(&synced, Instant::now());
+        synced.has_more |= has_more_marks;
+        Ok((synced, cursor))
+    }
+
+    /// The progress that follows from the counter's answer. Logs any loss that the answer reveals.
+    fn progress_after(self, before: &ReconcileProgress, synced: &Synced) -> ReconcileProgress {
         let mut progress = before.clone();
         // Rejected copies are offered once more after each start.
         if before.is_rejected && self.counter.resent.load(Relaxed) == 0 {
             progress.begin_resend();
         }
-        progress.follow(&synced, self.counter.config.public_key.to_string());
-        let Synced {
-            is_lost,
-            is_stale,
-            changes,
-            has_more,
-            moved,
-            ..
-        } = synced;
-        if is_lost {
+        progress.follow(synced, self.counter.config.public_key.to_string());
+
+        if synced.is_lost {
             tracing::warn!("the counter has lost entries of this member: sending them again");
         }
         if progress.has_gap && !before.has_gap {
@@ -189,31 +244,42 @@ impl CopyWriter<'_> {
                 "the counter has lost data that this node had not copied: only reported loans return"
             );
         }
-        self.counter.moved_members.send_replace(moved);
-        self.copy_changes(changes.unwrap_or_default()).await?;
-        let changed = (progress != before).then(|| progress.clone());
-        let batches = stored.batches;
-        let is_first_sync = before == ReconcileProgress::default();
+        progress
+    }
+
+    /// Stores the new cursor and progress, and removes the marks that are no longer needed.
+    async fn save_progress(
+        self,
+        before: SyncState,
+        synced: &Synced,
+        cursor: Mark,
+        progress: &ReconcileProgress,
+    ) -> Result<(), Status> {
+        let changed = (*progress != before.progress).then(|| progress.clone());
+        let is_first_sync = before.progress == ReconcileProgress::default();
+        let is_cursor_reset = synced.is_lost || synced.is_stale;
+
         self.update(move |draft| {
-            draft.changes.doubts_all_loans = is_lost || is_stale || is_first_sync;
-            for (key, last) in batches {
+            draft.changes.doubts_all_loans = is_cursor_reset || is_first_sync;
+            for (key, last) in before.unconfirmed.batches {
                 // Until the cursor has passed a mark, only that mark would show the loss of its commit.
-                if is_lost || is_stale || last <= next.number {
+                if is_cursor_reset || last <= cursor.number {
                     draft.remove(key);
                 }
             }
+
             if let Some(progress) = changed {
                 draft.put(CopyKey::Progress.prefix(), &progress);
             }
-            if cursor.as_ref() != Some(&next) {
-                draft.put(CopyKey::Cursor.prefix(), &next);
+            if before.cursor.as_ref() != Some(&cursor) {
+                draft.put(CopyKey::Cursor.prefix(), &cursor);
             }
             Ok(())
         })
-        .await?;
-        Ok((progress, has_more))
+        .await
     }
 
+    /// Stores the tombstones in a page of changes, and fetches the changed entries that the copies lack.
     async fn copy_changes(self, changes: counter::Changes) -> Result<(), Status> {
         let counter::Changes {
             entries,
@@ -227,6 +293,7 @@ impl CopyWriter<'_> {
             draft.uncopied(&entries)
         });
         let mut uncopied = uncopied.await?;
+
         while !uncopied.is_empty() {
             let asked = uncopied.len().min(MAX_BATCH);
             let subjects = uncopied[..asked].to_vec();
@@ -283,10 +350,12 @@ impl CopyWriter<'_> {
             ),
             ReconcileStage::Done => return Ok(progress),
         };
+
         progress.position = position;
         if progress.position.is_empty() {
             progress.begin(next);
         }
+
         self.update(move |draft| {
             if progress.stage() == ReconcileStage::Done && progress.loans_queued.is_none() {
                 progress.loans_queued = Some(OutboxRow::read(draft.ledger)?.last);
@@ -297,6 +366,7 @@ impl CopyWriter<'_> {
         .await
     }
 
+    /// Sends one page of copies back to the counter. Returns its last key, which is empty at the end.
     async fn resend(
         self,
         kind: CopyKey,
@@ -306,6 +376,7 @@ impl CopyWriter<'_> {
         let (page, last) = self
             .update(move |draft| draft.resend_page(kind, &after))
             .await?;
+
         if page != Copies::default() {
             let count = page.entries.len() as u64;
             let rejected = self
@@ -324,10 +395,13 @@ impl CopyWriter<'_> {
         Ok(last)
     }
 
+    /// Compares a page of reported loans with the copies, and queues those that the counter lacks or has in
+    /// an older state. Returns the page's last key, which is empty at the end.
     async fn compare_loans(self, progress: ReconcileProgress) -> Result<Vec<u8>, Status> {
         let key = self.counter.key.clone();
         let member = self.node.me;
         let erasures = self.erasure_finder();
+
         self.update(move |draft| {
             let mut names = draft.page(LOANS, &progress.position)?;
             let mut corrections = None;
@@ -337,6 +411,7 @@ impl CopyWriter<'_> {
                 let Some(loan) = loan.filter(|it| it.counted.is_some()) else {
                     continue;
                 };
+
                 let counted = loan.counted();
                 let ids = key.ids(
                     member,
@@ -352,6 +427,7 @@ impl CopyWriter<'_> {
                     .filter_map(EntryCopy::read)
                     .any(|it| ids.contains(&it.id));
                 let barred_since = Tombstone::barred_since(held.tombstones);
+
                 if !has_entry && barred_since.is_some() {
                     if corrections.is_none() {
                         corrections = Some(unsent_corrections(draft.ledger)?);

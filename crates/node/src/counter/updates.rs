@@ -1,4 +1,8 @@
 //! Turns the items of the outbox into calls to the counter. It only reads the ledger; `outbox` sends them.
+//!
+//! A loan's item holds no state: the state is read from the loan's row when the item is sent. It says
+//! whether the loan runs and whether it has defaulted, but has no days overdue and no amount. Tags become
+//! pseudonyms here, and the loan's number goes only into keyed ids and an encrypted field.
 
 use interlock_counter_core::validate;
 use interlock_engine::evidence::is_mistake;
@@ -25,13 +29,15 @@ use super::keys::{CounterKey, sender_of, tags, undo_of};
 #[derive(Default)]
 pub(super) struct Batch {
     pub puts: Vec<Put>,
+    /// The undo of an import, which ends the batch and is sent after `puts`.
     pub undo: Option<Undo>,
     /// The numbers of the items that are damaged, or refer to a damaged row.
     pub unreadable: Vec<u64>,
+    /// The entries that the counter should have afterwards, for loans whose repeats `renew_every` leaves out.
     pub expected: Vec<ExpectedEntry>,
 }
 
-/// Everything that the calls depend on.
+/// Builds the calls from the ledger, the counter key, and the copies of entries that are not stored yet.
 pub(super) struct OutboxReader<'a> {
     pub evidence: EvidenceReader<'a>,
     pub key: &'a CounterKey,
@@ -47,22 +53,25 @@ impl OutboxReader<'_> {
         let mut batch = Batch::default();
         let mut updates = Vec::new();
         let mut position = None;
+
         while last < outbox.last && updates.len() < MAX_BATCH {
             last += 1;
             let key = OutboxItem::key(last);
             let Some(item) = QueuedItem::read(ledger, &key)? else {
-                // An earlier attempt may have set it aside.
+                // The item is damaged, unless it is gone because an earlier attempt has set it aside.
                 if ledger.get(Column::Meta, &key)?.is_some() {
                     batch.unreadable.push(last);
                 }
                 continue;
             };
+
             if let QueuedWrite::Undo { import, .. } = item.write
                 && let Some(import) = ImportRow::find(ledger, import)?
             {
                 batch.undo = Some(undo_of(&import, ledger)?);
                 break;
             }
+
             match self.updates(last, &item, &mut batch.expected) {
                 Err(LedgerError::Corrupt { .. }) => batch.unreadable.push(last),
                 read => updates.extend(read?),
@@ -72,6 +81,7 @@ impl OutboxReader<'_> {
                 queued_at: item.queued_at,
             });
         }
+
         batch.puts = self.buffer.puts(ledger, &updates)?;
         if let Some(put) = batch.puts.last_mut() {
             put.position = position;
@@ -79,6 +89,7 @@ impl OutboxReader<'_> {
         Ok((last, (last > outbox.sent).then_some(batch)))
     }
 
+    /// The updates for the outbox's item with this number.
     fn updates(
         &self,
         number: u64,
@@ -94,10 +105,12 @@ impl OutboxReader<'_> {
                 let Some(PackedLoanRow(row)) = row::<PackedLoanRow>(ledger, &queued.key)? else {
                     return Ok(Vec::new());
                 };
+
                 let mut state = self.loan(&row, queued);
                 self.move_back(&row, queued, &mut state)?;
                 state.has_run |=
                     queued.overrules && self.close_needs_entry(number, &row, &state)?;
+
                 if row.counted.is_some_and(|it| it.sent.is_some()) {
                     expected.extend(ExpectedEntry::of(&queued.key, &state, self.evidence.now));
                 }
@@ -111,7 +124,8 @@ impl OutboxReader<'_> {
         })
     }
 
-    /// Whether a deferred close follows the item with this number, and the counter has no entry to close yet.
+    /// Whether the loan must get an entry although a call has closed it. After this node has lost commits,
+    /// that close is deferred, and may follow the item with this number while the counter has no entry to close.
     fn close_needs_entry(
         &self,
         number: u64,
@@ -125,6 +139,7 @@ impl OutboxReader<'_> {
         if state.has_run || state.last_run.is_none() || subject.is_empty() {
             return Ok(false);
         }
+
         let mut pending = deferred_updates(ledger, &ids[0])?;
         if let Some(released) = outbox_barrier(ledger, row.number(), &ids[..1])?
             && released > number
@@ -138,10 +153,11 @@ impl OutboxReader<'_> {
             let action = decode_update(queued).ok().and_then(|it| it.action);
             matches!(action, Some(Action::Close(cause)) if !closes_as_mistake(cause))
         };
-        // While the loss is unacknowledged, the close would not follow soon.
+        // A deferred close is sent only once the operator has acknowledged the loss.
         if !pending.last().is_some_and(is_close) || loss_awaiting_replay(ledger)?.is_some() {
             return Ok(false);
         }
+
         let held = self.buffer.held(ledger, &ids.iter().cloned().collect())?;
         Ok(!held
             .entries
@@ -150,11 +166,13 @@ impl OutboxReader<'_> {
             .any(|it| ids.contains(&it.id)))
     }
 
+    /// The updates that end a case which this member has agreed is not the borrower's.
     fn disown(&self, number: &str, tags: &[Vec<u8>]) -> Vec<Update> {
         let ids = |kind| {
             self.key
                 .ids(self.evidence.member, kind, number, stored(tags))
         };
+
         let mut updates = Vec::new();
         for id in ActivityKind::ALL.iter().copied().flat_map(ids) {
             updates.push(update(
@@ -162,7 +180,9 @@ impl OutboxReader<'_> {
                 Action::Close(v1::WithdrawCause::DisputeUpheld.into()),
             ));
         }
-        // The ground of that close lets a thief's device keep its use.
+
+        // After that close, this only gives its ground: a stolen identity. The counter then keeps counting
+        // the application as a use of the thief's device.
         for id in ids(ActivityKind::Applied) {
             updates.push(update(
                 id,
@@ -172,11 +192,13 @@ impl OutboxReader<'_> {
         updates
     }
 
-    /// The updates that give an entry the dispute and the end of its activity in the feeds.
+    /// For an activity that has moved from the feeds to the counter: the updates that give its entry the
+    /// dispute and the end that it has in the feeds.
     fn follow(&self, named: &FeedActivityRef, queued_at: i64) -> Result<Vec<Update>, LedgerError> {
         let Some(state) = self.evidence.feed_activity(named)? else {
             return Ok(Vec::new());
         };
+
         let dispute = state
             .dispute
             .map(|(dispute, opener, ground)| match dispute.answer {
@@ -192,6 +214,7 @@ impl OutboxReader<'_> {
         let close = state
             .end
             .map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
+
         let mut updates = Vec::new();
         for id in self.key.moved_draft(self.evidence.member, &state).ids {
             let actions = dispute.iter().chain(&close).cloned();
@@ -203,11 +226,13 @@ impl OutboxReader<'_> {
         Ok(updates)
     }
 
+    /// The loan's current state. Its draft has only ids, unless a report has asked to share the loan.
     fn loan(&self, row: &LoanRow, item: &QueuedLoan) -> Loan {
         let member = self.evidence.member;
         let counted = row.counted();
         let state = state_of(&counted);
         let shared = self.key.loan_draft(member, row, &counted);
+
         let ids = |tags: Vec<SubjectTag>| {
             self.key.ids(
                 member,
@@ -216,14 +241,17 @@ impl OutboxReader<'_> {
                 tags.into_iter(),
             )
         };
+
         let mut current: Vec<_> = tags(&counted.borrower).collect();
         let mut former: Vec<_> = stored(&item.former).collect();
         if current.is_empty() {
             current.extend(stored(&item.tags));
         } else {
-            // A later report has named another borrower since an undo left the loan without one.
+            // The item's tags are from before an undo that left the loan without a borrower. A later report
+            // has named one since, so those that differ are former tags.
             former.extend(stored(&item.tags).filter(|tag| !current.contains(tag)));
         }
+
         Loan {
             draft: Some(shared.unwrap_or_else(|| Draft {
                 ids: ids(current),
@@ -241,8 +269,10 @@ impl OutboxReader<'_> {
     }
 }
 
-/// An item's own update. A recording whose import was undone while it waited creates no entry. It still
-/// takes over that of a lost import, which the deferred undo then removes.
+/// The update that an item holds, or `None` if there is nothing to send.
+///
+/// A recording whose import was undone while it waited must create no entry. But if an import that this node
+/// has lost created one, the recording takes that entry over, so that the deferred undo removes it.
 pub(super) fn update_to_send(
     queued: &QueuedUpdate,
     queued_at: i64,
@@ -261,13 +291,15 @@ pub(super) fn update_to_send(
         draft.update_only = true;
         draft.sender = sender_of(&undone);
     }
+
     Ok(Some(Update {
         queued_at,
         ..update
     }))
 }
 
-/// Also validates the update, because the counter would refuse a whole batch for it.
+/// Decodes an item's update. It also validates it, because the counter would refuse a whole batch for one
+/// invalid update.
 pub(crate) fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
     let corrupt = |what| LedgerError::Corrupt {
         column: Column::Meta.name(),

@@ -54,6 +54,7 @@ impl Planner<'_> {
         let loan = self
             .running_loan(case)
             .or_else(|| self.unshared_loan(case, &found));
+
         let mut operations = Vec::new();
         for deferred in case
             .ids
@@ -63,6 +64,7 @@ impl Planner<'_> {
             operations.extend_from_slice(&deferred.released);
         }
         operations.extend(loan.map(put_loan));
+
         if operations.is_empty() {
             found
         } else {
@@ -86,6 +88,7 @@ impl Planner<'_> {
                 });
             }
         }
+
         for id in case
             .ids
             .iter()
@@ -94,6 +97,7 @@ impl Planner<'_> {
             let Some(deferred) = self.replay.deferred.get(id) else {
                 continue;
             };
+
             let recording = deferred
                 .requested
                 .iter()
@@ -156,6 +160,7 @@ impl Planner<'_> {
         if self.key.loan_draft(self.member, row, &loan).is_some() {
             return None;
         }
+
         let ids = found
             .iter()
             .filter(|it| it.is_reported)

@@ -46,9 +46,11 @@ impl ReplayState {
         if !is_replaying(ledger)? {
             return Ok(replay);
         }
+
         replay.lost = loss_awaiting_replay(ledger)?.map(lost_period);
         let imports = ImportRow::list(ledger, u64::MAX, usize::MAX)?;
         replay.imports = imports.iter().map(sender_of).collect();
+
         let is_old = |it: &ImportRow| replay.lost.is_some_and(|lost| it.started_at < lost.until);
         let old = imports.iter().filter(|it| is_old(it) && it.can_undo());
         let old: BTreeSet<_> = old.map(|it| &it.file.items_digest).collect();
@@ -66,6 +68,7 @@ impl ReplayState {
                     .add(item, &imports, ledger)?;
             }
         }
+
         for CaseIds { number, .. } in cases {
             if let Some(loan) = row::<LoanRow>(ledger, &loan_key(number))?
                 && loan.counted.is_some()
@@ -110,6 +113,7 @@ impl DeferredWrites {
         let Ok(requested) = decode_update(queued) else {
             return Ok(());
         };
+
         if let Some(QueuedWrite::Update(released)) = item.released(imports, ledger)? {
             self.released
                 .extend(update_to_send(&released, 0, ledger)?.map(put));

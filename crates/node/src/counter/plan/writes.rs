@@ -1,4 +1,8 @@
 //! Decides what a recording, a close or another change of an entry queues, and whether it must be deferred.
+//!
+//! Writes are deferred only during a *replay*: this node has lost commits, and its backend resends the
+//! calls of that period. The counter has already seen their outcome, so a resent write could undo a
+//! later one. A deferred write waits until the operator acknowledges the loss.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +18,7 @@ use super::{CaseIds, Planner, put};
 use crate::counter::updates::{closes_as_mistake, update};
 
 impl Planner<'_> {
-    /// Records an activity. `earlier` has the ids of the request's earlier items.
+    /// Plans the recording of an application or loan. `earlier` has the ids of the request's earlier items.
     pub(crate) fn record(
         &self,
         activity: &Activity,
@@ -27,6 +31,7 @@ impl Planner<'_> {
         draft.lost_senders = known
             .map(|it| self.replay.lost_senders(it))
             .unwrap_or_default();
+
         let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
         let is_news =
             known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&draft.sender));
@@ -38,13 +43,14 @@ impl Planner<'_> {
             update: is_news.then(|| encoded(Vec::new(), Action::Record(draft.clone()))),
             ..CounterWriteItem::default()
         };
+
         if let Some(number) = &activity.case_ref {
             self.defer_record(number, draft, known, &mut item);
         }
         item
     }
 
-    /// Closes the entries `found` at the counter, and those of the case that are not yet there.
+    /// Closes the entries `found` at the counter, and those that the case's deferred writes may add.
     pub(crate) fn close(
         &self,
         case: &CaseIds,
@@ -82,6 +88,7 @@ impl Planner<'_> {
     pub(crate) fn change(&self, entry: &Entry, action: Action, detail: &str) -> CounterWriteItem {
         let is_error = matches!(action, Action::Close(cause) if closes_as_mistake(cause));
         let deletes = is_error || matches!(action, Action::Erase(_));
+
         let update = update(entry.id.clone(), action);
         let mut item = CounterWriteItem {
             id: entry.id.clone(),
@@ -95,6 +102,7 @@ impl Planner<'_> {
                     .is_empty(),
             ..CounterWriteItem::default()
         };
+
         if let Some(unsealed) = self.key.open(self.member, entry) {
             item.subject = unsealed.subject.0.to_vec();
             match entry.kind() {
@@ -108,7 +116,8 @@ impl Planner<'_> {
         item
     }
 
-    /// Defers a recording if a lost call has ended its entry, or a resent one may end it.
+    /// Adapts a recording to a replay. It is deferred if a lost call has ended its entry, or if a
+    /// resent one may end it. `known` is the entry that already stands for it at the counter.
     fn defer_record(
         &self,
         number: &str,
@@ -117,56 +126,79 @@ impl Planner<'_> {
         item: &mut CounterWriteItem,
     ) {
         let replay = &self.replay;
-        let is_loan = draft.kind() == v1::ActivityKind::Granted;
-        let is_reported = is_loan && replay.loans.contains_key(number);
-        let is_lost = |at| replay.lost.is_some_and(|it| it.contains(at));
-        let has_ended = draft.ids.iter().any(|id| self.deleted.contains_key(id))
-            || draft
-                .ids
-                .iter()
-                .filter_map(|id| self.entries.get(id)?.closed_at)
-                .any(is_lost);
-        let updates = replay.deferred.get(&item.id).map(|it| &it.requested);
-        // Whether the entry exists at this point of the replay.
-        if updates.is_some() || !draft.lost_senders.is_empty() {
-            let expected = self.after_deferred(&CaseIds {
-                number: number.to_owned(),
-                ids: draft.ids.clone(),
-            });
-            item.is_repeat = expected
-                .iter()
-                .filter(|it| it.stands_for(draft.id_type()))
-                .any(|entry| {
-                    (is_reported && entry.is_reported)
-                        || entry
-                            .senders
-                            .iter()
-                            .any(|it| !draft.lost_senders.contains(it))
-                });
+        let deferred = replay.deferred.get(&item.id).map(|it| &it.requested);
+        let has_ended = self.has_ended_in_lost_period(&draft.ids);
+
+        if deferred.is_some() || !draft.lost_senders.is_empty() {
+            item.is_repeat = self.exists_in_replay(number, &draft);
         } else {
             item.is_repeat |= has_ended && replay.repeats.contains(&draft.sender);
         }
+
+        let is_loan_or_import = draft.kind() == v1::ActivityKind::Granted || draft.sender != 0;
         let is_ambiguous =
-            (is_loan || draft.sender != 0) && known.map_or(has_ended, |it| replay.is_undecided(it));
-        if is_ambiguous || is_reported || updates.is_some() {
-            let open = known.filter(|it| it.closed_at.is_none());
-            item.cancels_deferred = open.zip(updates).is_some_and(|(entry, updates)| {
-                // Replacing the entry once more would end its dispute.
-                let deletion = Action::Close(v1::WithdrawCause::Error.into());
-                let keeps_dispute = entry.dispute.is_some() && updates.last() == Some(&deletion);
-                // These closes were meant for the entry that the report has deleted.
-                let are_void = replay
-                    .loans
-                    .get(number)
-                    .is_some_and(|it| it.identifiers.is_empty())
-                    && updates.iter().all(|it| matches!(it, Action::Close(_)));
-                keeps_dispute || are_void
-            });
-            // This recording takes over the entry in place of those whose imports were undone.
-            item.cancels_deferred |= updates.is_some_and(Vec::is_empty);
+            is_loan_or_import && known.map_or(has_ended, |it| replay.is_undecided(it));
+        if is_ambiguous || self.is_reported_loan(number, &draft) || deferred.is_some() {
+            item.cancels_deferred =
+                deferred.is_some_and(|it| self.cancels_deferred(number, known, it));
             item.is_deferred = true;
             item.update = Some(encoded(Vec::new(), Action::Record(draft)));
         }
+    }
+
+    /// Whether an entry with one of these ids was deleted, moved or closed in the lost period.
+    fn has_ended_in_lost_period(&self, ids: &[Vec<u8>]) -> bool {
+        let is_lost = |at| self.replay.lost.is_some_and(|it| it.contains(at));
+        let mut closes = ids.iter().filter_map(|id| self.entries.get(id)?.closed_at);
+        ids.iter().any(|id| self.deleted.contains_key(id)) || closes.any(is_lost)
+    }
+
+    /// Whether the draft's entry exists at this point of the replay. One that only lost imports have
+    /// recorded does not exist yet.
+    fn exists_in_replay(&self, number: &str, draft: &Draft) -> bool {
+        let is_reported = self.is_reported_loan(number, draft);
+        let expected = self.after_deferred(&CaseIds {
+            number: number.to_owned(),
+            ids: draft.ids.clone(),
+        });
+
+        expected
+            .iter()
+            .filter(|it| it.stands_for(draft.id_type()))
+            .any(|entry| {
+                let has_known_sender = entry
+                    .senders
+                    .iter()
+                    .any(|it| !draft.lost_senders.contains(it));
+                (is_reported && entry.is_reported) || has_known_sender
+            })
+    }
+
+    /// Whether the draft is of a loan whose reports go to the counter. Always false outside a replay.
+    fn is_reported_loan(&self, number: &str, draft: &Draft) -> bool {
+        draft.kind() == v1::ActivityKind::Granted && self.replay.loans.contains_key(number)
+    }
+
+    /// Whether a new recording cancels the writes that are already deferred for its entry.
+    fn cancels_deferred(&self, number: &str, known: Option<&Entry>, deferred: &[Action]) -> bool {
+        // Only recordings of undone imports are waiting, and this one takes over the entry from them.
+        if deferred.is_empty() {
+            return true;
+        }
+        let Some(open) = known.filter(|it| it.closed_at.is_none()) else {
+            return false;
+        };
+
+        // Deleting the entry and recording it again would end its dispute.
+        let deletion = Action::Close(v1::WithdrawCause::Error.into());
+        let keeps_dispute = open.dispute.is_some() && deferred.last() == Some(&deletion);
+
+        // These closes were meant for an earlier entry, which a report has since deleted.
+        let loan = self.replay.loans.get(number);
+        let are_void = loan.is_some_and(|it| it.identifiers.is_empty())
+            && deferred.iter().all(|it| matches!(it, Action::Close(_)));
+
+        keeps_dispute || are_void
     }
 }
 

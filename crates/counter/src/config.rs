@@ -116,6 +116,7 @@ impl Config {
         let key_check = self.key_check.or(charters.counter().map(|it| it.key_check)).context(
             "key_check: required, because the charter file names no counter. Use a newer `interlock charter export`, or set what `interlock counter key` printed",
         )?;
+
         let signer = SigningKey::from_seed(*seed);
         let mut feeds = charters
             .newest()
@@ -126,6 +127,7 @@ impl Config {
             feeds.all(|it| it.key != signer.public()) && CounterKey::new(seed).check() != key_check,
             "signing_key: expected a key of the counter's own: its operator must have neither a feed key nor the lenders' counter key"
         );
+
         let database = DatabaseConfig {
             prefix: "",
             url: self.database.clone(),

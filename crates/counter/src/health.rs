@@ -58,6 +58,7 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
     };
     let snapshot = store.read(&query).await?;
     rows.load(query, snapshot)?;
+
     // A primary that has lost its synchronous standby still answers reads.
     store
         .commit(Commit {
@@ -65,6 +66,7 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
             ..Commit::default()
         })
         .await?;
+
     let charters = &rows.consortium.charters;
     let members = charters.member_ids().iter();
     Ok(Health {

@@ -145,11 +145,13 @@ impl Endpoint for Monitor {
             restored,
             rejected,
         } = meters;
+
         // Prometheus misses the first increase of a series that did not start at zero.
         for member in health.iter().flat_map(|it| it.used.keys()) {
             meters.count_restored(*member, 0);
             meters.count_rejected(*member, 0);
         }
+
         to.registry.register(
             "counter_losses",
             "Detected losses of commits",
@@ -165,6 +167,7 @@ impl Endpoint for Monitor {
             "Unproven copies",
             rejected.clone(),
         );
+
         to.registry
             .register("counter_calls", "Finished calls", calls.clone());
         to.registry.register(
@@ -177,6 +180,7 @@ impl Endpoint for Monitor {
             "Refused connections",
             refused_connections.clone(),
         );
+
         to.gauge(
             "counter_database_up",
             "1 while the database accepts commits",
@@ -193,6 +197,7 @@ impl Endpoint for Monitor {
                 "The database's schema",
                 health.schema.into(),
             );
+
             let help = "1 while answers are incomplete after a loss";
             to.gauge(
                 "counter_recovering",
@@ -210,6 +215,7 @@ impl Endpoint for Monitor {
                 help,
                 (health.awaited.len() + gaps) as u64,
             );
+
             let limits = &self.shared.options.limits;
             let budgets = health
                 .used

@@ -60,6 +60,7 @@ impl Options {
                 .create_tables(&self.charter, now, Some(&recovery))
                 .await?);
         }
+
         read_charters(&self.stored().await?.file).map_err(unusable)?;
         self.store.add_history().await?;
         loop {
@@ -170,6 +171,7 @@ impl Options {
         let Some(schema @ 1..=HISTORY_SCHEMA) = identity.first().copied() else {
             return Err(unusable("its schema needs a newer version of Interlock"));
         };
+
         let (first, _) = file::read("the charter", &self.charter).map_err(unusable)?;
         for (part, expected, why) in [
             (1..33, first.id().0, "it belongs to another consortium"),
@@ -183,6 +185,7 @@ impl Options {
                 return Err(unusable(why));
             }
         }
+
         let charters = read_unverified(&file, cached).map_err(unusable)?;
         let recovery = Recovery::decode(&recovery.unwrap_or_default()[..]).map_err(unusable)?;
         Ok(Consortium {

@@ -165,13 +165,12 @@ impl Options {
         let snapshot = self.store.read(&query).await?;
         rows.load(query, snapshot).map_err(StoreError::from)?;
 
-        let (entries, defaults, disputes, questions) = Default::default();
         let mut report = Report {
             at: time(rows.now),
-            entries,
-            defaults,
-            disputes,
-            questions,
+            entries: Vec::new(),
+            defaults: BTreeSet::new(),
+            disputes: Vec::new(),
+            questions: Vec::new(),
         };
         // A call is logged once for each pseudonym, and the calls of a batch have the same time.
         let mut calls = BTreeMap::<Question, usize>::new();
@@ -179,6 +178,7 @@ impl Options {
             let mut row = rows.row(&subject.0).cloned().unwrap_or_default();
             retention::apply(&mut row, rows.now, |_| ());
             let is_document = borrower.documents.contains(subject);
+
             // The log outlives a phone's entries and links.
             let logged = self.store.questions(&subject.0).await?;
             let was_shared =
@@ -188,6 +188,7 @@ impl Options {
             {
                 return Err(ReportError::NotADocument(*subject));
             }
+
             report.add(&row, &own, &rows);
             let mut counts = BTreeMap::<Question, usize>::new();
             for it in logged {
@@ -207,6 +208,7 @@ impl Options {
                     .or_insert(count);
             }
         }
+
         report.questions = calls
             .into_iter()
             .flat_map(|(it, count)| vec![it; count])
@@ -219,29 +221,35 @@ impl Options {
 
 impl Report {
     fn add(&mut self, row: &SubjectRow, own: &BTreeSet<Digest>, rows: &Transaction) {
-        for it in &row.entries {
-            let mut entry = entry(it, rows);
+        for stored in &row.entries {
+            let mut entry = entry(stored, rows);
+
             // A link ends with the last of its applications.
             let uses = row
                 .entries
                 .iter()
-                .filter(|other| it.applications.contains(&other.id));
+                .filter(|other| stored.applications.contains(&other.id));
             let ended = uses
-                .map(|it| {
-                    it.closed_at
-                        .filter(|_| it.is_retracted())
-                        .or(it.disproved_at())
+                .map(|application| {
+                    let retracted_at = if application.is_retracted() {
+                        application.closed_at
+                    } else {
+                        None
+                    };
+                    retracted_at
+                        .or(application.disproved_at())
                         .unwrap_or(i64::MAX)
                 })
                 .max();
             entry.disproved_at = entry
                 .disproved_at
                 .or(ended.filter(|at| *at <= rows.now).map(time));
+
             // Any user of a phone, card or device can dispute all links to it.
             let is_own = |dispute: &EntryDispute| {
-                !it.is_link() || own.iter().any(|own| dispute.subject == own.0)
+                !stored.is_link() || own.iter().any(|own| dispute.subject == own.0)
             };
-            for it in it.dispute_results().filter(is_own) {
+            for it in stored.dispute_results().filter(is_own) {
                 self.disputes.push(Dispute {
                     entry: Some(entry.id.clone()),
                     ..dispute(&it, rows)
@@ -249,6 +257,7 @@ impl Report {
             }
             self.entries.push(entry);
         }
+
         self.disputes.extend(row.disputes.iter().filter_map(|it| {
             Some(Dispute {
                 id_type: it.shared().try_into().ok(),

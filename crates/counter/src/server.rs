@@ -354,11 +354,13 @@ impl Service {
                 "this node's counter.key is not the consortium's",
             ));
         }
+
         let mut operation = operation
             .ok_or_else(|| Status::unimplemented("the counter does not know this operation"))?;
         let member = feed.member.as_str();
         let limits = &options.limits;
         validate::operation(&operation, member)?;
+
         // Nodes judge an instance by this call, which only reads.
         let is_poll = matches!(
             operation,
@@ -373,6 +375,7 @@ impl Service {
                 "the counter cannot use its database",
             ));
         }
+
         self.proofs.backdate_unproven_marks(member, &mut operation);
         let rejected = if limits.accept_unproven {
             0
@@ -385,6 +388,7 @@ impl Service {
                 .count_rejected(feed.member, rejected.into());
             tracing::warn!(member, rejected, "skipped copies with a wrong proof");
         }
+
         let call = Call::new(
             feed,
             limits,
@@ -395,6 +399,7 @@ impl Service {
         let is_check = call.operation.is_check();
         let mut response =
             Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
+
         if keeps_copies {
             self.proofs.prove(member, &mut response);
             Ok(CallResponse {

@@ -40,6 +40,7 @@ impl Worker {
     /// Returns how many rows were due.
     async fn sweep(&self) -> Result<usize, StoreError> {
         self.verify_own_marks().await?;
+
         let want = |rows: &Transaction, query: &mut Query| {
             query.due = if rows.subjects().is_empty() {
                 MAX_SWEPT
@@ -59,6 +60,7 @@ impl Worker {
         let Some(((count, now, consortium), _)) = self.attempt(want, expire).await? else {
             return Ok(0);
         };
+
         self.store
             .trim_log(now - self.shared.options.limits.log_retention.micros())
             .await?;
@@ -84,6 +86,7 @@ impl Worker {
         for (member, mark) in unverified {
             by_member.entry(member).or_default().push(mark);
         }
+
         let mut queries = BTreeMap::new();
         for (member, marks) in by_member {
             let numbers = marks.iter().map(|it| it.number).collect();
@@ -96,6 +99,7 @@ impl Worker {
                 marks,
             );
         }
+
         let window = self.shared.options.limits.recovery_window;
         let want = |rows: &Transaction, query: &mut Query| {
             if rows.consortium.keeps_history() {
@@ -110,6 +114,7 @@ impl Worker {
             }
         };
         while self.attempt(want, verify).await?.is_none() {}
+
         // The last one stays, to show a restore while the instance is idle.
         self.shared
             .unverified_marks()

@@ -1,4 +1,8 @@
 //! Runs queued calls in batches, each with one commit.
+//!
+//! A worker reads the rows that all calls of a batch need, runs the calls in memory, and commits unless one
+//! of those rows has changed meanwhile. After such a conflict it runs the whole batch again. No call is
+//! answered before the commit, so every answer to a check has been charged and logged.
 
 use std::sync::Arc;
 
@@ -30,27 +34,25 @@ impl Worker {
         }
     }
 
-    /// Whatever has queued up during one commit goes into the next, up to `most` calls.
+    /// Answers calls until the queue closes. Whatever has queued up during one commit goes into the next, up
+    /// to `most` calls.
     pub(crate) async fn serve(self, mut queue: mpsc::Receiver<Queued>, most: usize) {
         let mut batch = Vec::new();
         while queue.recv_many(&mut batch, most).await > 0 {
             let (answers, marks) = loop {
-                // A node that has given up may since have sent a later state of the same loan.
+                // Drop the calls whose node has stopped waiting. It may since have sent a later state of the
+                // same loan, which the old call would overwrite.
                 batch.retain(|(_, answer)| !answer.is_closed());
+
                 let want = |rows: &Transaction, query: &mut Query| {
                     for (call, _) in &batch {
                         call.want(rows, query);
                     }
                 };
-                match self
-                    .attempt(want, |rows| {
-                        batch
-                            .iter()
-                            .map(|(call, _)| call.run(rows))
-                            .collect::<Vec<_>>()
-                    })
-                    .await
-                {
+                let run = |rows: &mut Transaction| -> Vec<_> {
+                    batch.iter().map(|(call, _)| call.run(rows)).collect()
+                };
+                match self.attempt(want, run).await {
                     Ok(Some(committed)) => break committed,
                     Ok(None) => {}
                     Err(error) => {
@@ -61,6 +63,7 @@ impl Worker {
                     }
                 }
             };
+
             for ((call, caller), answer) in batch.drain(..).zip(answers) {
                 let mark = marks.get(call.feed.member.as_str());
                 let _ = caller.send(answer.map(|it| with_mark(it, mark)));
@@ -68,8 +71,8 @@ impl Worker {
         }
     }
 
-    /// Reads until nothing more is wanted, runs, and commits. Returns `None` after a conflict, or if
-    /// the settings have changed.
+    /// Reads rows until `want` names no new ones, then runs and commits. Returns `None` if the caller must try
+    /// again: after a conflict, or if the settings have changed.
     pub(crate) async fn attempt<T>(
         &self,
         want: impl Fn(&Transaction, &mut Query),
@@ -82,6 +85,7 @@ impl Worker {
         } = &*self.shared;
         let mut rows = Transaction::new(consortium.borrow().clone());
         rows.stamps = self.store.stamps().clone();
+
         for round in 0.. {
             let now = options.clock.stepped().map(|_| options.clock.now());
             let mut query = Query {
@@ -91,13 +95,13 @@ impl Worker {
             };
             want(&rows, &mut query);
             rows.skip_loaded(&mut query);
-            if round > 0
-                && query.subjects.is_empty()
-                && query.ranges.is_empty()
-                && query.histories.is_empty()
-            {
+            let has_all_rows =
+                query.subjects.is_empty() && query.ranges.is_empty() && query.histories.is_empty();
+            // The first round always reads, to get the time and any new settings.
+            if round > 0 && has_all_rows {
                 break;
             }
+
             let mut snapshot = self.store.read(&query).await?;
             if let Some(settings) = snapshot.settings.take() {
                 let changed = options.verify(settings, Some(&rows.consortium.charters))?;
@@ -106,27 +110,32 @@ impl Worker {
             }
             rows.load(query, snapshot)?;
         }
+
         if !rows.consortium.keeps_history() && options.wants_history(&rows.consortium.charters) {
             self.store.add_history().await?;
             tracing::info!("the database now has schema 2");
             return Ok(None);
         }
+
         let result = run(&mut rows);
         Ok(self.commit(rows).await?.map(|marks| (result, marks)))
     }
 
+    /// Returns each member's mark, its receipt for the commit, or `None` after a conflict.
     async fn commit(&self, mut rows: Transaction) -> Result<Option<Marks>, StoreError> {
         let before = &rows.consortium.recovery;
         let after = &rows.recovery;
         let is_loss = after.detected_at != before.detected_at;
         let has_recovered = after.awaited.is_empty() && !before.awaited.is_empty();
         let restored = std::mem::take(&mut rows.restored);
+
         let Some(commit) = rows.finish(random_token) else {
             return Ok(Some(Marks::new()));
         };
         let Some(marks) = self.store.commit(commit).await? else {
             return Ok(None);
         };
+
         if is_loss {
             self.shared.note_loss();
         } else if has_recovered {
@@ -135,7 +144,8 @@ impl Worker {
         for (member, count) in restored {
             self.shared.meters.count_restored(member, count);
         }
-        // One member's mark stands for the whole commit.
+
+        // The sweeper looks for these marks later, to detect lost commits. One mark per commit is enough.
         let mut unverified = self.shared.unverified_marks();
         if unverified.len() < MAX_MARKS {
             unverified.extend(

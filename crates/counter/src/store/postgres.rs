@@ -173,6 +173,7 @@ impl Postgres {
         let [identity, charters, key, recovery] =
             [&identity[..], charters.as_bytes(), RECOVERY_KEY, recovery]
                 .map(|it| format!("decode('{}', 'hex')", hex(it)));
+
         let script = format!(
             "{CREATE}
             WITH created AS (
@@ -221,6 +222,7 @@ impl Postgres {
             &RECOVERY_KEY,
             &bigint(*due),
         ];
+
         let (statement, count) = match (ranges.len(), due) {
             (0, 0) => (read_subjects!(), 2),
             (_, 0) => (read_ranges!(), 5),
@@ -234,6 +236,7 @@ impl Postgres {
                 return Err(StoreError::NotInitialised);
             }
         }
+
         let mut snapshot = Snapshot {
             ranges: vec![Vec::new(); ranges.len()],
             ..Snapshot::default()
@@ -266,6 +269,7 @@ impl Postgres {
                 _ => snapshot.ranges[usize::try_from(first).unwrap_or_default()].push((key, value)),
             }
         }
+
         if let Some(settings) = &mut snapshot.settings {
             settings.recovery = recovery;
         } else {
@@ -287,11 +291,13 @@ impl Postgres {
                 &[&query.member, &numbers, &after, &most_rows, &most_bytes],
             )
             .await?;
+
         let mut history = History::default();
         for row in rows {
             let [first, second] = [row.get(1), row.get(2)].map(i64::cast_unsigned);
             if row.get::<_, &str>(0) == "bounds" {
-                (history.oldest, history.newest) = (first, second);
+                history.oldest = first;
+                history.newest = second;
             } else {
                 history.marks.insert(first, mark(first, second, row.get(3)));
                 history
@@ -320,6 +326,7 @@ impl Postgres {
             at,
             by_member,
         } = changes.as_ref().unwrap_or(&none);
+
         let parameters: Parameters<'_> = &[
             day,
             revision,
@@ -344,6 +351,7 @@ impl Postgres {
             &column(by_member, |(_, changes)| changes),
             &commit.changes_settings(),
         ];
+
         let (statement, count) = if changes.is_some() {
             (COMMIT_WITH_HISTORY, parameters.len())
         } else {

@@ -1,4 +1,5 @@
-//! The service for loan reports. The writer decides; this converts requests and outcomes.
+//! The `Loans` service. It validates loan reports, hands them to the writer, and converts the outcomes.
+//! Which flags a report raises or ends is decided in the engine, not here.
 
 mod outcome;
 mod parts;
@@ -11,7 +12,9 @@ use std::pin::pin;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
 use interlock_engine::local::Actor;
-use interlock_engine::replica::{LoanBatch, LoansReported, StoredLoan, Write, WriteMode};
+use interlock_engine::replica::{
+    EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
+};
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
@@ -20,8 +23,8 @@ use tonic::{Request as Call, Response, Status};
 pub(super) use self::outcome::describe;
 pub(super) use self::parts::LoanParts;
 use super::activities::{ask_if_running, counted_loans};
-use super::borrower::{Names, wipe_borrowers};
-use super::common::diagnostics::InvalidItem;
+use super::borrower::{Names, Resolver, wipe_borrowers};
+use super::common::diagnostics::{Gap, InvalidItem};
 use super::common::person::{self, Origin};
 use super::common::responses;
 use super::write::WritePreview;
@@ -32,13 +35,33 @@ use crate::system::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;
-/// The request's list of past states.
+/// The name of the request's list of past states, which add history but leave the current state alone.
 const BACKFILL: &str = "backfill";
 
+/// Whether a request's reports are stored or only previewed.
 #[derive(Clone, Copy)]
 enum Action<'a> {
     Report(&'a Origin),
     Preview,
+}
+
+/// What validation has found that belongs in the response. Indexes are positions in the request.
+#[derive(Default)]
+struct ValidationNotes {
+    /// For each valid report, why some of its borrower's tags are unknown.
+    gaps: Vec<Option<Gap>>,
+    /// The invalid reports, which do not reach the writer.
+    invalid: Vec<(usize, InvalidItem)>,
+    /// The repayments that are accepted without their invalid fields, each with the original error.
+    ignored_fields: Vec<(usize, Status)>,
+}
+
+/// The writer's answer to a committed or previewed batch.
+struct BatchResult {
+    reported: LoansReported,
+    effect: Option<EffectSummary>,
+    /// Set only for the preview of a single report.
+    needs_approval: Option<bool>,
 }
 
 /// The `Loans` service.
@@ -85,6 +108,7 @@ impl Loans for LoansService {
     async fn get_loans(&self, call: Call<v1::GetLoansRequest>) -> Reply<v1::GetLoansResponse> {
         let numbers = call.into_inner().loans;
         check_count("loans", numbers.len())?;
+
         let this = self.clone();
         let loans = read_store(move || {
             numbers
@@ -93,12 +117,14 @@ impl Loans for LoansService {
                 .collect()
         });
         let mut loans: Vec<_> = loans.await?;
+
         ask_if_running(self, &mut loans).await?;
         Ok(Response::new(v1::GetLoansResponse { loans }))
     }
 }
 
 impl LoansService {
+    /// Handles both `ReportLoans` and `PreviewLoans`. An invalid report does not fail the others.
     async fn submit_loans(
         &self,
         mut request: v1::ReportLoansRequest,
@@ -107,44 +133,31 @@ impl LoansService {
         let measures_hidden = !Caller::require()?.may_look_up();
         let list = self.check_request(&mut request)?;
         let is_backfill = list == BACKFILL;
+
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
-        let mut reports = Vec::new();
-        let mut gaps = Vec::new();
-        let mut invalid = Vec::new();
-        let mut ignored = Vec::new();
-        for (index, item) in request.loans.iter_mut().enumerate() {
-            let borrower = repayment::RawBorrower::of_repayment(item);
-            let mut read = self.read_report(&resolver, (list, index), item);
-            if let Err(status) = &read
-                && !is_backfill
-                && let Some(valid) =
-                    Box::pin(self.read_repayment(&resolver, item, borrower, status)).await?
-            {
-                ignored.push((index, status.clone()));
-                read = Ok(valid);
-            }
-            match read {
-                Ok((report, gap)) => {
-                    reports.push(report);
-                    gaps.push(gap);
-                }
-                Err(status) => invalid.push((index, InvalidItem(status))),
-            }
-        }
+        let (reports, notes) = self
+            .read_reports(&resolver, list, &mut request.loans)
+            .await?;
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
+
+        // The engine must know of earlier erasures, or a report would share an erased loan again.
         let loans = counted_loans(self, &reports);
         self.write.bar_erased_loans(loans.clone()).await?;
-        let counter = self.counter().ok().flatten().filter(|_| !is_backfill);
-        let ending = match counter {
-            Some(counter) => Some(
-                Box::pin(counter.ending_reports(&self.counter_context, &loans, &reports)).await?,
-            ),
-            None => None,
+
+        // Before the reports are stored, note which of them end a loan that is running at the counter.
+        let counter_and_ending = match self.counter() {
+            Ok(Some(counter)) if !is_backfill => {
+                let context = &self.counter_context;
+                let ending = Box::pin(counter.ending_reports(context, &loans, &reports)).await?;
+                Some((counter, ending))
+            }
+            _ => None,
         };
+
         let author = match action {
             Action::Report(origin) => origin.account(),
             Action::Preview => Actor::node(),
@@ -154,70 +167,137 @@ impl LoansService {
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             ..LoanBatch::new(reports, random_seed()?, author)
         };
-        let is_single = batch.reports.len() == 1;
-        let write = Write::Loans(batch);
-        let mut needs_approval = None;
-        let (
-            LoansReported {
-                mut outcomes,
-                sequence,
-            },
-            mut effect,
-        ) = match action {
-            Action::Report(origin) => self.write.commit(&origin.without(&invalid), write).await?,
-            Action::Preview => {
-                let mode = if request.ignore_quota {
-                    WriteMode::PreviewWithoutQuota
-                } else {
-                    WriteMode::Preview
-                };
-                let WritePreview {
-                    result,
-                    effect,
-                    state,
-                } = self.write.preview(write, mode).await?;
-                needs_approval = is_single.then_some(state.needs_approval);
-                (self.outcome(result)?, Some(effect))
+        let mut result = match action {
+            Action::Report(origin) => {
+                self.commit_batch(&origin.without(&notes.invalid), batch)
+                    .await?
             }
+            Action::Preview => self.preview_batch(batch, preview_mode(&request)).await?,
         };
-        if let Some((counter, ending)) = counter.zip(ending) {
-            ending.add_withdrawals(&mut outcomes);
-            Box::pin(self.drop_false_warnings(counter, &loans, &mut outcomes, &mut effect)).await;
-            Box::pin(counter.warn_of_refusals(&self.counter_context, loans, &mut outcomes)).await;
+
+        // The engine does not see the entries at the counter, so correct its outcomes with them.
+        if let Some((counter, ending)) = counter_and_ending {
+            let outcomes = &mut result.reported.outcomes;
+            ending.add_withdrawals(outcomes);
+            Box::pin(self.drop_false_warnings(counter, &loans, outcomes, &mut result.effect)).await;
+            Box::pin(counter.warn_of_refusals(&self.counter_context, loans, outcomes)).await;
         }
+
+        Ok(self.loans_response(result, notes, measures_hidden).await)
+    }
+
+    /// Validates each item of the request's `list`, and returns the valid reports in their order.
+    async fn read_reports(
+        &self,
+        resolver: &Resolver,
+        list: &str,
+        items: &mut [v1::LoanReport],
+    ) -> Result<(Vec<LoanReport>, ValidationNotes), Status> {
+        let mut reports = Vec::new();
+        let mut notes = ValidationNotes::default();
+        for (index, item) in items.iter_mut().enumerate() {
+            let borrower = repayment::RawBorrower::of_repayment(item);
+            let mut read = self.read_report(resolver, (list, index), item);
+
+            // An invalid field that a repayment does not need must not keep the borrower flagged.
+            if let Err(status) = &read
+                && list != BACKFILL
+                && let Some(valid) =
+                    Box::pin(self.read_repayment(resolver, item, borrower, status)).await?
+            {
+                notes.ignored_fields.push((index, status.clone()));
+                read = Ok(valid);
+            }
+
+            match read {
+                Ok((report, gap)) => {
+                    reports.push(report);
+                    notes.gaps.push(gap);
+                }
+                Err(status) => notes.invalid.push((index, InvalidItem(status))),
+            }
+        }
+        Ok((reports, notes))
+    }
+
+    /// Has the writer store the reports, and sign the statements that follow from them.
+    async fn commit_batch(&self, origin: &Origin, batch: LoanBatch) -> Result<BatchResult, Status> {
+        let (reported, effect) = self.write.commit(origin, Write::Loans(batch)).await?;
+        Ok(BatchResult {
+            reported,
+            effect,
+            needs_approval: None,
+        })
+    }
+
+    /// Has the writer try the reports without committing anything.
+    async fn preview_batch(
+        &self,
+        batch: LoanBatch,
+        mode: WriteMode,
+    ) -> Result<BatchResult, Status> {
+        let is_single = batch.reports.len() == 1;
+        let WritePreview {
+            result,
+            effect,
+            state,
+        } = self.write.preview(Write::Loans(batch), mode).await?;
+        Ok(BatchResult {
+            reported: self.outcome(result)?,
+            effect: Some(effect),
+            needs_approval: is_single.then_some(state.needs_approval),
+        })
+    }
+
+    /// Builds the response, with one outcome for each item of the request, valid or not.
+    async fn loans_response(
+        &self,
+        result: BatchResult,
+        notes: ValidationNotes,
+        measures_hidden: bool,
+    ) -> v1::ReportLoansResponse {
+        let LoansReported { outcomes, sequence } = result.reported;
         let groups = self.charters.now().newest().release_k;
-        let outcomes = outcomes.into_iter().zip(gaps);
         let mut outcomes: Vec<_> = outcomes
+            .into_iter()
+            .zip(notes.gaps)
             .map(|(it, gap)| outcome::of(it, gap.as_ref(), groups))
             .collect();
-        for (index, item) in invalid {
+        for (index, item) in notes.invalid {
             outcomes.insert(index, outcome::invalid(&item));
         }
-        for (index, status) in ignored {
+        for (index, status) in notes.ignored_fields {
             repayment::add_warning(&mut outcomes[index], &status);
         }
-        for outcome in outcomes.iter_mut().filter(|_| measures_hidden) {
-            (outcome.before, outcome.after) = Default::default();
-            (outcome.former_before, outcome.former_after) = Default::default();
+
+        if measures_hidden {
+            for outcome in &mut outcomes {
+                outcome.before = 0;
+                outcome.after = 0;
+                outcome.former_before = 0;
+                outcome.former_after = 0;
+            }
         }
+
         // The reports are stored by now, so a node that is shutting down must still answer.
         let (feed, quota) = match self.quota().await {
             Ok(quota) => (self.feed.to_string(), quota),
             Err(_) => (String::new(), None),
         };
-        Ok(v1::ReportLoansResponse {
+        v1::ReportLoansResponse {
             outcomes,
             sequence,
             measures_hidden,
             feed,
             quota,
             reads_details: true,
-            needs_approval,
-            effect: effect.map(|it| self.effect(&it, measures_hidden)),
-        })
+            needs_approval: result.needs_approval,
+            effect: result.effect.map(|it| self.effect(&it, measures_hidden)),
+        }
     }
 
-    /// Moves a back-fill's reports into `loans`, and returns the name of the list that the caller has used.
+    /// Checks the request as a whole, and moves a back-fill's reports into `loans`.
+    /// Returns the name of the list that the caller has used.
     fn check_request(&self, request: &mut v1::ReportLoansRequest) -> Result<&'static str, Status> {
         let is_backfill = !request.backfill.is_empty();
         let list = if is_backfill { BACKFILL } else { "loans" };
@@ -226,6 +306,7 @@ impl LoansService {
             violations.add(BACKFILL, "expected loans or backfill, got both");
         }
         request.loans.append(&mut request.backfill);
+
         let checked = violations
             .finish(Some(()))
             .and_then(|()| check_count(list, request.loans.len()));
@@ -241,12 +322,14 @@ impl LoansService {
         Ok(list)
     }
 
+    /// Refuses loan reports under a charter that is too old for them.
     fn check_may_report(&self) -> Result<(), Status> {
         let charters = self.charters.now();
         let now = self.now();
         let rules = charters.rules_at(now);
         let policy = charters.policy_at(now);
-        // A policy with cases needs rules 2.
+
+        // Checking the policy is enough: one that has cases is only valid with `rules = 2` or later.
         if !policy.has_cases() {
             let message = format!(
                 "loan reports need rules = 2 and policy version 2, or later; the charter has rules = {rules} and policy version 1"
@@ -257,7 +340,16 @@ impl LoansService {
     }
 }
 
+fn preview_mode(request: &v1::ReportLoansRequest) -> WriteMode {
+    if request.ignore_quota {
+        WriteMode::PreviewWithoutQuota
+    } else {
+        WriteMode::Preview
+    }
+}
+
 impl ReadContext {
+    /// Reads this member's loan with this number. Blocks.
     pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerError> {
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
@@ -270,6 +362,7 @@ impl ReadContext {
         else {
             return Ok(None);
         };
+
         let id_type = identifier.as_ref().and_then(|it| it.id_type);
         Ok(Some(v1::Loan {
             loan,

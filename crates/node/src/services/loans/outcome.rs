@@ -8,7 +8,8 @@ use interlock_wire::{sentence_and_code, timestamp};
 use super::super::common::diagnostics::{Gap, InvalidItem, NotAchieved, NotCounted};
 use super::super::common::responses::measure_number;
 
-/// `groups` is the number of groups that must accept a held record.
+/// Converts the engine's outcome of a valid report. `gap` says why some of the borrower's tags are
+/// unknown, and `groups` is the number of groups that must accept a held record.
 pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::LoanOutcome {
     let result = match outcome.result {
         LoanResult::Stored => v1::LoanResult::Applied,
@@ -18,6 +19,8 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
         LoanResult::Refused => v1::LoanResult::Refused,
     };
+
+    // The response has one code. The caveat has priority; other warnings only add to the text.
     let mut further: Vec<_> = outcome
         .further_warnings()
         .map(|it| describe(it, groups))
@@ -30,6 +33,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         None if gap.is_none() && !further.is_empty() => further.remove(0),
         None => sentence_and_code(gap),
     };
+
     let has = |kind| {
         outcome
             .statements
@@ -47,6 +51,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     for (warning, _) in further {
         why = format!("{why}; also, {warning}");
     }
+
     let statements = outcome
         .statements
         .iter()
@@ -82,6 +87,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     }
 }
 
+/// The outcome of a report that has failed validation.
 pub(super) fn invalid(item: &InvalidItem) -> v1::LoanOutcome {
     let (why, why_diagnostic) = sentence_and_code(Some(item));
     let result = v1::LoanResult::Refused.into();
@@ -93,6 +99,7 @@ pub(super) fn invalid(item: &InvalidItem) -> v1::LoanOutcome {
     }
 }
 
+/// Summarises a statement that the engine has derived from a report. The id is left empty.
 fn derived(statement: &Statement) -> v1::DerivedStatement {
     let mut derived = v1::DerivedStatement::default();
     match statement {
@@ -112,6 +119,7 @@ fn derived(statement: &Statement) -> v1::DerivedStatement {
     derived
 }
 
+/// The sentence and the code for a caveat. `groups` is as in [`of`].
 #[expect(clippy::too_many_lines, reason = "one sentence for each caveat")]
 pub(in crate::services) fn describe(
     caveat: LoanCaveat,

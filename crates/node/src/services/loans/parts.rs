@@ -1,5 +1,5 @@
 //! Divides a backend's call into parts, so that application checks do not wait for all of its loans.
-//! It is not divided between reports that share a loan, or an identifier of a borrower in arrears.
+//! Reports on the same loan stay in one part, and so do reports on the same borrower in arrears.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -15,12 +15,13 @@ use crate::writer::DivisibleWrite;
 /// and occupies the writer for a few milliseconds.
 const PART_REPORTS: usize = 128;
 
-/// A call's remaining reports, and the outcomes of the others.
+/// A divided call: the reports that are still to be written, and the outcomes of the finished parts.
 #[derive(Debug)]
 pub(in crate::services) struct LoanParts {
     /// The request and its batch, both without reports.
     request: WriteRequest,
     batch: LoanBatch,
+    /// The number of reports in the whole call.
     items: usize,
     parts: VecDeque<Vec<LoanReport>>,
     reported: LoansReported,
@@ -28,7 +29,7 @@ pub(in crate::services) struct LoanParts {
 
 impl LoanParts {
     /// Takes the reports out of a request that can be divided, and leaves any other as it is.
-    /// Previews, people's calls and the batches of an import are judged by their effect as a whole.
+    /// Previews, people's calls and an import's batches stay whole: their total effect is needed.
     pub(in crate::services) fn take(request: &mut WriteRequest) -> Option<Box<Self>> {
         let is_routine = !request.is_interactive()
             && request.oversight == Oversight::None
@@ -41,6 +42,7 @@ impl LoanParts {
         if !is_routine || items <= PART_REPORTS {
             return None;
         }
+
         let lengths = part_lengths(&batch.reports).into_iter();
         let mut reports = std::mem::take(&mut batch.reports).into_iter();
         Some(Box::new(Self {
@@ -68,10 +70,13 @@ impl DivisibleWrite for LoanParts {
             .parts
             .pop_front()
             .expect("the last part ends the write");
-        // Other members release held flags record by record, so these must share as few as possible.
+
+        // Flags over the quota are held until other members release them, record by record. Send all
+        // remaining reports in this part, so that there are as few held records as possible.
         if quota.is_some_and(|quota| may_exceed(quota, &reports)) {
             reports.extend(self.parts.drain(..).flatten());
         }
+
         let batch = LoanBatch {
             reports,
             seed: self.batch.seed.split(),
@@ -84,22 +89,24 @@ impl DivisibleWrite for LoanParts {
     }
 
     fn finish_part(&mut self, mut response: WriteResponse) -> Option<WriteResponse> {
-        // A refusal ends the call. Earlier parts stay, and a retry finds them unchanged.
+        // A refusal ends the call. Earlier parts stay committed, and a retry reports them as unchanged.
         let Ok(WriteOutcome::Loans(part)) = &mut response.result else {
             return Some(response);
         };
+
         self.reported.outcomes.append(&mut part.outcomes);
         self.reported.sequence = self.reported.sequence.max(part.sequence);
         if !self.parts.is_empty() {
             return None;
         }
+
         std::mem::swap(part, &mut self.reported);
         Some(response)
     }
 }
 
-/// Whether flags for all arrears in these reports would exceed the quota. Stored states may add flags.
-/// If those use up the quota, the call has one more held record.
+/// Whether flags for all arrears in these reports would exceed the quota. This is an estimate: the loans'
+/// stored states may add flags. If those use up the quota, the call has one more held record.
 fn may_exceed(quota: QuotaUse, reports: &[LoanReport]) -> bool {
     let flags = reports
         .iter()
@@ -124,6 +131,8 @@ fn part_lengths(reports: &[LoanReport]) -> Vec<usize> {
             last_of_borrower.entry(tag).and_modify(|last| *last = index);
         }
     }
+
+    // End a part only where none of its reports is related to a later one.
     let mut lengths = Vec::new();
     let mut length = 0;
     let mut last_related = 0;

@@ -1,5 +1,5 @@
-//! Accepts a repayment without the invalid fields that it does not need, so that nobody who has paid stays flagged.
-//! A withdrawal as `REPORTED_IN_ERROR` is treated alike.
+//! Accepts a repayment even if fields that it does not need are invalid, so that nobody who has paid
+//! stays flagged. The same applies to a report with the status `REPORTED_IN_ERROR`.
 //! A field that may contradict the repayment, such as the overdue amount, is never ignored.
 
 use interlock_engine::replica::LoanReport;
@@ -15,6 +15,7 @@ use super::super::{LoansService, read_store};
 pub(super) struct RawBorrower(v1::Borrower);
 
 impl RawBorrower {
+    /// Returns `None` unless the report's status ends a flag.
     pub(super) fn of_repayment(item: &v1::LoanReport) -> Option<Self> {
         use v1::LoanStatus::{Current, ReportedInError, Settled};
         let ends_flag = matches!(item.status(), Current | Settled | ReportedInError);
@@ -44,7 +45,9 @@ impl LoansService {
         let Some(mut borrower) = borrower else {
             return Ok(None);
         };
+
         let shares_running_loan = item.record_activity && item.status() == v1::LoanStatus::Current;
+        // Remove one invalid field at a time, until the report is valid.
         let mut field = invalid_field(refusal);
         let (report, gap) = loop {
             if remove_field(&field, item, &mut borrower.0).is_none() {
@@ -56,6 +59,8 @@ impl LoansService {
                 Err(status) => field = invalid_field(&status),
             }
         };
+
+        // An identifier may have been removed, so the rest must still identify the borrower.
         let this = self.clone();
         let number = item.loan.clone();
         let stored = read_store(move || this.loan(number)).await?;
@@ -68,7 +73,7 @@ impl LoansService {
     }
 }
 
-/// Adds the refusal that the whole report would have had to the outcome, as a warning.
+/// Warns in the outcome that fields were ignored. `refusal` is the error of the original report.
 pub(super) fn add_warning(outcome: &mut v1::LoanOutcome, refusal: &Status) {
     if outcome.why.is_empty() {
         let field = invalid_field(refusal);
@@ -87,7 +92,8 @@ fn invalid_field(refusal: &Status) -> String {
         .unwrap_or_default()
 }
 
-/// Returns `None` if the field is needed. A correction needs its documents and date, because omitting them retracts them.
+/// Removes the invalid field at `path`, or returns `None` if the report needs it.
+/// A correction needs its documents and its grant date, because omitting them retracts them.
 fn remove_field(path: &str, item: &mut v1::LoanReport, borrower: &mut v1::Borrower) -> Option<()> {
     match path.split_once('.')?.1 {
         "application" => item.application.clear(),
@@ -106,6 +112,7 @@ fn remove_field(path: &str, item: &mut v1::LoanReport, borrower: &mut v1::Borrow
                 .parse::<usize>()
                 .ok()
                 .filter(|it| *it < borrower.identifiers.len())?;
+
             let removed = borrower.identifiers.remove(index);
             let is_optional = IdType::try_from(removed.id_type())
                 .is_ok_and(|it| !(item.correction && it.is_document()));

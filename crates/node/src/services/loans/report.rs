@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{LoanState, LoanStatus, NamedApplicationRow};
 use interlock_engine::replica::LoanReport;
-use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Time};
+use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
 use interlock_wire::{Violations, v1};
 
 use super::super::LoansService;
@@ -12,7 +12,7 @@ use super::super::common::requests::{Validated, event_time, free_text, measure, 
 use super::BACKFILL;
 use crate::config::Amount;
 
-/// More days than this are a date or an amount in the wrong field.
+/// 100 years. A larger value is a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;
 
 /// The path of a report's field. It is formatted only if the field is invalid.
@@ -28,8 +28,62 @@ impl From<Field<'_>> for String {
     }
 }
 
+/// The parsed fields of a loan's state. Each is `None` if it is missing or malformed.
+struct ParsedState {
+    status: Option<LoanStatus>,
+    as_of: Option<Time>,
+    /// Read only if the report asks to share the loan, with `record_activity`.
+    granted_at: Option<Time>,
+    applied_measure: Option<Measure>,
+    balance: Option<Amount>,
+    overdue_amount: Option<Amount>,
+    buyer: Option<String>,
+}
+
+impl ParsedState {
+    /// Parses each field by itself, and adds a violation for each malformed one.
+    fn parse<'a>(
+        item: &v1::LoanReport,
+        at: impl Fn(&'static str) -> Field<'a>,
+        violations: &mut Violations,
+    ) -> Self {
+        let status = LoanStatus::try_from(item.status).map_err(|_| "expected a loan status");
+        let status = violations.check(at("status"), status);
+        let as_of = event_time(at("as_of"), item.as_of.as_ref(), violations).flatten();
+        let granted_at = if item.record_activity {
+            item.granted_at.as_ref()
+        } else {
+            None
+        };
+        let granted_at = event_time(at("granted_at"), granted_at, violations).flatten();
+        let applied_measure = measure(
+            at("applied_measure"),
+            item.applied_measure.unwrap_or(0),
+            violations,
+        );
+
+        let mut amount = |name, text: &str| {
+            let amount = non_empty(text).map(|it| it.parse::<Amount>()).transpose();
+            violations.check(at(name), amount).flatten()
+        };
+        let balance = amount("balance", &item.balance);
+        let overdue_amount = amount("overdue_amount", &item.overdue_amount);
+
+        Self {
+            status,
+            as_of,
+            granted_at,
+            applied_measure,
+            balance,
+            overdue_amount,
+            buyer: non_empty(item.buyer.trim()),
+        }
+    }
+}
+
 impl LoansService {
-    /// The report at `index` of a request's list, and what the node cannot know about its borrower.
+    /// Validates the report at `index` of a request's list, and replaces its raw identifiers by tags.
+    /// Also returns why some of the borrower's tags are unknown, if any are.
     pub(super) fn read_report(
         &self,
         resolver: &Resolver,
@@ -44,6 +98,7 @@ impl LoansService {
             Usage::Record,
             &mut violations,
         );
+
         if item.loan.is_empty() || item.loan.trim() != item.loan {
             violations.add(
                 at("loan"),
@@ -70,6 +125,7 @@ impl LoansService {
             &item.rule_version,
             &mut violations,
         );
+
         if list == BACKFILL && (item.record_activity || item.new_facts) {
             let name = if item.new_facts {
                 "new_facts"
@@ -81,11 +137,12 @@ impl LoansService {
                 "not possible in a back-fill: send it with the current report",
             );
         }
+
         let state = self.read_state(item, at, &mut violations);
         let (borrower, state) = violations.finish(borrower.zip(state))?;
-        let gap = borrower.gap;
-        let peppers: Vec<u32> = self.peppers.all().map(|(epoch, _)| epoch).collect();
-        // Released nodes ignore the date of a loan that is not shared, so an impossible one is not refused.
+
+        // Released nodes ignore the grant date of a loan that is not shared. For compatibility, an
+        // invalid one is dropped here, not refused.
         let granted_at = event_time(
             at("granted_at"),
             item.granted_at.as_ref(),
@@ -95,6 +152,9 @@ impl LoansService {
             .flatten()
             .map(Time::micros)
             .filter(|it| *it <= state.as_of);
+
+        let gap = borrower.gap;
+        let peppers: Vec<u32> = self.peppers.all().map(|(epoch, _)| epoch).collect();
         let report = LoanReport {
             loan: item.loan.clone(),
             borrower: borrower.identifiers,
@@ -114,123 +174,100 @@ impl LoansService {
         Ok((report, gap))
     }
 
+    /// Validates the loan's state in a report. The result is valid only if no violation was added.
     fn read_state<'a>(
         &self,
         item: &v1::LoanReport,
         at: impl Fn(&'static str) -> Field<'a>,
         violations: &mut Violations,
     ) -> Option<LoanState> {
-        let status = LoanStatus::try_from(item.status).map_err(|_| "expected a loan status");
-        let status = violations.check(at("status"), status);
-        let as_of = event_time(at("as_of"), item.as_of.as_ref(), violations).flatten();
-        let granted_at = item.granted_at.as_ref().filter(|_| item.record_activity);
-        let granted_at = event_time(at("granted_at"), granted_at, violations).flatten();
-        let applied = measure(
-            at("applied_measure"),
-            item.applied_measure.unwrap_or(0),
-            violations,
-        );
-        let mut amount = |name, text: &str| {
-            let amount = non_empty(text).map(|it| it.parse::<Amount>()).transpose();
-            violations.check(at(name), amount).flatten()
-        };
-        let balance = amount("balance", &item.balance);
-        let overdue = amount("overdue_amount", &item.overdue_amount);
-        let buyer = non_empty(item.buyer.trim());
-        let days = item.days_overdue;
-        let is_in_arrears = status.is_some_and(LoanStatus::is_in_arrears);
-        let mut refuse = |is_wrong: bool, name, message: &str| {
-            if is_wrong {
-                violations.add(at(name), message);
-            }
-        };
-        refuse(item.as_of.is_none(), "as_of", "required, but not given");
-        refuse(
-            as_of > Some(self.latest_observation()),
-            "as_of",
-            "must not be in the future",
-        );
-        refuse(
-            as_of.is_some() && granted_at > as_of,
-            "granted_at",
-            "must not be after as_of",
-        );
-        let lacks_grant = item.record_activity && item.granted_at.is_none();
-        refuse(lacks_grant, "granted_at", "required with record_activity");
-        let lacks_days = status == Some(LoanStatus::Overdue) && days == 0;
-        refuse(
-            lacks_days,
-            "days_overdue",
-            "expected at least 1 for an overdue loan",
-        );
-        let is_paid = status.is_some_and(LoanStatus::is_paid);
-        refuse(
-            is_paid && days > 0,
-            "days_overdue",
-            "expected 0 for a current or settled loan",
-        );
-        refuse(
-            days > MAX_DAYS_OVERDUE,
-            "days_overdue",
-            "expected at most 100 years",
-        );
-        let lacks_measure = is_in_arrears && item.applied_measure.is_none();
-        refuse(
-            lacks_measure,
-            "applied_measure",
-            "required for an overdue or written-off loan",
-        );
-        let lacks_notice = is_in_arrears && self.needs_notice && item.notice_ref.is_empty();
-        refuse(
-            lacks_notice,
-            "notice_ref",
-            "required by this node's configuration, but not given",
-        );
-        let is_sold = status == Some(LoanStatus::Sold);
-        refuse(
-            buyer.is_some() && !is_sold,
-            "buyer",
-            "expected only for a sold loan",
-        );
-        let is_seller = buyer
-            .as_ref()
-            .is_some_and(|it| it.eq_ignore_ascii_case(self.me.as_str()));
-        refuse(
-            is_seller,
-            "buyer",
-            "expected someone other than this member",
-        );
-        let zero = Some(Amount(0));
-        let is_overdue = status == Some(LoanStatus::Overdue);
-        refuse(
-            is_paid && overdue > zero,
-            "overdue_amount",
-            "expected 0 for a current or settled loan",
-        );
-        refuse(
-            is_overdue && overdue == zero,
-            "overdue_amount",
-            "expected more than 0 for an overdue loan",
-        );
-        let is_settled = status == Some(LoanStatus::Settled);
-        refuse(
-            is_settled && balance > zero,
-            "balance",
-            "expected 0 for a settled loan",
-        );
+        let parsed = ParsedState::parse(item, &at, violations);
+        self.check_state(item, &parsed, |name, message| {
+            violations.add(at(name), message);
+        });
+
         let state = LoanState {
-            buyer,
-            balance: balance.map(|it| it.0),
-            overdue_amount: overdue.map(|it| it.0),
+            buyer: parsed.buyer,
+            balance: parsed.balance.map(|it| it.0),
+            overdue_amount: parsed.overdue_amount.map(|it| it.0),
             is_trivial: false,
-            as_of: as_of?.micros(),
-            status: status?.into(),
-            days_overdue: days,
-            applied_measure: applied?.number().into(),
-            granted_at: granted_at.map(Time::micros),
+            as_of: parsed.as_of?.micros(),
+            status: parsed.status?.into(),
+            days_overdue: item.days_overdue,
+            applied_measure: parsed.applied_measure?.number().into(),
+            granted_at: parsed.granted_at.map(Time::micros),
             notice: non_empty(&item.notice_ref),
             rule_version: non_empty(&item.rule_version),
         };
         Some(state.with_minimum(self.min_overdue_amount.map(|it| it.0)))
+    }
+
+    /// Calls `refuse` with a field's name and a message for each missing or contradictory field.
+    /// The order matters: the first violation becomes the error's message.
+    fn check_state(
+        &self,
+        item: &v1::LoanReport,
+        parsed: &ParsedState,
+        mut refuse: impl FnMut(&'static str, &'static str),
+    ) {
+        let is_in_arrears = parsed.status.is_some_and(LoanStatus::is_in_arrears);
+        let is_paid = parsed.status.is_some_and(LoanStatus::is_paid);
+        let is_overdue = parsed.status == Some(LoanStatus::Overdue);
+
+        if item.as_of.is_none() {
+            refuse("as_of", "required, but not given");
+        }
+        if parsed.as_of > Some(self.latest_observation()) {
+            refuse("as_of", "must not be in the future");
+        }
+        if parsed.as_of.is_some() && parsed.granted_at > parsed.as_of {
+            refuse("granted_at", "must not be after as_of");
+        }
+        if item.record_activity && item.granted_at.is_none() {
+            refuse("granted_at", "required with record_activity");
+        }
+
+        if is_overdue && item.days_overdue == 0 {
+            refuse("days_overdue", "expected at least 1 for an overdue loan");
+        }
+        if is_paid && item.days_overdue > 0 {
+            refuse("days_overdue", "expected 0 for a current or settled loan");
+        }
+        if item.days_overdue > MAX_DAYS_OVERDUE {
+            refuse("days_overdue", "expected at most 100 years");
+        }
+
+        if is_in_arrears && item.applied_measure.is_none() {
+            refuse(
+                "applied_measure",
+                "required for an overdue or written-off loan",
+            );
+        }
+        if is_in_arrears && self.needs_notice && item.notice_ref.is_empty() {
+            refuse(
+                "notice_ref",
+                "required by this node's configuration, but not given",
+            );
+        }
+
+        if let Some(buyer) = &parsed.buyer {
+            if parsed.status != Some(LoanStatus::Sold) {
+                refuse("buyer", "expected only for a sold loan");
+            }
+            if buyer.eq_ignore_ascii_case(self.me.as_str()) {
+                refuse("buyer", "expected someone other than this member");
+            }
+        }
+
+        let zero = Some(Amount(0));
+        if is_paid && parsed.overdue_amount > zero {
+            refuse("overdue_amount", "expected 0 for a current or settled loan");
+        }
+        if is_overdue && parsed.overdue_amount == zero {
+            refuse("overdue_amount", "expected more than 0 for an overdue loan");
+        }
+        if parsed.status == Some(LoanStatus::Settled) && parsed.balance > zero {
+            refuse("balance", "expected 0 for a settled loan");
+        }
     }
 }

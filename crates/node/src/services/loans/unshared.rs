@@ -1,4 +1,5 @@
-//! Keeps a report from warning that its loan is not shared, if another call has shared it.
+//! Removes the warning that a loan is not shared with the counter, if another call has shared it.
+//! The engine knows only the loan's reports, not the entries that `RecordActivity` has made.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +11,7 @@ use super::LoansService;
 use crate::counter::{Counter, NamedLoan};
 
 impl LoansService {
-    /// Removes [`LoanCaveat::NotShared`] for each loan that has a copy of its entry on this node.
+    /// Removes [`LoanCaveat::NotShared`] if this node has a copy of the loan's entry at the counter.
     pub(super) async fn drop_false_warnings(
         &self,
         counter: &Counter,
@@ -31,8 +32,9 @@ impl LoansService {
         if warned.is_empty() {
             return;
         }
+
         let ids: Vec<_> = warned.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        // The reports are stored, so the call must succeed.
+        // The reports are already stored, so a failed read must not fail the call.
         let copies = counter
             .held(&self.counter_context, &ids)
             .await
@@ -44,6 +46,7 @@ impl LoansService {
             .map(|it| it.id)
             .collect();
         warned.retain(|(_, ids)| ids.iter().any(|id| recorded.contains(id)));
+
         let warning = EffectWarning::Loan(LoanCaveat::NotShared);
         for (outcome, _) in warned {
             outcome.warnings.retain(|it| *it != LoanCaveat::NotShared);

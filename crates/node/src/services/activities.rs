@@ -1,4 +1,7 @@
-//! The service for applications and loans: it validates requests, and passes them to the feeds or the counter.
+//! The `Activities` service, for applications and granted loans, which together are called activity.
+//! It validates requests, and passes them to the feeds or the counter (`sharing.rs`).
+//!
+//! To follow a check, start at `answer_check` in `check.rs`.
 
 mod check;
 mod counter;
@@ -59,6 +62,7 @@ impl Activities for ActivitiesService {
         call: Call<v1::CheckDrawdownRequest>,
     ) -> Reply<v1::CheckApplicationResponse> {
         let origin = person::origin(&call, self.country)?;
+        // From here on, a drawdown is a check whose kind is `Granted`, and whose number is a loan's.
         let request = drawdown::as_application(call.into_inner());
         self.answer_check(request, ActivityKind::Granted, &origin)
             .await
@@ -94,6 +98,7 @@ impl Activities for ActivitiesService {
             .filter_map(|it| it.borrower.as_ref());
         let names = Names::default().subjects(subjects).borrowers(borrowers);
         let resolver = self.resolver(names).await?;
+
         let mut violations = Violations::default();
         resolver.check_key(&request.idempotency_key, &mut violations);
         let cause = violations.check("cause", request.cause().try_into());
@@ -101,6 +106,7 @@ impl Activities for ActivitiesService {
         let (cause, mut cases) = violations.finish(cause.zip(cases))?;
         resolver.check_audited(&origin, &[])?;
         need_rules(resolver.rules)?;
+
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
         let node = self.read.clone();
@@ -111,6 +117,7 @@ impl Activities for ActivitiesService {
             Ok(cases)
         })
         .await?;
+
         self.write
             .sharing()?
             .close(&origin, asked, cases, cause)
@@ -159,6 +166,7 @@ impl Activities for ActivitiesService {
         let (resolver, dispute) = read_dispute(self, &mut request).await?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = person::or_account(&request.by, &request.why, &origin)?;
+
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
         let response = self
@@ -173,7 +181,7 @@ impl Activities for ActivitiesService {
     }
 }
 
-/// Refuses a call about activities under rules that do not know them.
+/// Refuses a call about activity if the charter's version of the rules is too old for it.
 fn need_rules(rules: u32) -> Result<(), Status> {
     let needed = Activity::SINCE_RULES;
     if rules >= needed {
@@ -185,7 +193,7 @@ fn need_rules(rules: u32) -> Result<(), Status> {
     Err(refusal(ErrorReason::NeedsRules, message))
 }
 
-/// How many statements of a write count: those past the charter's limit of a day do not.
+/// How many statements of a write take effect. Those over the charter's daily limit do not.
 fn in_effect(published: &Published) -> u32 {
     let is_inert =
         |outcome: &&StatementOutcome| matches!(outcome, StatementOutcome::OverDailyLimit);
@@ -194,6 +202,7 @@ fn in_effect(published: &Published) -> u32 {
 }
 
 impl ActivitiesService {
+    /// Handles `RecordActivity`.
     async fn publish_activities(
         &self,
         mut request: v1::RecordActivityRequest,
@@ -209,6 +218,7 @@ impl ActivitiesService {
             .filter_map(|it| it.borrower.as_ref());
         let names = Names::default().subjects(subjects).borrowers(borrowers);
         let resolver = self.resolver(names).await?;
+
         let latest = self.latest_observation();
         let (drafted, malformed) = statements(&resolver, &mut request, latest)?;
         resolver.check_audited(origin, &[])?;
@@ -218,10 +228,12 @@ impl ActivitiesService {
                 ..Default::default()
             }));
         }
+
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let node = self.read.clone();
         let drafted = read_store(move || with_loan_identifiers(&node, drafted)).await?;
+
         let answer = self
             .write
             .sharing()?
@@ -232,14 +244,15 @@ impl ActivitiesService {
 }
 
 impl ReadContext {
-    /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
+    /// The latest time that a request may give for an event. It allows for clocks that are a little ahead.
     pub(super) fn latest_observation(&self) -> Time {
         self.now()
             .plus(self.charters.now().newest().limits.max_clock_skew)
     }
 }
 
-/// Validates a request to dispute.
+/// Validates a `DisputeActivity` request. With `identifiers_of`, it disputes the uses of a phone, card or
+/// device instead of the borrower's activity.
 pub(super) async fn read_dispute(
     node: &ReadContext,
     request: &mut v1::DisputeActivityRequest,
@@ -257,6 +270,7 @@ pub(super) async fn read_dispute(
             identifiers_of.as_ref().or(borrower.as_ref()),
         ))
         .await?;
+
     let mut violations = Violations::default();
     let mut shared = Vec::new();
     resolver.check_key(&request.idempotency_key, &mut violations);
@@ -273,24 +287,20 @@ pub(super) async fn read_dispute(
                 .filter(|(_, it)| it.id_type.is_some() && !it.is_document())
                 .map(|(index, _)| index),
         );
-        for (is_wrong, why) in [
-            (
-                subject.is_some() || borrower.is_some() || request.kind != 0,
-                "expected no subject, borrower or kind beside it",
-            ),
-            (
-                named.is_some() && shared.is_empty(),
-                "expected a phone, card or device",
-            ),
-            (
-                !node.uses_counter(),
-                "needs a counter: the feeds link nobody to a phone, card or device",
-            ),
-        ] {
-            if is_wrong {
-                violations.add(SHARED, why);
-            }
+
+        if subject.is_some() || borrower.is_some() || request.kind != 0 {
+            violations.add(SHARED, "expected no subject, borrower or kind beside it");
         }
+        if named.is_some() && shared.is_empty() {
+            violations.add(SHARED, "expected a phone, card or device");
+        }
+        if !node.uses_counter() {
+            violations.add(
+                SHARED,
+                "needs a counter: the feeds link nobody to a phone, card or device",
+            );
+        }
+
         wipe_identifiers(subject);
         wipe_borrowers(borrower);
         named
@@ -302,10 +312,12 @@ pub(super) async fn read_dispute(
             &mut violations,
         )
     };
+
     let kind = optional_kind("kind", request.kind, &mut violations);
     let ground = super::common::disputes::ground(request.ground, &mut violations);
     let (borrower, kind) = violations.finish(borrower.zip(kind))?;
     need_rules(resolver.rules)?;
+
     Ok((
         resolver,
         ActivityDispute {

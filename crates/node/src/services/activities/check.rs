@@ -1,5 +1,8 @@
-//! `CheckApplication`: records an application, and answers with what holds once it is counted.
-//! `CheckDrawdown` takes the same path, but names a loan and records nothing.
+//! `CheckApplication` records an application, and answers with the measure that applies once it is counted.
+//! `CheckDrawdown` takes the same path, but names a running loan and records nothing.
+//!
+//! This file has the steps that are the same with and without a counter. `counter/check.rs` and `feeds.rs`
+//! have the rest.
 
 use interlock_engine::ledger::Ledger;
 use interlock_engine::local::{IdentifierTags, Profile};
@@ -22,10 +25,12 @@ use super::keeping::{FeedFindings, feed_findings};
 pub(super) struct Application {
     /// For a drawdown, the running loan that it names.
     pub activity: Activity,
-    /// The identifiers to record it under, that of `activity` first.
+    /// The identifiers to record it under. The first is the subject of `activity`.
     pub recorded: Vec<IdentifierTags>,
     pub applicant: Applicant,
+    /// Whether to answer even if the application cannot be written to the feed.
     pub allows_unrecorded: bool,
+    /// Whether to answer from flags alone if the counter cannot be used.
     pub allows_unknown_counts: bool,
     wants_attributes: bool,
 }
@@ -48,7 +53,7 @@ impl Application {
         self.activity.case_ref.as_deref().unwrap_or_default()
     }
 
-    /// Reads a request, whose identifiers are wiped.
+    /// Validates a request, and wipes its raw identifiers. `kind` is `Granted` for a drawdown.
     fn read(
         resolver: &Resolver,
         request: &mut v1::CheckApplicationRequest,
@@ -58,6 +63,8 @@ impl Application {
         let mut violations = Violations::default();
         let mut given = request.applicant.take().unwrap_or_default();
         let applicant = resolver.applicant("applicant", &mut given, Usage::Record, &mut violations);
+
+        // A partial check ignores malformed identifiers, as long as a valid one remains.
         let is_nobody = applicant.borrower.identifiers.is_empty();
         if is_nobody || !request.partial {
             applicant
@@ -75,6 +82,7 @@ impl Application {
                 format!("expected a real identifier: {problem}"),
             );
         }
+
         let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(
             resolver,
@@ -83,6 +91,7 @@ impl Application {
             latest,
             &mut violations,
         );
+
         let (field, if_missing) = match kind {
             ActivityKind::Applied => (
                 "case_ref",
@@ -102,6 +111,7 @@ impl Application {
         }
         let journey = journey("journey".into(), &request.journey, &mut violations);
         resolver.check_foreign("journey", &request.journey, None, &mut violations);
+
         let read = recorded
             .first()
             .and_then(|it| Some((it.current, it.id_type?)))
@@ -141,6 +151,7 @@ fn recorded_under(
     violations: &mut Violations,
 ) -> Vec<IdentifierTags> {
     let mut identifiers = applicant.borrower.identifiers.clone();
+
     let first = applicant
         .entries
         .iter()
@@ -158,6 +169,7 @@ fn recorded_under(
 }
 
 impl ActivitiesService {
+    /// Handles a check of either kind: validates it, answers it, and writes it to the look-up log.
     pub(super) async fn answer_check(
         &self,
         mut request: v1::CheckApplicationRequest,
@@ -172,22 +184,27 @@ impl ActivitiesService {
         let borrower = &application.applicant.borrower;
         let observed_at = application.activity.observed_at;
         if let Some(tag) = backdated_tag(self, &resolver, borrower, observed_at) {
-            (
-                application.activity.subject,
-                application.recorded[0].current,
-            ) = (tag, tag);
+            application.activity.subject = tag;
+            application.recorded[0].current = tag;
         }
         resolver.check_audited(origin, &[])?;
+
+        // A sandbox simulates delays and errors for some identifiers.
         let tags: Vec<SubjectTag> = application.applicant.borrower.tags().collect();
         self.sandbox.disturb(&tags).await?;
+
+        // Reserve room in the log first: if the log must be complete, a check without room is refused.
         let texts = (request.purpose, request.consent);
         let logged = self.log_lookup(
             &resolver,
             texts,
             std::slice::from_ref(&application.applicant),
         )?;
+
         let response = self.write.sharing()?.check(origin, application).await?;
-        // A shared identifier's REVIEW is about this applicant, so their document's entry shows it too.
+
+        // A REVIEW because of a shared phone, card or device concerns this applicant, so the log
+        // shows it for all of their identifiers, the document included.
         let reviewed = response.shared_identifiers.iter().filter(|it| it.review);
         let least = reviewed
             .filter_map(|it| response.identifiers.get(it.index as usize))
@@ -204,6 +221,8 @@ impl ActivitiesService {
     }
 }
 
+/// Reads what this node's store has on the applicant. `count` counts their activity in the feeds; with a
+/// counter, it returns `None`.
 pub(super) async fn read_applicant(
     node: &ReadContext,
     application: &Application,
@@ -223,6 +242,7 @@ pub(super) async fn read_applicant(
             Source::Memory => &Cached(&node.store),
             Source::Disk => &node.store,
         };
+
         let profile = node.profile_in(ledger, &borrower)?;
         let attributes = if wants_attributes {
             node.attributes(ledger, &profile, at)?
@@ -232,6 +252,7 @@ pub(super) async fn read_applicant(
         let evidence = node.evidence_in(ledger, &profile)?;
         let counts = count(node, &evidence, &profile);
         let found = feed_findings(node, &evidence, &profile, at)?;
+
         Ok((
             ApplicantRows {
                 profile,
@@ -245,7 +266,8 @@ pub(super) async fn read_applicant(
     .await
 }
 
-/// The response for an application that is not recorded, without counts or attributes.
+/// Decides on the applicant from `rows`. The response has no counts or attributes, and says that nothing
+/// was recorded; callers replace the fields that they know better.
 pub(super) fn decide_application(
     node: &ReadContext,
     application: &Application,
@@ -265,16 +287,15 @@ pub(super) fn decide_application(
         (Timing::Announced, Detail::Full),
         at,
     );
-    let freshness = Some(rows.freshness);
-    let recorded = Some(false);
+
     v1::CheckApplicationResponse {
         apply,
         decided_by,
         identifiers,
         complete,
-        freshness,
+        freshness: Some(rows.freshness),
         verify_identity,
-        recorded,
+        recorded: Some(false),
         ..Default::default()
     }
 }

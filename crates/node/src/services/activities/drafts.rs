@@ -13,10 +13,11 @@ use super::super::common::requests::{Draft, Validated, non_empty, observation_ti
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;
 
-/// Statements with their places in the request, and the places of malformed ones with what is wrong.
+/// The valid statements of a request, and the index and error of each malformed item.
 type Drafted = (Vec<Draft>, Vec<(usize, InvalidItem)>);
 
-/// The statements of a request.
+/// Validates a `RecordActivity` request. A malformed item fails the whole request, unless that is `partial`
+/// and has a valid item.
 pub(super) fn statements(
     resolver: &Resolver,
     request: &mut v1::RecordActivityRequest,
@@ -42,9 +43,10 @@ pub(super) fn statements(
         );
         return violations.finish(None);
     }
+
     let mut statements = Vec::with_capacity(count);
     let mut malformed = Vec::new();
-    let mut first = None;
+    let mut first_error = None;
     for (index, draft) in request.activities.iter_mut().enumerate() {
         let mut of_draft = Violations::default();
         let read = activity(resolver, index, draft, latest, &mut of_draft);
@@ -52,11 +54,12 @@ pub(super) fn statements(
             Ok(activity) => statements.push(activity),
             Err(status) => {
                 malformed.push((index, InvalidItem(status.clone())));
-                first.get_or_insert(status);
+                first_error.get_or_insert(status);
             }
         }
     }
-    match first {
+
+    match first_error {
         Some(status) if !request.partial || statements.is_empty() => {
             wipe_identifiers(
                 request
@@ -70,6 +73,7 @@ pub(super) fn statements(
     }
 }
 
+/// Validates the application or loan at `index` of a request.
 pub(super) fn activity(
     resolver: &Resolver,
     index: usize,
@@ -88,6 +92,7 @@ pub(super) fn activity(
         Some(None) => violations.check(at("id_type"), IdType::try_from(draft.id_type())),
         None => None,
     };
+
     let kind = violations.check(at("kind"), draft.kind().try_into());
     let given = observed_at(
         resolver,
@@ -105,6 +110,7 @@ pub(super) fn activity(
             "expected a later time: so old, it counts for nothing any more",
         );
     }
+
     resolver.check_reference(
         at("case_ref"),
         &draft.case_ref,
@@ -114,6 +120,7 @@ pub(super) fn activity(
     let case_ref = non_empty(&draft.case_ref);
     let journey = journey(at("journey"), &draft.journey, violations);
     resolver.check_foreign(at("journey"), &draft.journey, borrower.as_ref(), violations);
+
     let mut identifiers = borrower?.identifiers;
     identifiers[0].id_type = id_type;
     let subject = identifiers[0].current;
@@ -136,7 +143,7 @@ pub(super) fn activity(
     ))
 }
 
-/// Checks a journey. It is shared with other members, so it may contain nobody's ID number.
+/// Validates a journey id. It is shared with other members, so it must not contain an ID number.
 pub(super) fn journey(field: String, text: &str, violations: &mut Violations) -> Option<String> {
     if has_id_number(text) {
         violations.add_coded(field, &ContainsIdentifier(IdType::IdNumber));
@@ -144,7 +151,7 @@ pub(super) fn journey(field: String, text: &str, violations: &mut Violations) ->
     non_empty(text)
 }
 
-/// Checks what only shows when an activity is encoded. `at` makes the name of a field of the request.
+/// Checks the limits that only encoding an activity reveals. `at` gives a field's path in the request.
 pub(super) fn check_encoding(
     at: impl Fn(&str) -> String,
     activity: &Activity,
@@ -160,7 +167,7 @@ pub(super) fn check_encoding(
     None
 }
 
-/// When something was observed; by default when it is signed.
+/// Validates the time of an activity. Without one, it is the time at which the statement is signed.
 pub(super) fn observed_at(
     resolver: &Resolver,
     field: String,
@@ -175,7 +182,7 @@ pub(super) fn observed_at(
     Some(time.unwrap_or(OBSERVED_WHEN_SIGNED))
 }
 
-/// Which kind a request is about; the inner none: both.
+/// Validates an optional kind. `Some(None)` means both kinds.
 #[expect(
     clippy::option_option,
     reason = "the outer is none for a wrong value, the inner for a missing one"

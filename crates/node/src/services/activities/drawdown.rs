@@ -1,4 +1,5 @@
-//! What `CheckDrawdown` adds to an application check: the borrower must have a running, shared loan.
+//! What `CheckDrawdown` adds to an application check: the borrower must have a running loan that this
+//! member has shared. `counter/drawdown.rs` checks that at the counter, and this file in the feeds.
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
@@ -11,6 +12,7 @@ use tonic::Status;
 use super::super::{ReadContext, read_store};
 use super::check::Application;
 
+/// Converts the request, so that it can take the path of an application. The loan becomes `case_ref`.
 pub(super) fn as_application(request: v1::CheckDrawdownRequest) -> v1::CheckApplicationRequest {
     v1::CheckApplicationRequest {
         applicant: request.applicant,
@@ -33,15 +35,16 @@ pub(super) fn no_running_loan() -> Status {
     )
 }
 
-/// The tags under which a loan is the person's own. Others may use the same phone, card or device.
+/// The tags that identify the person. If there is a document, this leaves out phones, cards and devices,
+/// which others may use too.
 pub(super) fn personal_tags(identifiers: &[IdentifierTags]) -> Vec<SubjectTag> {
     let mut identifiers = identifiers.to_vec();
     IdentifierTags::retain_personal(&mut identifiers);
     identifiers.into_iter().flat_map(|it| it.all).collect()
 }
 
-/// The borrower's identifiers in the reports on a loan. Empty unless the reports share it as running, and
-/// name one of these tags. Blocks.
+/// The borrower's identifiers according to the reports on a loan. Empty unless the reports share the loan
+/// as running, and name one of these tags. Blocks.
 pub(super) fn reported_borrower(
     node: &ReadContext,
     number: &str,
@@ -53,13 +56,14 @@ pub(super) fn reported_borrower(
         .loan(number)?
         .filter(|it| it.is_running);
     let identifiers = loan.map(|it| it.identifiers()).unwrap_or_default();
+
     let is_borrower = personal_tags(&identifiers)
         .iter()
         .any(|it| tags.contains(it));
     Ok(if is_borrower { identifiers } else { Vec::new() })
 }
 
-/// Refuses a drawdown unless its loan runs in the feeds.
+/// Refuses a drawdown unless its loan is running, according to the feeds or to the loan's reports.
 pub(super) async fn require_loan_in_feeds(
     node: &ReadContext,
     drawdown: &Application,
@@ -76,6 +80,7 @@ pub(super) async fn require_loan_in_feeds(
         }
         Ok(!reported_borrower(&node, &number, &tags)?.is_empty())
     });
+
     if is_running.await? {
         Ok(())
     } else {
@@ -83,11 +88,14 @@ pub(super) async fn require_loan_in_feeds(
     }
 }
 
+/// Whether the feeds have this member's loan under `tag`, and neither a withdrawal nor a dispute has ended
+/// it. A dispute ends it unless it is rejected, or is still open and within its deadline.
 fn runs_under(node: &ReadContext, tag: SubjectTag, number: &str) -> Result<bool, LedgerError> {
     let charters = node.charters.now();
     let known = subject_evidence(&node.store, &charters, tag)?;
     let mut own = activities_of_case(&known, node.me, (tag, number));
     own.retain(|it| it.kind == ActivityKind::Granted && !it.is_withdrawn);
+
     let mut all = known.ids.activities.iter().zip(&known.evidence.activities);
     Ok(all.any(|(id, activity)| {
         own.iter().any(|it| it.id == *id)

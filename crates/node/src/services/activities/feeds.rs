@@ -28,6 +28,7 @@ use super::own::{OwnCase, add_withdrawals, kept_applications, kept_drawdowns};
 use super::sharing::{ActivityDispute, Sharing};
 use crate::checks::new_row;
 
+/// Implements the service for a member without a counter.
 pub(super) struct FeedSharing<'a>(pub &'a WriteContext);
 
 #[tonic::async_trait]
@@ -39,11 +40,13 @@ impl Sharing for FeedSharing<'_> {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let node = self.0;
         let subject = application.activity.subject;
+        let is_simulated = node.settings.mode == Mode::Simulated;
+        let is_drawdown = application.is_drawdown();
+
+        // Record an application first, so that the answer counts it.
         let mut at = node.now();
         let mut written = None;
         let mut not_recorded_reason = String::new();
-        let is_simulated = node.settings.mode == Mode::Simulated;
-        let is_drawdown = application.is_drawdown();
         if !is_simulated && is_drawdown {
             require_loan_in_feeds(node, &application).await?;
         } else if !is_simulated {
@@ -53,7 +56,10 @@ impl Sharing for FeedSharing<'_> {
                 application.recorded.clone(),
             );
             match node.write_drafts(origin, None, &[draft], None).await {
-                Ok((published, _)) => (at, written) = (at.max(published.time), Some(published)),
+                Ok((published, _)) => {
+                    at = at.max(published.time);
+                    written = Some(published);
+                }
                 Err(error)
                     if application.allows_unrecorded && error.code() != Code::InvalidArgument =>
                 {
@@ -62,6 +68,7 @@ impl Sharing for FeedSharing<'_> {
                 Err(error) => return Err(error),
             }
         }
+
         let read = read_applicant(node, &application, at, move |node, evidence, profile| {
             Some(node.activity_counts(evidence, profile, subject, at))
         });
@@ -86,6 +93,7 @@ impl Sharing for FeedSharing<'_> {
             counts_partial: node.counter_context.counts_are_partial(),
             ..decide_application(node, &application, read, at)
         };
+
         let findings = v1::LastCheck {
             at: Some(timestamp(at)),
             measure: found
@@ -124,9 +132,12 @@ impl Sharing for FeedSharing<'_> {
         let node = self.0.clone();
         let is_mistaken =
             move |it: &OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
+
+        // Closing an application as a mistake also deletes its stored checks, which may still be queued.
         if cases.iter().any(is_mistaken) {
             node.checks.flush(&node.writer).await;
         }
+
         let (withdrawn, mistaken, unknown) = read_store(move || {
             let mut withdrawn = Vec::new();
             let mut mistaken = Vec::new();
@@ -140,11 +151,14 @@ impl Sharing for FeedSharing<'_> {
                     mistaken.extend(kept_applications(&node, &case)?);
                 }
                 add_withdrawals(&node, case, cause, &mut withdrawn)?;
-                unknown.extend((withdrawn.len() + mistaken.len() == before).then_some(index));
+                if withdrawn.len() + mistaken.len() == before {
+                    unknown.push(index);
+                }
             }
             Ok((withdrawn, mistaken, unknown))
         })
         .await?;
+
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
         }
@@ -153,6 +167,7 @@ impl Sharing for FeedSharing<'_> {
             .publish_some(origin, request, withdrawn, None)
             .await?;
         self.0.forget_checks(mistaken).await?;
+
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
         Ok(v1::CloseActivityResponse {
@@ -180,6 +195,7 @@ impl Sharing for FeedSharing<'_> {
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
             return Ok(v1::DisputeActivityResponse::default());
         };
+
         let deadline = published.time.plus(
             node.charters
                 .now()
@@ -220,19 +236,22 @@ pub(in crate::services) async fn disputes_in_feeds(
     node: &ReadContext,
     dispute: ActivityDispute,
 ) -> Result<Vec<Draft>, Status> {
-    let (
-        ActivityDispute {
-            borrower,
-            kind,
-            ground,
-            shared,
-        },
-        node,
-        at,
-    ) = (dispute, node.clone(), node.now());
+    let ActivityDispute {
+        borrower,
+        kind,
+        ground,
+        shared,
+    } = dispute;
+    let node = node.clone();
+    let at = node.now();
     read_store(move || {
         let mut disputes = Vec::new();
-        for tag in borrower.tags().filter(|_| shared.is_empty()) {
+        // The feeds do not record who has used a phone, card or device.
+        if !shared.is_empty() {
+            return Ok(disputes);
+        }
+
+        for tag in borrower.tags() {
             for flag in undisputed(&node, tag, kind, at)? {
                 let statement = Statement::Dispute(Dispute { flag, ground });
                 disputes.push(Draft::new(
@@ -247,7 +266,7 @@ pub(in crate::services) async fn disputes_in_feeds(
     .await
 }
 
-/// The applications and loans of a subject that still count and to which nobody has objected.
+/// The applications and loans of a subject that still count and have not been disputed.
 fn undisputed(
     node: &ReadContext,
     subject: SubjectTag,

@@ -1,4 +1,4 @@
-//! What is stored with the answer to a check, in the feeds and with a counter alike.
+//! Stores the result of a check, for explanations and reports. It is the same with and without a counter.
 
 use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckRow, StatementRow};
@@ -13,16 +13,18 @@ use super::super::ReadContext;
 use super::super::borrower::PersonEvidence;
 use super::check::Application;
 
-/// What the feeds say of an applicant, beside the decision.
+/// What the statements in the feeds say about an applicant. It is stored with the check.
 #[derive(Default)]
 pub(super) struct FeedFindings {
-    /// The measure that this member's evidence and manual actions alone call for, if it is known.
+    /// The measure that this member's own evidence and manual actions would require, if it is known.
     pub own_measure: Option<Measure>,
+    /// The policy's activity rules that the applicant meets.
     pub met_rules: Vec<v1::ActivityAccount>,
     /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
     pub applications: Vec<(StatementId, SubjectTag)>,
 }
 
+/// Collects the findings under all of the applicant's tags.
 pub(super) fn feed_findings(
     node: &ReadContext,
     evidence: &PersonEvidence,
@@ -36,6 +38,7 @@ pub(super) fn feed_findings(
         own_measure: Some(Measure::None),
         ..FeedFindings::default()
     };
+
     for rows in &profile.tags {
         let known = &evidence[&rows.tag];
         if !known.evidence.activities.is_empty() {
@@ -50,6 +53,8 @@ pub(super) fn feed_findings(
         found
             .applications
             .extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
+
+        // What this member would decide alone, from its own statements and its simulated flags.
         let simulated = &rows.stored_local().simulated_flags;
         let own = if simulated.is_empty() {
             known.evidence.alone(node.me)
@@ -61,6 +66,7 @@ pub(super) fn feed_findings(
             statements.sort_by_key(|it| it.position);
             assemble(&statements).0.alone(node.me)
         };
+
         let flagged = if own.flags.is_empty() {
             Measure::None
         } else {
@@ -74,7 +80,7 @@ pub(super) fn feed_findings(
     Ok(found)
 }
 
-/// Completes the row of a check with its response, and queues it.
+/// Completes the row of a check from its response, and queues it to be stored in the background.
 pub(super) fn keep_check(
     node: &ReadContext,
     mut row: CheckRow,
@@ -85,6 +91,7 @@ pub(super) fn keep_check(
     let activity = &application.activity;
     let now = node.now();
     row.case_ref = activity.case_ref.clone().unwrap_or_default();
+
     let id = StatementId::from_slice(&response.activity)
         .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
     let recorded = found.applications.iter().find(|(known, _)| *known == id);
@@ -99,6 +106,7 @@ pub(super) fn keep_check(
         .filter(|it| row.subject != it.0);
     row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
     row.application = id.0.to_vec();
+
     row.attributes = response
         .attributes
         .as_ref()
@@ -109,10 +117,13 @@ pub(super) fn keep_check(
     row.summary.is_complete = Some(response.complete);
     row.summary.is_partial |= response.counts_partial;
     row.summary.is_simulated = node.settings.mode == Mode::Simulated;
+
     if application.is_drawdown() {
         row.application = row.drawdown_id().0.to_vec();
-        // Release 0.4.0 takes the row for an application's, but leaves it out of its results without this measure.
+        // Release 0.4.0 mistakes this row for an application's. Without `own_measure`, it leaves
+        // the row out of its results.
         row.summary.own_measure = None;
     }
+
     node.checks.push(row, now);
 }

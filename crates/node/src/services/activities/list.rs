@@ -23,6 +23,7 @@ pub(super) async fn list_own_activity(
     let after = after.map_err(|_| "expected a token from the previous page");
     let after = violations.check("page_token", after);
     let after = violations.finish(after)?;
+
     let node = node.clone();
     read_store(move || {
         let mut page = v1::ListActivityResponse::default();
@@ -41,6 +42,7 @@ pub(super) async fn list_own_activity(
                     borrower: None,
                 });
             }
+
             read += u64::from(record.header().statements).max(1);
             if read >= STATEMENTS_PER_PAGE {
                 page.next_page_token = sequence.to_string();

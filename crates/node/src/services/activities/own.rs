@@ -14,16 +14,17 @@ use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_ide
 use super::super::common::requests::Draft;
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
-/// Which of this member's applications and loans is meant.
+/// One of this member's applications or loans, as a request names it.
 #[derive(Clone)]
 pub(super) struct OwnCase {
     pub borrower: Borrower,
+    /// `None` means both kinds.
     pub kind: Option<ActivityKind>,
     pub case_ref: String,
 }
 
 impl OwnCase {
-    /// Reads the cases of a request, whose identifiers are wiped.
+    /// Validates the cases of a request, and wipes their raw identifiers.
     pub(super) fn read_all(
         resolver: &Resolver,
         cases: &mut [v1::ActivityCase],
@@ -36,6 +37,7 @@ impl OwnCase {
             wipe_borrowers(cases.iter_mut().filter_map(|case| case.borrower.as_mut()));
             return None;
         }
+
         let read: Vec<Option<Self>> = (0..)
             .zip(cases)
             .map(|(index, case)| Self::read(resolver, index, case, violations))
@@ -78,12 +80,13 @@ pub(super) fn add_loan_identifiers(
     let reported = loan.identifiers();
     let mut person = node.expand(borrower.clone())?;
     IdentifierTags::retain_personal(&mut person.identifiers);
-    if !person
+    let is_same_person = person
         .tags()
-        .any(|tag| reported.iter().any(|it| it.all.contains(&tag)))
-    {
+        .any(|tag| reported.iter().any(|it| it.all.contains(&tag)));
+    if !is_same_person {
         return Ok(());
     }
+
     let tags: Vec<_> = borrower.tags().collect();
     for mut identifier in reported {
         identifier.all.retain(|tag| !tags.contains(tag));
@@ -95,7 +98,7 @@ pub(super) fn add_loan_identifiers(
     Ok(())
 }
 
-/// The same for each loan that is being recorded, so that it does not count twice. Blocks.
+/// Applies [`add_loan_identifiers`] to each loan that is being recorded, so that none counts twice. Blocks.
 pub(super) fn with_loan_identifiers(
     node: &ReadContext,
     mut drafts: Vec<Draft>,
@@ -117,8 +120,8 @@ pub(super) fn with_loan_identifiers(
     Ok(drafts)
 }
 
-/// The applications with this number whose checks a withdrawal may not reach: those that were never
-/// recorded, and those of which a loan keeps a summary after they expire.
+/// The applications with this number whose stored checks a withdrawal may not delete: those that were never
+/// recorded, and expired ones of which a loan keeps a summary.
 pub(super) fn kept_applications(
     node: &ReadContext,
     case: &OwnCase,
@@ -132,12 +135,9 @@ pub(super) fn kept_applications(
         let ids = same.filter_map(|it| StatementId::from_slice(&it.check.application));
         found.extend(ids.map(|id| (*tag, id, Time::MAX)));
     }
-    if node
-        .checks
-        .read(&node.store, &tags, node.now())?
-        .iter()
-        .any(|it| it.application == unrecorded.0)
-    {
+
+    let checks = node.checks.read(&node.store, &tags, node.now())?;
+    if checks.iter().any(|it| it.application == unrecorded.0) {
         found.extend(tags.into_iter().map(|tag| (tag, unrecorded, Time::MAX)));
     }
     Ok(found)
@@ -153,6 +153,7 @@ pub(super) fn kept_drawdowns(
     let tags: Vec<_> = borrower.tags().collect();
     let mut checks = node.checks.read(&node.store, &tags, node.now())?;
     checks.retain(|it| it.is_drawdown() && it.case_ref == case.case_ref);
+
     let found = checks.iter().filter_map(|it| {
         let id = StatementId::from_slice(&it.application)?;
         Some((SubjectTag::from_slice(&it.subject)?, id, Time::MAX))
@@ -174,9 +175,9 @@ pub(super) fn add_withdrawals(
         let own = activities_of_case(&known, node.me, (tag, &case.case_ref)).into_iter();
         let open =
             own.filter(|it| it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind));
-        for it in open {
+        for activity in open {
             let statement = Statement::Withdraw(Withdraw {
-                statement: it.id,
+                statement: activity.id,
                 cause,
             });
             drafts.push(Draft::new(

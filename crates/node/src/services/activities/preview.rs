@@ -12,9 +12,9 @@ use interlock_record::{ActivityKind, Measure, Statement, SubjectTag, Time, Withd
 use interlock_wire::{Violations, sentence_and_code, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Borrower, Names, wipe_borrowers, wipe_identifiers};
+use super::super::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
 use super::super::common::diagnostics::InvalidItem;
-use super::super::common::requests::Draft;
+use super::super::common::requests::{Draft, Validated};
 use super::super::common::responses::measure_number;
 use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
@@ -23,133 +23,151 @@ use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
 use crate::access::Caller;
 
+/// A validated change, and the borrower whom it concerns.
+type Change = (Borrower, ActivityChange);
+
 impl ActivitiesService {
+    /// Handles `PreviewActivity`. An invalid change gets its error as its preview, and fails no other.
     pub(super) async fn preview_changes(
         &self,
-        request: v1::PreviewActivityRequest,
+        mut request: v1::PreviewActivityRequest,
     ) -> Result<v1::PreviewActivityResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        let v1::PreviewActivityRequest {
-            mut record,
-            mut close,
-            undo_import,
-            causes,
-        } = request;
-        let count = record.len() + close.len();
-        if !(1..=MAX_ACTIVITIES).contains(&count) {
-            let recorded = record
-                .iter_mut()
-                .map(|it| (&mut it.subject, &mut it.borrower));
-            for (subject, borrower) in recorded.chain(
-                close
-                    .iter_mut()
-                    .map(|it| (&mut it.subject, &mut it.borrower)),
-            ) {
-                wipe_identifiers(subject);
-                wipe_borrowers(borrower);
-            }
-            let mut violations = Violations::default();
-            violations.add(
-                "record",
-                format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"),
-            );
-            return violations.finish(None);
-        }
+        check_change_count(&mut request)?;
+
         let names = Names::default()
-            .subjects(record.iter().filter_map(|it| it.subject.as_ref()))
-            .subjects(close.iter().filter_map(|it| it.subject.as_ref()))
-            .borrowers(record.iter().filter_map(|it| it.borrower.as_ref()))
-            .borrowers(close.iter().filter_map(|it| it.borrower.as_ref()));
+            .subjects(request.record.iter().filter_map(|it| it.subject.as_ref()))
+            .subjects(request.close.iter().filter_map(|it| it.subject.as_ref()))
+            .borrowers(request.record.iter().filter_map(|it| it.borrower.as_ref()))
+            .borrowers(request.close.iter().filter_map(|it| it.borrower.as_ref()));
         let resolver = self.resolver(names).await?;
-        let latest = self.latest_observation();
-        let mut changes = Vec::with_capacity(count);
-        for (index, draft) in record.iter_mut().enumerate() {
-            let mut violations = Violations::default();
-            let change =
-                activity(&resolver, index, draft, latest, &mut violations).and_then(|it| {
-                    let Statement::Activity(activity) = it.statement else {
-                        return None;
-                    };
-                    let borrower = Borrower {
-                        identifiers: it.borrower,
-                        ..Borrower::default()
-                    };
-                    Some((borrower, ActivityChange::Record(activity)))
-                });
-            changes.push(violations.finish(change));
-        }
-        let mut causes = causes
-            .into_iter()
-            .map(|it| v1::WithdrawCause::try_from(it).unwrap_or_default());
-        for (index, case) in (0..).zip(&mut close) {
-            let mut violations = Violations::default();
-            let cause = causes
-                .next()
-                .map_or(Ok(WithdrawCause::Repaid), TryInto::try_into);
-            let cause = violations.check("causes", cause);
-            let change = OwnCase::read(&resolver, index, case, &mut violations)
-                .zip(cause)
-                .map(|(it, cause)| {
-                    (
-                        it.borrower,
-                        ActivityChange::Close(it.kind, it.case_ref, cause),
-                    )
-                });
-            changes.push(violations.finish(change));
-        }
+        let changes = read_changes(&resolver, &mut request, self.latest_observation());
         need_rules(resolver.rules)?;
+
         let store = self.store.clone();
+        let undo_import = request.undo_import;
         let undo = read_store(move || ImportRow::find(&store, undo_import)).await?;
-        let mut valid: Vec<_> = changes.iter().flatten().cloned().collect();
+        let valid: Vec<_> = changes.iter().flatten().cloned().collect();
         let node = self.read.clone();
-        let valid = read_store(move || {
-            for (borrower, change) in &mut valid {
-                let number = match &*change {
-                    ActivityChange::Record(it) if it.kind == ActivityKind::Granted => {
-                        it.case_ref.as_ref()
-                    }
-                    ActivityChange::Record(_) => None,
-                    ActivityChange::Close(_, number, _) => Some(number),
-                };
-                if let Some(number) = number {
-                    add_loan_identifiers(&node, borrower, number)?;
-                }
-            }
-            Ok(valid)
-        })
-        .await?;
+        let valid = read_store(move || changes_with_loan_identifiers(&node, valid)).await?;
+
         let mut response = self.write.sharing()?.preview(valid, undo).await?;
-        for (index, status) in changes
-            .into_iter()
-            .enumerate()
-            .filter_map(|(index, it)| Some((index, it.err()?)))
-        {
-            let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
-            response.previews.insert(
-                index,
-                v1::ActivityPreview {
-                    why,
-                    why_diagnostic,
-                    ..Default::default()
-                },
-            );
-        }
+        insert_invalid(&mut response.previews, changes);
         response.measures_hidden |= measures_hidden;
-        for preview in response
-            .previews
-            .iter_mut()
-            .filter(|_| response.measures_hidden)
-        {
-            (preview.before, preview.after) = Default::default();
+        if response.measures_hidden {
+            for preview in &mut response.previews {
+                preview.before = 0;
+                preview.after = 0;
+            }
         }
         Ok(response)
     }
 }
 
-/// What a change names, and the tags of its borrower.
+/// Refuses a request with no changes or too many, and then wipes its raw identifiers.
+fn check_change_count(request: &mut v1::PreviewActivityRequest) -> Result<(), Status> {
+    let count = request.record.len() + request.close.len();
+    if (1..=MAX_ACTIVITIES).contains(&count) {
+        return Ok(());
+    }
+
+    for draft in &mut request.record {
+        wipe_identifiers(&mut draft.subject);
+        wipe_borrowers(&mut draft.borrower);
+    }
+    for case in &mut request.close {
+        wipe_identifiers(&mut case.subject);
+        wipe_borrowers(&mut case.borrower);
+    }
+
+    let mut violations = Violations::default();
+    violations.add(
+        "record",
+        format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"),
+    );
+    violations.finish(None)
+}
+
+/// Validates each change by itself: first those in `record`, then those in `close`.
+fn read_changes(
+    resolver: &Resolver,
+    request: &mut v1::PreviewActivityRequest,
+    latest: Time,
+) -> Vec<Validated<Change>> {
+    let mut changes = Vec::with_capacity(request.record.len() + request.close.len());
+    for (index, item) in request.record.iter_mut().enumerate() {
+        let mut violations = Violations::default();
+        let change = activity(resolver, index, item, latest, &mut violations).and_then(|draft| {
+            let Statement::Activity(activity) = draft.statement else {
+                return None;
+            };
+            let borrower = Borrower {
+                identifiers: draft.borrower,
+                ..Borrower::default()
+            };
+            Some((borrower, ActivityChange::Record(activity)))
+        });
+        changes.push(violations.finish(change));
+    }
+
+    let mut causes = request
+        .causes
+        .iter()
+        .map(|it| v1::WithdrawCause::try_from(*it).unwrap_or_default());
+    for (index, item) in (0..).zip(&mut request.close) {
+        let mut violations = Violations::default();
+        let cause = causes
+            .next()
+            .map_or(Ok(WithdrawCause::Repaid), TryInto::try_into);
+        let cause = violations.check("causes", cause);
+        let case = OwnCase::read(resolver, index, item, &mut violations);
+        let change = case.zip(cause).map(|(case, cause)| {
+            let close = ActivityChange::Close(case.kind, case.case_ref, cause);
+            (case.borrower, close)
+        });
+        changes.push(violations.finish(change));
+    }
+    changes
+}
+
+/// Applies [`add_loan_identifiers`] to each change that may name a loan, as the real calls do. Blocks.
+fn changes_with_loan_identifiers(
+    node: &ReadContext,
+    mut changes: Vec<Change>,
+) -> Result<Vec<Change>, LedgerError> {
+    for (borrower, change) in &mut changes {
+        let number = match &*change {
+            ActivityChange::Record(it) if it.kind == ActivityKind::Granted => it.case_ref.as_ref(),
+            ActivityChange::Record(_) => None,
+            ActivityChange::Close(_, number, _) => Some(number),
+        };
+        if let Some(number) = number {
+            add_loan_identifiers(node, borrower, number)?;
+        }
+    }
+    Ok(changes)
+}
+
+/// Inserts the error of each invalid change among the previews of the valid ones, in the request's order.
+fn insert_invalid(previews: &mut Vec<v1::ActivityPreview>, changes: Vec<Validated<Change>>) {
+    for (index, change) in changes.into_iter().enumerate() {
+        if let Err(status) = change {
+            let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
+            let preview = v1::ActivityPreview {
+                why,
+                why_diagnostic,
+                ..Default::default()
+            };
+            previews.insert(index, preview);
+        }
+    }
+}
+
+/// The stored activity that a change names, and the tags of its borrower.
 struct PreviewedActivity {
     stored: StoredActivity,
     tags: Vec<SubjectTag>,
+    /// Whether the change would have an effect.
     is_change: bool,
 }
 
@@ -171,16 +189,20 @@ impl WriteContext {
         } = self
             .preview(self.statements(None, &drafts)?, WriteMode::Preview)
             .await?;
+
         let mut effect = self.effect(&effect, hidden);
         effect.no_effect |= drafts.is_empty();
-        // The states are of use even while the node would refuse the write.
-        if let Some(refused) = result.err().filter(|_| !drafts.is_empty()) {
+        // A refusal is only a warning, because the activities' states are useful even then.
+        if !drafts.is_empty()
+            && let Err(refused) = result
+        {
             effect.warnings.push(v1::EffectWarning {
                 why: refused.to_string(),
                 why_diagnostic: None,
                 count: 1,
             });
         }
+
         let before = self.clone();
         let after = self.with_store(self.store.with_changes(state.changes));
         let at = state.at.unwrap_or(self.now());
@@ -193,6 +215,7 @@ impl WriteContext {
                            }| {
                 let old = announced(&before, &tags, at)?;
                 let new = announced(&after, &tags, at)?;
+                // An item without effect shows the new measure only after an item that changes its borrower.
                 let measures = if is_change {
                     changed.extend(tags);
                     (old, new)
@@ -213,6 +236,7 @@ impl WriteContext {
     }
 }
 
+/// Finds the stored activity for each change, and drafts the statements that the changes would publish.
 fn activity_drafts(
     node: &ReadContext,
     changes: Vec<(Borrower, ActivityChange)>,
@@ -221,6 +245,7 @@ fn activity_drafts(
     let charters = node.charters.now();
     let mut undo = undo.map(|it| UndoScope::new(&node.store, it));
     let reader = node.evidence_reader(&charters);
+
     let mut items = Vec::new();
     let mut drafts = Vec::new();
     for (borrower, change) in changes {

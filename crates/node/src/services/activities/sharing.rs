@@ -22,13 +22,15 @@ pub(in crate::services) struct ActivityDispute {
     pub borrower: Borrower,
     pub kind: Option<ActivityKind>,
     pub ground: Option<DisputeGround>,
-    /// The indexes of the identifiers whose uses are disputed, in place of the borrower's activity.
+    /// The indexes of the phones, cards and devices whose uses are disputed. If there are any, the
+    /// borrower's applications and loans are not disputed.
     pub shared: Vec<u32>,
 }
 
-/// Where applications and loans go. All arguments have been validated.
+/// How applications and loans are shared: through the feeds or a counter. All arguments are validated.
 #[tonic::async_trait]
 pub(super) trait Sharing: Send + Sync {
+    /// Answers an application check or a drawdown check.
     async fn check(
         &self,
         origin: &Origin,
@@ -69,6 +71,7 @@ pub(super) trait Sharing: Send + Sync {
 }
 
 impl WriteContext {
+    /// The counter if this member uses one, and otherwise the feeds.
     pub(super) fn sharing(&self) -> Result<Box<dyn Sharing + '_>, Status> {
         Ok(match self.counter()? {
             Some(counter) => Box::new(CounterSharing {

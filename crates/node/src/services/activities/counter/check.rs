@@ -1,17 +1,19 @@
-//! Combines the counter's answer to a check with this node's decision.
+//! Asks the counter about an application or a drawdown, and combines its answer with this node's decision.
+//!
+//! A *shared identifier* is a phone, card or device. The counter counts how many people have used it.
 
 use interlock_engine::ledger::rows::{ActRow, CounterWrite, CounterWriteItem};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{Published, Write, is_replaying};
 use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::{Answer, CallResponse, Check};
+use interlock_wire::counter::{Answer, CallResponse, Check, Person};
 use interlock_wire::{ErrorReason, refusal, time, timestamp, v1};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use super::super::check::{Application, decide_application, read_applicant};
-use super::super::keeping::keep_check;
+use super::super::check::{ApplicantRows, Application, decide_application, read_applicant};
+use super::super::keeping::{FeedFindings, keep_check};
 use super::{CounterSharing, entries};
 use crate::checks::new_row;
 use crate::counter::plan::CaseIds;
@@ -21,85 +23,128 @@ use crate::services::common::person::Origin;
 use crate::services::common::responses::measure_number;
 
 impl CounterSharing<'_> {
+    /// Answers a check, and stores its result.
     pub(super) async fn answer(
         &self,
         origin: &Origin,
         application: Application,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let node = self.node;
-        let at = self.node.now();
-        let activity = &application.activity;
-        let (mut read, mut found) = read_applicant(node, &application, at, |_, _, _| None).await?;
-        let most = self.manual_measure_cap(&read.profile, at);
-        let asked = self.ask(origin, &application, &read.profile, most).await;
-        let (response, mut answer) = match asked {
+        let at = node.now();
+        let (mut rows, mut findings) =
+            read_applicant(node, &application, at, |_, _, _| None).await?;
+        let cap = self.manual_measure_cap(&rows.profile, at);
+
+        let asked = self.ask(origin, &application, &rows.profile, cap).await;
+        let (reply, mut answer) = match asked {
             Ok(answered) => answered,
-            // Released clients always accept an unrecorded application, and read absent counts as zero.
+            // `allows_unrecorded` is not enough here: released clients always set it, and would read
+            // absent counts as zero. `NotFound` is no outage, but a drawdown without a running loan.
             Err(error) if application.allows_unknown_counts && error.code() != Code::NotFound => {
-                let response = v1::CheckApplicationResponse {
-                    not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
-                    complete: false,
-                    counts_unknown: true,
-                    ..decide_application(node, &application, read, at)
-                };
-                keep_check(
-                    node,
-                    new_row(at, None, activity.observed_at),
-                    &application,
-                    &found,
-                    &response,
-                );
-                return Ok(response);
+                return self.answer_without_counts(error, &application, rows, &findings, at);
             }
             Err(error) => return Err(error),
         };
-        let row = counted_row(
+
+        // Prepare what is stored first, because the next steps change the answer and the profile.
+        let check_row = counted_row(
             &node.counter_context,
             self.counter,
             &answer,
-            activity.id_type,
-            activity.observed_at,
+            application.activity.id_type,
+            application.activity.observed_at,
         );
-        if response.known {
-            found.applications = self.possible_ids(&application, &read.profile);
+        if reply.known {
+            findings.applications = self.possible_ids(&application, &rows.profile);
         }
-        found.own_measure =
-            self.with_own_shared_identifiers(found.own_measure, &answer, &read.profile, at);
-        // The response also shows a REVIEW that an exemption lifts.
+        findings.own_measure =
+            self.with_own_shared_identifiers(findings.own_measure, &answer, &rows.profile, at);
+
+        self.add_counter_measures(&mut rows.profile, &mut answer, cap, at);
+        let response = self.response_with_counts(&application, rows, reply, answer, at);
+        keep_check(node, check_row, &application, &findings, &response);
+        Ok(response)
+    }
+
+    /// Answers from this node's store alone, and stores that result. `error` is why asking has failed.
+    fn answer_without_counts(
+        &self,
+        error: Status,
+        application: &Application,
+        rows: ApplicantRows,
+        findings: &FeedFindings,
+        at: Time,
+    ) -> Result<v1::CheckApplicationResponse, Status> {
+        let response = v1::CheckApplicationResponse {
+            not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
+            complete: false,
+            counts_unknown: true,
+            ..decide_application(self.node, application, rows, at)
+        };
+        let check_row = new_row(at, None, application.activity.observed_at);
+        keep_check(self.node, check_row, application, findings, &response);
+        Ok(response)
+    }
+
+    /// Raises the measures in this check's copy of the profile to those that the answer requires.
+    /// `cap` is the result of [`Self::manual_measure_cap`].
+    fn add_counter_measures(
+        &self,
+        profile: &mut Profile,
+        answer: &mut Answer,
+        cap: Measure,
+        at: Time,
+    ) {
+        // The response marks an identifier for review even if an exemption then lifts the measure.
         answer.exempt.clear();
-        for (identifier, measure, until) in self.counter.measures(&mut answer) {
-            let is_shared = read
-                .profile
+
+        for (identifier, measure, until) in self.counter.measures(answer) {
+            let is_shared = profile
                 .identifiers
                 .get(identifier)
                 .is_some_and(|it| !it.is_document());
             let measure = if is_shared && until.is_none() {
-                measure.min(most)
+                measure.min(cap)
             } else {
                 measure
             };
-            read.profile.raise(identifier, measure, (at, until));
+            profile.raise(identifier, measure, (at, until));
         }
-        add_hashed_placeholders(node, &read.profile, &mut answer.shared);
-        let counted = answer.attributes.unwrap_or_default();
-        let shared = answer.shared.into_iter().filter_map(|it| {
+    }
+
+    /// Decides on the applicant, and adds the counter's counts to the response.
+    fn response_with_counts(
+        &self,
+        application: &Application,
+        mut rows: ApplicantRows,
+        reply: CallResponse,
+        mut answer: Answer,
+        at: Time,
+    ) -> v1::CheckApplicationResponse {
+        let node = self.node;
+        add_hashed_placeholders(node, &rows.profile, &mut answer.shared);
+        let shared = answer.shared.into_iter().filter_map(|identifier| {
             Some(v1::SharedIdentifier {
-                index: place_in_request(&application.applicant, it.index)?,
-                ..it
+                index: place_in_request(&application.applicant, identifier.index)?,
+                ..identifier
             })
         });
+
+        let counted = answer.attributes.unwrap_or_default();
+        let attributes = rows.attributes.take().map(|of_flags| v1::Attributes {
+            running_loans: counted.running_loans,
+            applied: counted.applied,
+            granted: counted.granted,
+            activity_unknown: false,
+            ..of_flags
+        });
+
         let mut response = v1::CheckApplicationResponse {
             counts: answer.counts,
-            activity: response.id,
-            known: response.known,
+            activity: reply.id,
+            known: reply.known,
             recorded: Some(!application.is_drawdown()),
-            attributes: read.attributes.take().map(|of_flags| v1::Attributes {
-                running_loans: counted.running_loans,
-                applied: counted.applied,
-                granted: counted.granted,
-                activity_unknown: false,
-                ..of_flags
-            }),
+            attributes,
             activities: answer
                 .rules
                 .into_iter()
@@ -108,15 +153,15 @@ impl CounterSharing<'_> {
             shared_identifiers: shared.collect(),
             counts_partial: answer.is_partial || node.counter_context.counts_are_partial(),
             counts_recovering: answer.is_recovering,
-            ..decide_application(node, &application, read, at)
+            ..decide_application(node, application, rows, at)
         };
         response.complete &= !response.counts_recovering;
-        keep_check(node, row, &application, &found, &response);
-        Ok(response)
+        response
     }
 
-    /// Raises the measure of this member's flags to what its own applicants' shared identifiers call for.
-    /// Returns `None` if that depends on links that the counter has not read.
+    /// The measure that this member would have reached alone: `flagged`, which is from its own flags, or
+    /// a higher one because its own applicants share an identifier.
+    /// Returns `None` if that depends on uses of an identifier that the counter has not read.
     fn with_own_shared_identifiers(
         &self,
         flagged: Option<Measure>,
@@ -124,16 +169,17 @@ impl CounterSharing<'_> {
         profile: &Profile,
         at: Time,
     ) -> Option<Measure> {
-        let measure_of = |ring: &v1::SharedIdentifier| {
-            if !self.counter.config.needs_review(ring) {
+        let measure_of = |shared: &v1::SharedIdentifier| {
+            if !self.counter.config.needs_review(shared) {
                 return None;
             }
-            let tag = profile.identifiers.get(ring.index as usize)?.current;
+            let tag = profile.identifiers.get(shared.index as usize)?.current;
             let rows = profile.tags.iter().find(|it| it.tag == tag)?;
             let measure = self.manual_measure_cap(profile, at).min(Measure::Review);
             let local = profile.local(rows, &self.node.settings);
             Some(local.adjusted(measure, &self.node.own_view().policies, at))
         };
+
         let known = flagged.max(answer.shared_alone.iter().filter_map(measure_of).max());
         let partly_read = answer
             .shared
@@ -164,15 +210,16 @@ impl CounterSharing<'_> {
             .collect()
     }
 
-    /// What an override or exemption on the applicant's document leaves of a shared identifier's REVIEW.
-    /// Staff could otherwise clear one person only by exempting the device for all of its users.
+    /// The highest measure that a shared identifier may cause for this applicant: REVIEW, unless their
+    /// document has an override or exemption. Without this cap, staff could clear one person only by
+    /// exempting the device for all of its users.
     fn manual_measure_cap(&self, profile: &Profile, at: Time) -> Measure {
         self.manual_limit(profile, at, |index| {
             profile.identifiers[index].is_document()
         })
     }
 
-    /// The measure that staff have set on the selected identifiers, or else REVIEW.
+    /// The highest measure that an override or exemption sets on the selected identifiers; else REVIEW.
     fn manual_limit(
         &self,
         profile: &Profile,
@@ -195,7 +242,8 @@ impl CounterSharing<'_> {
         limits.max().unwrap_or(Measure::Review)
     }
 
-    /// Sends the deferred writes and queued closes of an application, which a check would otherwise overtake.
+    /// Waits until the counter has the earlier writes of an application, which the check would otherwise
+    /// overtake. These are queued closes, and writes that are deferred because this node has lost commits.
     async fn send_earlier_writes(
         &self,
         origin: &Origin,
@@ -217,11 +265,14 @@ impl CounterSharing<'_> {
                     .into_keys(),
             );
         }
+
         if waiting.is_empty() {
             return counter
                 .await_barrier(&node.counter_context, number, ids)
                 .await;
         }
+
+        // Move the deferred writes to the outbox now.
         let release = |id| CounterWriteItem {
             id,
             releases_deferred: true,
@@ -238,70 +289,103 @@ impl CounterSharing<'_> {
             .map(drop)
     }
 
+    /// Sends the check to the counter. Returns its reply, and the answer taken out of that reply.
+    /// `cap` is the result of [`Self::manual_measure_cap`].
     async fn ask(
         &self,
         origin: &Origin,
         application: &Application,
         profile: &Profile,
-        manual_measure_cap: Measure,
+        cap: Measure,
     ) -> Result<(CallResponse, Answer), Status> {
-        let Self { node, counter } = self;
-        let Application {
-            activity, recorded, ..
-        } = application;
-        node.sandbox
+        let subject = application.activity.subject;
+        self.node
+            .sandbox
             .disturb_counter(application.applicant.borrower.tags())?;
         if origin.is_always_audited() && !application.is_drawdown() {
-            let write = entries::only_audited(
-                "ACTIVITY",
-                activity.subject,
-                "check at the counter".to_owned(),
-            );
-            Box::pin(node.commit::<Published>(origin, Write::Counter(write))).await?;
+            self.audit_check(origin, subject).await?;
         }
-        let mut person = counter.key.person(&profile.identifiers);
-        let mut shared = Vec::new();
-        for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {
-            sent.is_counted = is_counted(profile, known, activity.subject);
-            if (index as usize) < profile.given && node.is_linkable(known) {
-                shared.push(index);
-            }
-        }
-        let at = node.now();
-        let mut exempt = shared.clone();
-        exempt.retain(|index| {
-            let own = self.manual_limit(profile, at, |it| it == *index as usize);
-            own.min(manual_measure_cap) < Measure::Review
-        });
-        let number = application.number();
-        let mut response = if application.is_drawdown() {
-            Box::pin(self.ask_drawdown(number, profile, person, shared)).await?
+
+        let (person, shared) = self.select_identifiers(profile, subject);
+        let exempt = self.exempt_identifiers(profile, &shared, cap);
+
+        let mut reply = if application.is_drawdown() {
+            Box::pin(self.ask_drawdown(application.number(), profile, person, shared)).await?
         } else {
-            let borrower = [recorded, &profile.identifiers[profile.given..]].concat();
-            let draft = counter.key.draft(node.me, activity, &borrower, "");
-            Box::pin(self.send_earlier_writes(origin, number, &draft.ids)).await?;
             let check = Check {
                 person: Some(person),
-                application: Some(draft),
+                application: None,
                 shared,
                 exempt: exempt.clone(),
             };
-            counter
-                .call(&node.counter_context, Operation::Check(check))
+            self.ask_application(origin, application, profile, check)
                 .await?
         };
-        let answer = response
+
+        let answer = reply
             .answer
             .take()
-            .filter(|it| it.counts.is_some() && it.attributes.is_some());
-        let answer =
-            answer.ok_or_else(|| unavailable("the counter has answered without counts"))?;
-        Ok((response, Answer { exempt, ..answer }))
+            .filter(|it| it.counts.is_some() && it.attributes.is_some())
+            .ok_or_else(|| unavailable("the counter has answered without counts"))?;
+        Ok((reply, Answer { exempt, ..answer }))
+    }
+
+    /// Writes the audit entry for an application that the counter is about to record.
+    async fn audit_check(&self, origin: &Origin, subject: SubjectTag) -> Result<(), Status> {
+        let write = entries::only_audited("ACTIVITY", subject, "check at the counter".to_owned());
+        Box::pin(self.node.commit::<Published>(origin, Write::Counter(write))).await?;
+        Ok(())
+    }
+
+    /// The applicant under pseudonyms, and the indexes of the shared identifiers that the request names.
+    fn select_identifiers(&self, profile: &Profile, subject: SubjectTag) -> (Person, Vec<u32>) {
+        let mut person = self.counter.key.person(&profile.identifiers);
+        let mut shared = Vec::new();
+        for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {
+            sent.is_counted = is_counted(profile, known, subject);
+            if (index as usize) < profile.given && self.node.is_linkable(known) {
+                shared.push(index);
+            }
+        }
+        (person, shared)
+    }
+
+    /// Those of the `shared` identifiers that cannot cause REVIEW, because of an override or exemption.
+    fn exempt_identifiers(&self, profile: &Profile, shared: &[u32], cap: Measure) -> Vec<u32> {
+        let at = self.node.now();
+        let mut exempt = shared.to_vec();
+        exempt.retain(|index| {
+            let limit = self.manual_limit(profile, at, |it| it == *index as usize);
+            limit.min(cap) < Measure::Review
+        });
+        exempt
+    }
+
+    /// Adds the application to `check`, and sends it. The counter records the application and counts.
+    async fn ask_application(
+        &self,
+        origin: &Origin,
+        application: &Application,
+        profile: &Profile,
+        mut check: Check,
+    ) -> Result<CallResponse, Status> {
+        let Self { node, counter } = self;
+        let registered = &profile.identifiers[profile.given..];
+        let borrower = [application.recorded.as_slice(), registered].concat();
+        let draft = counter
+            .key
+            .draft(node.me, &application.activity, &borrower, "");
+        Box::pin(self.send_earlier_writes(origin, application.number(), &draft.ids)).await?;
+
+        check.application = Some(draft);
+        counter
+            .call(&node.counter_context, Operation::Check(check))
+            .await
     }
 }
 
 impl Counter {
-    /// What an answer calls for under this member's current settings.
+    /// The measure that an answer requires under this member's current settings, with its reasons.
     pub(crate) fn findings(&self, mut answer: Answer) -> v1::LastCheck {
         let measure = self
             .measures(&mut answer)
@@ -327,8 +411,9 @@ impl Counter {
         }
     }
 
-    /// Applies this member's limits to an answer. Returns the measures, each with the index of its
-    /// identifier and its end. The counter is not trusted with more than `REDUCE_LIMIT`.
+    /// Applies this member's limits to an answer. Returns each measure that the answer requires, with the
+    /// index of its identifier and the time at which it ends. The counter is not trusted with more than
+    /// `REDUCE_LIMIT`.
     fn measures(&self, answer: &mut Answer) -> Vec<(usize, Measure, Option<Time>)> {
         let mut measures = Vec::new();
         for rule in &mut answer.rules {
@@ -345,19 +430,19 @@ impl Counter {
                 account.until.and_then(|it| time(&it).ok()),
             ));
         }
+
         for shared in &mut answer.shared {
             shared.review =
                 self.config.needs_review(shared) && !answer.exempt.contains(&shared.index);
-            measures.extend(shared.review.then_some((
-                shared.index as usize,
-                Measure::Review,
-                None,
-            )));
+            if shared.review {
+                measures.push((shared.index as usize, Measure::Review, None));
+            }
         }
         measures
     }
 }
 
+/// Converts an index among the borrower's identifiers to the index of that identifier in the request.
 fn place_in_request(applicant: &Applicant, identifier: u32) -> Option<u32> {
     let tag = applicant
         .borrower

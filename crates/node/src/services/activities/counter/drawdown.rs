@@ -12,6 +12,8 @@ use crate::counter::unavailable;
 use crate::services::read_store;
 
 impl CounterSharing<'_> {
+    /// Asks for the counts on the borrower of loan `number`. The counter answers only if it has that loan
+    /// as running, and records nothing.
     pub(super) async fn ask_drawdown(
         &self,
         number: &str,
@@ -30,7 +32,8 @@ impl CounterSharing<'_> {
             return Ok(response);
         }
 
-        // A reported loan may still be in the outbox, or be recorded under another of its documents.
+        // The counter lacks the loan. If it was reported, it may still be in the outbox, or be recorded
+        // under another of its documents: wait for the outbox, and ask again with those documents.
         let node = self.node.clone();
         let loan = number.to_owned();
         let reported = read_store(move || reported_borrower(&node, &loan, &tags)).await?;
@@ -39,7 +42,8 @@ impl CounterSharing<'_> {
             drawdown.loan_ids = self.loan_ids(number, &personal_tags(&reported));
             self.add_documents(drawdown.person.get_or_insert_default(), reported);
             if let Some(mut response) = self.try_drawdown(&drawdown).await? {
-                // The response has no place for an added document, so its rules apply to the preferred one.
+                // The response cannot name an added document, so attribute its rules to the
+                // preferred identifier.
                 for rule in response.answer.iter_mut().flat_map(|it| &mut it.rules) {
                     if rule.identifier as usize >= profile.identifiers.len() {
                         rule.identifier = 0;
@@ -47,20 +51,22 @@ impl CounterSharing<'_> {
                 }
                 return Ok(response);
             }
+            // If the outbox could not be sent, that may be why the loan is missing.
             sent?;
         }
 
-        Err(
-            if self
-                .counter
-                .is_any_running(context, &drawdown.loan_ids)
-                .await?
-            {
-                unavailable("the counter lacks this loan until the node has sent it again")
-            } else {
-                no_running_loan()
-            },
-        )
+        // If this node's copy of the entry is still running, the counter has lost it.
+        let is_lost = self
+            .counter
+            .is_any_running(context, &drawdown.loan_ids)
+            .await?;
+        if is_lost {
+            Err(unavailable(
+                "the counter lacks this loan until the node has sent it again",
+            ))
+        } else {
+            Err(no_running_loan())
+        }
     }
 
     /// Returns `None` if the counter has no such running loan.
@@ -76,6 +82,7 @@ impl CounterSharing<'_> {
         }
     }
 
+    /// The id that the loan's entry would have under each of these tags.
     fn loan_ids(&self, number: &str, tags: &[SubjectTag]) -> Vec<Vec<u8>> {
         self.counter.key.ids(
             self.node.me,
@@ -85,6 +92,7 @@ impl CounterSharing<'_> {
         )
     }
 
+    /// Adds the documents from the loan's reports that `person` does not have yet.
     fn add_documents(&self, person: &mut Person, mut reported: Vec<IdentifierTags>) {
         IdentifierTags::retain_personal(&mut reported);
         for document in self.counter.key.person(&reported).identifiers {

@@ -1,5 +1,6 @@
-//! What other services need of this member's entries at the counter: writes that name one by its id,
-//! its place in the queue of disputes, whether a loan runs, and what an undo removes.
+//! What other services need of this member's entries at the counter: writes that name an entry by its id,
+//! its details in the queue of disputes, whether a loan is running, and what an import's undo removes.
+//! An entry is an application, a loan, or a link, which is one use of a phone, card or device.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,7 @@ use crate::counter::plan::{CaseIds, Planner};
 use crate::counter::{Counter, SIMULATED, UnsealedEntry, decode_update, unavailable, undo_of};
 use crate::services::{ReadContext, WriteContext, read_store};
 
-/// The audit entry of a call that goes to the counter directly.
+/// A write that only adds an audit entry, for a call that goes to the counter directly.
 pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> CounterWrite {
     let item = CounterWriteItem {
         subject: subject.0.to_vec(),
@@ -38,7 +39,8 @@ pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> Co
 }
 
 impl WriteContext {
-    /// The write that stands for a statement, if that names an entry at the counter.
+    /// Converts a statement whose target is an entry at the counter to the write that changes that entry.
+    /// Returns `None` for any other statement, and if this member has no counter.
     pub(in crate::services) async fn counter_write(
         &self,
         statement: &Statement,
@@ -50,6 +52,7 @@ impl WriteContext {
         let Some(counter) = self.counter()? else {
             return Ok(None);
         };
+
         let mut write = CounterWrite {
             act: statement.kind().to_ascii_uppercase(),
             closes: matches!(statement, Statement::Withdraw(_) | Statement::Erase(_)),
@@ -61,6 +64,7 @@ impl WriteContext {
         if self.settings.mode == Mode::Simulated {
             return Err(unavailable(SIMULATED));
         }
+
         let case = CaseIds {
             number: String::new(),
             ids: vec![id.0.to_vec()],
@@ -68,62 +72,23 @@ impl WriteContext {
         let planner = counter
             .planner(&self.counter_context, vec![case.clone()])
             .await?;
-        let mut found = planner.found(&case.ids);
-        let unsent = if write.closes {
-            planner.may_be_added(&case, &[]).pop()
-        } else {
-            None
-        };
-        found.retain(|it| unsent.is_none() || it.closed_at.is_none());
-        let entry = found.first().cloned().or(unsent);
-        let entry = entry.ok_or_else(|| {
+        let (entry, found) = find_entry(&planner, &case, &write).ok_or_else(|| {
             refusal(
                 ErrorReason::UnknownStatement,
                 format!("this member has no entry {id} at the counter"),
             )
         })?;
-        let is_answered = self
-            .has_answer_from_feeds(counter, &entry, statement)
+
+        if let Statement::Withdraw(withdraw) = statement {
+            write.items = planner.close(&case, &found, withdraw.cause);
+            return Ok(Some(write));
+        }
+        let (action, detail) = self
+            .choose_action(counter, &entry, statement, &mut write)
             .await?;
-        let now = self.now();
-        let is_loan = entry.kind() == v1::ActivityKind::Granted;
-        let (action, detail) = match statement {
-            Statement::Withdraw(it) => {
-                write.items = planner.close(&case, &found, it.cause);
-                return Ok(Some(write));
-            }
-            Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),
-            Statement::Resolve(it) if is_answered => (
-                Action::Resolve(it.outcome.number().into()),
-                it.outcome.to_string(),
-            ),
-            Statement::Resolve(it) => {
-                let open = entry.open_dispute(now.micros()).ok_or_else(|| {
-                    refusal(
-                        ErrorReason::NoSuchDispute,
-                        "no dispute of this entry is open",
-                    )
-                })?;
-                write.upholds_until =
-                    (is_loan && it.outcome == Outcome::Upheld).then_some(open.deadline);
-                write.upheld_ground = open.ground.try_into().ok();
-                (
-                    Action::Resolve(it.outcome.number().into()),
-                    it.outcome.to_string(),
-                )
-            }
-            Statement::Dispute(it) if entry.dispute.is_none() && entry.closed_at.is_none() => (
-                Action::Dispute(it.ground.map_or(0, |it| it.number().into())),
-                "at the counter".to_owned(),
-            ),
-            _ => {
-                return Err(refusal(
-                    ErrorReason::NoSuchDispute,
-                    "the entry is closed, or has been disputed before",
-                ));
-            }
-        };
         let mut item = planner.change(&entry, action, &detail);
+
+        // An erasure also withdraws the same activity from this member's feeds, which needs a signature.
         if matches!(statement, Statement::Erase(_)) {
             let node = self.clone();
             let key = counter.key.clone();
@@ -132,25 +97,81 @@ impl WriteContext {
         if !item.feed_copies.is_empty() {
             self.check_can_sign()?;
         }
+
         write.items.push(item);
         Ok(Some(write))
     }
 
-    /// Whether a statement repeats the answer of an entry that is also in the feeds. The queue lists both
-    /// disputes, and a caller may answer both, although the answer in the feeds settles the entry too.
+    /// The counter's action for an erasure, a dispute or its resolution, and the text of its audit entry.
+    /// For a resolution, it also notes the dispute's ground and deadline in `write`.
+    async fn choose_action(
+        &self,
+        counter: &Counter,
+        entry: &Entry,
+        statement: &Statement,
+        write: &mut CounterWrite,
+    ) -> Result<(Action, String), Status> {
+        let is_answered = self
+            .has_answer_from_feeds(counter, entry, statement)
+            .await?;
+        let is_loan = entry.kind() == v1::ActivityKind::Granted;
+
+        match statement {
+            Statement::Erase(erase) => {
+                Ok((Action::Erase(!is_loan), format!("ground {}", erase.ground)))
+            }
+            Statement::Resolve(resolve) => {
+                let outcome = resolve.outcome;
+                if !is_answered {
+                    let open = entry.open_dispute(self.now().micros()).ok_or_else(|| {
+                        refusal(
+                            ErrorReason::NoSuchDispute,
+                            "no dispute of this entry is open",
+                        )
+                    })?;
+                    write.upholds_until =
+                        (is_loan && outcome == Outcome::Upheld).then_some(open.deadline);
+                    write.upheld_ground = open.ground.try_into().ok();
+                }
+                Ok((
+                    Action::Resolve(outcome.number().into()),
+                    outcome.to_string(),
+                ))
+            }
+            Statement::Dispute(dispute) if entry.dispute.is_none() && entry.closed_at.is_none() => {
+                let ground = dispute.ground.map_or(0, |it| it.number().into());
+                Ok((Action::Dispute(ground), "at the counter".to_owned()))
+            }
+            _ => Err(refusal(
+                ErrorReason::NoSuchDispute,
+                "the entry is closed, or has been disputed before",
+            )),
+        }
+    }
+
+    /// Whether a statement repeats the resolution of an entry that is also in the feeds. The queue lists both
+    /// disputes, so a caller may resolve both, although resolving the one in the feeds settles the entry too.
     async fn has_answer_from_feeds(
         &self,
         counter: &Counter,
         entry: &Entry,
         statement: &Statement,
     ) -> Result<bool, Status> {
-        let (Statement::Resolve(answer), Some(dispute)) = (statement, &entry.dispute) else {
+        let Statement::Resolve(answer) = statement else {
             return Ok(false);
         };
-        let is_same = dispute.outcome == i32::from(answer.outcome.number());
-        let Some(owned) = counter.key.open(self.me, entry).filter(|_| is_same) else {
+        let outcome = i32::from(answer.outcome.number());
+        if entry
+            .dispute
+            .as_ref()
+            .is_none_or(|it| it.outcome != outcome)
+        {
+            return Ok(false);
+        }
+        let Some(owned) = counter.key.open(self.me, entry) else {
             return Ok(false);
         };
+
         let node = self.clone();
         read_store(move || {
             let known = subject_evidence(&node.store, &node.charters.now(), owned.subject)?;
@@ -160,7 +181,7 @@ impl WriteContext {
         .await
     }
 
-    /// Whether the replica will answer a request from its earlier attempt.
+    /// Whether the request's idempotency key is known, so that the replica will repeat its earlier answer.
     pub(super) fn is_retry(&self, request: Option<&IdempotencyKey>) -> bool {
         let mut keys = request.into_iter().flat_map(|it| &it.key_digests);
         keys.any(|key| {
@@ -172,7 +193,28 @@ impl WriteContext {
     }
 }
 
-/// Completes an item of the queue from the stored copy of its entry.
+/// Finds the entry that `write` changes, and the case's entries at the counter. A close may also target an
+/// entry that a deferred write has yet to add; entries that are already closed are then left out.
+fn find_entry(
+    planner: &Planner<'_>,
+    case: &CaseIds,
+    write: &CounterWrite,
+) -> Option<(Entry, Vec<Entry>)> {
+    let mut found = planner.found(&case.ids);
+    let unsent = if write.closes {
+        planner.may_be_added(case, &[]).pop()
+    } else {
+        None
+    };
+    if unsent.is_some() {
+        found.retain(|it| it.closed_at.is_none());
+    }
+
+    let entry = found.first().cloned().or(unsent)?;
+    Some((entry, found))
+}
+
+/// Completes an item in the queue of open disputes from the stored copy of its entry.
 pub(in crate::services) fn describe_entry(
     node: &ReadContext,
     encoded: &[u8],
@@ -186,19 +228,22 @@ pub(in crate::services) fn describe_entry(
         .and_then(|it| it.key.open(node.me, &entry));
     listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
     listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
-    (listed.activity_kind, listed.activity_at) =
-        (entry.kind, Some(timestamp(time(entry.observed_at))));
+    listed.activity_kind = entry.kind;
+    listed.activity_at = Some(timestamp(time(entry.observed_at)));
+
     let dispute = entry.dispute.unwrap_or_default();
     let forwarder = dispute
         .member
         .parse()
         .map(|it| node.reporter(it))
         .unwrap_or_default();
-    (listed.forwarder_name, listed.forwarder_contact) = (forwarder.name, forwarder.contact);
-    (listed.disputed, listed.ground) = (entry.id, dispute.ground);
+    listed.forwarder_name = forwarder.name;
+    listed.forwarder_contact = forwarder.contact;
+    listed.disputed = entry.id;
+    listed.ground = dispute.ground;
 }
 
-/// This member's entries with a short reference; none during an outage.
+/// This member's entries whose ids begin with `prefix`. Empty while the counter is unavailable.
 pub(in crate::services) async fn entries_with(
     node: &ReadContext,
     prefix: Vec<u8>,
@@ -217,7 +262,8 @@ pub(in crate::services) async fn entries_with(
         .collect()
 }
 
-/// Asks the counter which loans run. During an outage, the reports decide.
+/// Sets each loan's `running` from its entry at the counter. While the counter is unavailable, the loans
+/// keep the value from their reports.
 pub(in crate::services) async fn ask_if_running(
     node: &ReadContext,
     loans: &mut [v1::Loan],
@@ -225,6 +271,7 @@ pub(in crate::services) async fn ask_if_running(
     let Ok(Some(counter)) = node.counter() else {
         return Ok(());
     };
+
     let reader = node.clone();
     let key = counter.key.clone();
     let ids = move |number: String| {
@@ -241,6 +288,7 @@ pub(in crate::services) async fn ask_if_running(
     };
     let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
     let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
+
     if let Ok(Ok(mut entries)) = timeout(
         counter.config.timeout(),
         counter.get(&node.counter_context, &ids.concat()),
@@ -266,15 +314,21 @@ pub(in crate::services) async fn undone_entries(
     import: &ImportRow,
     deadline: Instant,
 ) -> Result<(u64, bool), Status> {
-    let Some(counter) = node.counter()?.filter(|_| import.is_at_counter) else {
+    let Some(counter) = node.counter()? else {
         return Ok((0, true));
     };
+    if !import.is_at_counter {
+        return Ok((0, true));
+    }
+
     counter.flush(&node.counter_context).await?;
     let undo = undo_at_counter(node, import.clone()).await?;
     let removed = |planner: Planner<'_>, cases: &[CaseIds]| {
         let entries = cases.iter().flat_map(|it| planner.after_deferred(it));
         entries.filter(|it| it.is_undone_by(&undo)).count() as u64
     };
+
+    // First count the entries that the import's deferred writes record.
     let mut count = 0;
     let mut deferred = BTreeSet::new();
     let mut next = import.can_undo().then(Vec::new);
@@ -292,6 +346,8 @@ pub(in crate::services) async fn undone_entries(
             return Ok((count, false));
         }
     }
+
+    // Then count its entries at the counter, without those that were counted above.
     let mut from = Vec::new();
     loop {
         let mut page = counter
@@ -314,7 +370,8 @@ pub(in crate::services) async fn undone_entries(
     }
 }
 
-/// The cases that an import has recorded among a page of the deferred items, and the next page.
+/// Reads one page of the deferred writes. Returns the cases that `import` records in it, and where the next
+/// page begins.
 async fn deferred_cases(
     node: &ReadContext,
     counter: &Counter,
@@ -323,6 +380,7 @@ async fn deferred_cases(
 ) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
     let store = node.store.clone();
     let (items, next) = read_store(move || Ok((deferred_items(&store, &mut from)?, from))).await?;
+
     let mut cases = Vec::new();
     for item in items {
         if let QueuedWrite::Update(queued) = item.write

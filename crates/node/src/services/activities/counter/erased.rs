@@ -1,4 +1,5 @@
-//! Keeps erased and disproved activity from being recorded again, and finds its copies in the feeds.
+//! Prevents activity from being recorded again after an erasure or a lost dispute, and finds its copies in
+//! the feeds.
 
 use std::collections::BTreeSet;
 
@@ -19,13 +20,14 @@ use crate::services::common::requests::Draft;
 use crate::services::{ReadContext, read_store};
 
 impl CounterSharing<'_> {
-    /// Whether each of these is a loan that may not be shared.
+    /// For each item, whether it is a loan that was erased, and so must not be shared again.
     pub(super) async fn are_erased(
         &self,
         loans: Vec<Option<NamedLoan>>,
     ) -> Result<Vec<bool>, Status> {
         let named: Vec<_> = loans.iter().flatten().cloned().collect();
         self.node.bar_erased_loans(named).await?;
+
         let store = self.node.store.clone();
         let is_erased = move |loan: Option<NamedLoan>| -> Result<bool, LedgerError> {
             let Some((number, tags)) = loan else {
@@ -36,7 +38,8 @@ impl CounterSharing<'_> {
         read_store(move || loans.into_iter().map(is_erased).collect()).await
     }
 
-    /// For each activity that an erasure or a dispute in the feeds has ended, an item without effect.
+    /// For each activity, an item without effect to write in its place, if it was erased or a dispute in
+    /// the feeds has ended it. `None` for an activity that may be recorded.
     pub(super) async fn barred(
         &self,
         drafts: &[Draft],
@@ -50,13 +53,14 @@ impl CounterSharing<'_> {
             }
         }
         let erased = self.are_erased(loans).await?;
+
         let node = self.node.clone();
         let key = self.counter.key.clone();
         read_store(move || {
             let charters = node.charters.now();
             let mut items = Vec::new();
             for ((activity, tags), is_erased) in named.into_iter().zip(erased) {
-                let id = if let Some(number) = activity.case_ref.as_ref().filter(|_| is_erased) {
+                let id = if is_erased && let Some(number) = &activity.case_ref {
                     key.ids(
                         node.me,
                         activity.kind,
@@ -83,7 +87,7 @@ impl CounterSharing<'_> {
     }
 }
 
-/// The loans of these reports, if this member uses a counter.
+/// The number and the borrower's tags of each reported loan. Empty unless this member uses a counter.
 pub(in crate::services) fn counted_loans(
     node: &ReadContext,
     reports: &[LoanReport],
@@ -99,26 +103,29 @@ pub(in crate::services) fn counted_loans(
     }
 }
 
-/// The ids of this member's statements of the same application or loan as an entry. Blocks.
+/// The ids of this member's statements in the feeds that record the same activity as an entry. Blocks.
 pub(super) fn feed_copies(
     node: &ReadContext,
     key: &CounterKey,
     entry: &Entry,
 ) -> Result<Vec<Vec<u8>>, LedgerError> {
-    let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) = (
-        key.open(node.me, entry),
-        ActivityKind::try_from(entry.kind()),
-    ) else {
+    let Some(UnsealedEntry { subject, case_ref }) = key.open(node.me, entry) else {
         return Ok(Vec::new());
     };
+    let Ok(kind) = ActivityKind::try_from(entry.kind()) else {
+        return Ok(Vec::new());
+    };
+
     let charters = node.charters.now();
     let mut borrower = Borrower::of_tag(subject);
     add_loan_identifiers(node, &mut borrower, &case_ref)?;
     let tags: BTreeSet<_> = node.expand(borrower)?.tags().collect();
+
     let mut copies = Vec::new();
     for tag in tags {
         let known = subject_evidence(&node.store, &charters, tag)?;
         if case_ref.is_empty() {
+            // Without a number, the entry's id was derived from the id of its statement.
             let ids = known.statements.iter().map(|it| it.id);
             copies.extend(ids.filter(|id| {
                 let case = CounterKey::unnumbered_case(*id);
@@ -138,13 +145,10 @@ pub(super) fn feed_copies(
 
 /// `None` unless it is a loan with a number.
 pub(super) fn named_loan(activity: &Activity, tags: Vec<SubjectTag>) -> Option<NamedLoan> {
-    Some((
-        activity
-            .case_ref
-            .clone()
-            .filter(|_| activity.kind == ActivityKind::Granted)?,
-        tags,
-    ))
+    if activity.kind != ActivityKind::Granted {
+        return None;
+    }
+    Some((activity.case_ref.clone()?, tags))
 }
 
 /// The preview of recording an erased loan.

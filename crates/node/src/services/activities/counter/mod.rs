@@ -1,6 +1,8 @@
-//! Sharing through a counter. Checks and disputes ask it directly. Other writes read the member's entries
-//! from it, and then go through the replica's outbox. Activity from before the switch is still in the
-//! feeds, where it is closed and disputed too, but never counted together with the counter's.
+//! Sharing through a counter. Checks and disputes call it directly. Other writes first read the member's
+//! entries from it, and then go through the replica's outbox.
+//!
+//! Activity from before the member switched to the counter is still in the feeds. It is closed and disputed
+//! there too, but never counted together with the counter's entries.
 
 mod check;
 mod drawdown;
@@ -45,6 +47,7 @@ use crate::system::clock::random;
 /// How many of the counter's pages make one page of `ListActivity`.
 const PAGES_LISTED: usize = 16;
 
+/// Implements the service for a member that uses a counter.
 pub(super) struct CounterSharing<'a> {
     pub node: &'a WriteContext,
     pub counter: &'a Counter,
@@ -67,17 +70,20 @@ impl Sharing for CounterSharing<'_> {
         drafts: Vec<Draft>,
     ) -> Reply<v1::PublishResponse> {
         let Self { node, counter } = self;
-        let store = self.node.store.clone();
-        let import = origin.account().import;
         if node.charters.now().is_trustee_feed(node.feed) {
             return Err(refusal(
                 ErrorReason::NotEntitled,
                 "a trustee can only close activity and resolve disputes",
             ));
         }
+
+        let store = self.node.store.clone();
+        let import = origin.account().import;
         let import =
             read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;
         let sender = import.as_ref().map_or(0, sender_of);
+
+        // An activity without a number is identified by the request's token and its index.
         let token = hex(&token(request.as_ref())?);
         let mut entries = Vec::new();
         for Draft {
@@ -96,6 +102,7 @@ impl Sharing for CounterSharing<'_> {
                     .draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
+
         let cases = entries.iter().map(|(activity, draft)| CaseIds {
             number: activity.case_ref.clone().unwrap_or_default(),
             ids: draft.ids.clone(),
@@ -110,6 +117,7 @@ impl Sharing for CounterSharing<'_> {
             ids.insert(item.id.clone());
             items.push(item);
         }
+
         let write = CounterWrite {
             items,
             act: "ACTIVITY".to_owned(),
@@ -137,6 +145,8 @@ impl Sharing for CounterSharing<'_> {
             .counter
             .planner(&self.node.counter_context, requested.clone())
             .await?;
+
+        // Close what is still in the feeds first. A retry has already done that.
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
             .close(
@@ -146,6 +156,7 @@ impl Sharing for CounterSharing<'_> {
                 cause,
             )
             .await?;
+
         let mut items = Vec::new();
         let mut unknown = Vec::new();
         let mut seen = BTreeSet::new();
@@ -157,7 +168,8 @@ impl Sharing for CounterSharing<'_> {
             if closes.is_empty() && public.unknown.contains(&index) {
                 unknown.push(index);
             } else if closes.is_empty() {
-                // Only the feed or a stored check had it. The item makes a retry report the same number.
+                // Only the feeds or a stored check had this case. An item without effect counts it
+                // as closed, so that a retry reports the same number.
                 items.push(CounterWriteItem {
                     is_repeat: true,
                     ..CounterWriteItem::default()
@@ -165,6 +177,7 @@ impl Sharing for CounterSharing<'_> {
             }
             items.extend(closes.into_iter().filter(|it| seen.insert(it.id.clone())));
         }
+
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
         }
@@ -201,7 +214,9 @@ impl Sharing for CounterSharing<'_> {
     ) -> Result<v1::DisputeActivityResponse, Status> {
         let Self { node, counter } = self;
         let subject = dispute.borrower.preferred().current;
-        // The audit entry comes first, so an outage has to show before it.
+
+        // The audit entry is written before the dispute is sent. Call the counter once before that, so
+        // that an outage fails the request without leaving an entry.
         counter
             .call(
                 &node.counter_context,
@@ -209,6 +224,7 @@ impl Sharing for CounterSharing<'_> {
             )
             .await?;
         counter.flush_briefly(&node.counter_context).await;
+
         let token = token(request.as_ref())?;
         let is_shared = !dispute.shared.is_empty();
         let detail = if is_shared {
@@ -222,6 +238,7 @@ impl Sharing for CounterSharing<'_> {
             Submission::new(Write::Counter(write), Some(person.clone()), request),
         )
         .await?;
+
         let operation = Operation::Dispute(counter::Dispute {
             person: Some(counter.key.person(&dispute.borrower.identifiers)),
             kind: dispute
@@ -234,9 +251,12 @@ impl Sharing for CounterSharing<'_> {
             token: token.to_vec(),
         });
         let answer = counter.call(&node.counter_context, operation).await?;
+
+        // Also dispute what is still in the feeds.
         let public = FeedSharing(node)
             .dispute(origin, None, dispute, person)
             .await?;
+
         let deadline = answer
             .disputes
             .iter()
@@ -282,6 +302,7 @@ impl Sharing for CounterSharing<'_> {
             .counter
             .planner(&self.node.counter_context, requested.clone())
             .await?;
+
         let mut found = Vec::new();
         let mut loans = Vec::new();
         for ((borrower, change), mut case) in changes.iter().zip(requested) {
@@ -307,6 +328,7 @@ impl Sharing for CounterSharing<'_> {
             .into_iter()
             .zip(self.are_erased(loans).await?)
             .collect();
+
         let undone = match undo.clone() {
             Some(import) => Some(undo_at_counter(self.node, import).await?),
             None => None,
@@ -315,6 +337,7 @@ impl Sharing for CounterSharing<'_> {
             .preview(changes.clone(), undo)
             .await?
             .previews;
+
         let previews = changes.iter().zip(found).zip(public).map(
             |(((_, change), (same, is_erased)), public)| {
                 let open = same.iter().find(|it| it.closed_at.is_none());
@@ -332,7 +355,8 @@ impl Sharing for CounterSharing<'_> {
                 }
             },
         );
-        // Measures would make a preview a question that is neither logged nor charged.
+
+        // Showing measures would let a lender use previews as checks that are neither logged nor charged.
         Ok(v1::PreviewActivityResponse {
             previews: previews.collect(),
             measures_hidden: true,
@@ -352,6 +376,7 @@ impl Sharing for CounterSharing<'_> {
         if node.settings.mode == Mode::Simulated {
             return Ok(v1::ListActivityResponse::default());
         }
+
         counter.flush(&node.counter_context).await?;
         let page = counter
             .list(
@@ -361,6 +386,7 @@ impl Sharing for CounterSharing<'_> {
                 PAGES_LISTED,
             )
             .await?;
+
         let activities = page
             .entries
             .iter()
@@ -388,6 +414,7 @@ impl Sharing for CounterSharing<'_> {
 }
 
 impl CounterSharing<'_> {
+    /// For each case, the ids that its entries may have under all of the borrower's tags.
     async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
         let node = self.node.clone();
         let key = self.counter.key.clone();
@@ -411,7 +438,7 @@ impl CounterSharing<'_> {
     }
 }
 
-/// Describes the entry that a change would meet.
+/// Describes the existing entry that a change names, and whether the undo `undone` would keep it.
 fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::ActivityPreview {
     let state = match entry {
         None => v1::ActivityState::Unknown,
@@ -430,7 +457,7 @@ fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::Acti
     }
 }
 
-/// A value that is the same for all attempts of a request with an idempotency key.
+/// A value that is the same for all attempts of a request with an idempotency key, and otherwise random.
 fn token(request: Option<&IdempotencyKey>) -> Result<[u8; 16], Status> {
     match request.and_then(|it| it.key_digests.first()) {
         Some(key) => Ok(*Sha256::digest(key)

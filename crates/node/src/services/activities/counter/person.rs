@@ -21,7 +21,7 @@ use crate::services::{ReadContext, read_store};
 /// How many pages of this member's disputes are read.
 const MAX_DISPUTE_PAGES: usize = 1_024;
 
-/// A member without a counter has only `checks`.
+/// What this member may see about a person at the counter. A member without a counter has only `checks`.
 #[derive(Debug, Default)]
 pub(in crate::services) struct CountedPerson {
     /// Why the counter's part is unknown.
@@ -29,11 +29,11 @@ pub(in crate::services) struct CountedPerson {
     uses_counter: bool,
     /// The stored checks, the oldest first.
     pub checks: Vec<CheckRow>,
-    /// The counter's copy of the last answer, judged by today's settings. The node may lack that check.
+    /// The counter's copy of the last answer, under the current settings. This node may not have stored it.
     last_answer: Option<v1::LastCheck>,
     pub activities: Vec<v1::RecordedActivity>,
     pub disputes: Vec<v1::DisputeHistory>,
-    /// The numbers of the loans that run.
+    /// The numbers of the running loans.
     pub running: Option<Vec<String>>,
 }
 
@@ -51,11 +51,10 @@ impl ReadContext {
             });
             let (borrower, rows) = stored.await?;
             checks = rows;
-            let Some(counter) = self
-                .counter()?
-                .filter(|_| self.settings.mode != Mode::Simulated)
-            else {
-                return Ok(CountedPerson::default());
+
+            let counter = match self.counter()? {
+                Some(counter) if self.settings.mode != Mode::Simulated => counter,
+                _ => return Ok(CountedPerson::default()),
             };
             let response = counter
                 .call(
@@ -70,6 +69,7 @@ impl ReadContext {
                 response,
             ))
         };
+
         let counted = Box::pin(read).await.unwrap_or_else(|error| CountedPerson {
             error: Some(error),
             ..CountedPerson::default()
@@ -121,12 +121,11 @@ pub(in crate::services) async fn counted_disputes(
 }
 
 async fn all_disputes(node: &ReadContext) -> Result<CallResponse, Status> {
-    let Some(counter) = node
-        .counter()?
-        .filter(|_| node.settings.mode != Mode::Simulated)
-    else {
-        return Ok(CallResponse::default());
+    let counter = match node.counter()? {
+        Some(counter) if node.settings.mode != Mode::Simulated => counter,
+        _ => return Ok(CallResponse::default()),
     };
+
     let listed = counter
         .list(
             &node.counter_context,
@@ -144,7 +143,7 @@ async fn all_disputes(node: &ReadContext) -> Result<CallResponse, Status> {
     }
 }
 
-/// Other members' disputes of an entry. This member's own are among the totals.
+/// Other members' disputes of an entry. This member's own are in the response's `disputes` instead.
 fn received_disputes(
     node: &ReadContext,
     entry: &Entry,
@@ -197,6 +196,7 @@ fn own_view_of(
         ..history(total, at)
     };
     let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
+
     let mut activities = Vec::new();
     let mut running = Vec::new();
     for entry in entries.iter().filter(|it| !it.is_link()) {
@@ -204,10 +204,9 @@ fn own_view_of(
             continue;
         };
         disputes.extend(received_disputes(node, entry, at));
-        running.extend(
-            (entry.kind() == v1::ActivityKind::Granted && entry.is_running(at))
-                .then(|| case_ref.clone()),
-        );
+        if entry.kind() == v1::ActivityKind::Granted && entry.is_running(at) {
+            running.push(case_ref.clone());
+        }
         activities.push(v1::RecordedActivity {
             subject: subject.0.to_vec(),
             kind: entry.kind,
@@ -216,6 +215,7 @@ fn own_view_of(
             closed_at: entry.closed_at.map(|at| timestamp(time(at))),
         });
     }
+
     let last_answer = answer.map(|it| counter.findings(it));
     let running = Some(running);
     CountedPerson {
@@ -228,7 +228,7 @@ fn own_view_of(
 }
 
 impl CountedPerson {
-    /// Adds what had happened by `at`, if that is in the past.
+    /// Adds this to an explanation. With `at`, it adds only the last check up to that time.
     pub(in crate::services) fn explain(
         &self,
         explanation: &mut v1::ExplainResponse,
@@ -275,8 +275,9 @@ impl CountedPerson {
         checks.split_off(application.unwrap_or(0))
     }
 
-    /// A milder drawdown check ends the earlier activity rules, but not the REVIEW for a type of shared
-    /// identifier that it did not count.
+    /// The check to explain. That is the last one, unless it is a drawdown check with at most OBSERVE. Such
+    /// a check supersedes the activity rules that earlier checks met, but not their REVIEW for a type of
+    /// shared identifier that it did not count.
     fn last_check(&self, at: Option<Time>) -> Option<v1::LastCheck> {
         let mut checks = self.since_last_application(at);
         let last = checks.pop()?;
@@ -284,6 +285,7 @@ impl CountedPerson {
         if !is_mild || checked_at(&last) == at {
             return Some(last);
         }
+
         let mut counted: Vec<_> = last
             .shared_identifiers
             .iter()
@@ -305,7 +307,9 @@ impl CountedPerson {
 
     fn check_reasons(&self, part: &v1::BorrowerPart, at: Option<Time>) -> Option<v1::CheckReasons> {
         let reasons = reasons(&self.last_check(at)?)?;
-        // Activity in the feeds restricts the account too, so the letter may give the same reason already.
+
+        // Activity in the feeds also restricts the account, so the letter to the borrower may already
+        // give the same reason.
         let facts = |it: &v1::ActivityAccount| (it.kind, it.within, it.counted);
         let is_told = reasons
             .activities

@@ -27,6 +27,7 @@ const ACTIVITIES_PER_PAGE: usize = 512;
 type Position = (u32, u64, u32);
 
 impl WriteContext {
+    /// Handles `MoveActivity`: moves one page, and notes in the store when the last one is done.
     pub(in crate::services) async fn move_activity(
         &self,
         origin: &Origin,
@@ -36,6 +37,7 @@ impl WriteContext {
         let from = position(page_token).ok_or("expected a token from the previous page");
         let from = violations.check("page_token", from);
         let from = violations.finish(from)?;
+
         if self.charters.now().is_trustee_feed(self.feed) {
             return Err(refusal(
                 ErrorReason::NotEntitled,
@@ -45,15 +47,17 @@ impl WriteContext {
         let counter = self
             .counter()?
             .ok_or_else(|| unavailable("this member still shares through the feeds"))?;
-        // Without all tombstones, an erased entry would return.
+        // The node needs the tombstones of all deleted entries, or it would record an erased one again.
         if !self.reconcile(counter).await? {
             return Err(unavailable(
                 "the counter keeps no history: its operator must upgrade it and set history = true",
             ));
         }
+
         let node = self.clone();
         let (activities, mut page) = read_store(move || feed_activities(&node, from)).await?;
         Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
+
         if page.next_page_token.is_empty() && self.counter_context.awaits_activity_move() {
             let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
             self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved)))
@@ -62,7 +66,8 @@ impl WriteContext {
         Ok(page)
     }
 
-    /// Sends what the counter lacks, and withdraws from the feeds what 0.3.0 has erased only at the counter.
+    /// Sends what the counter lacks. Release 0.3.0 erased activity only at the counter, so this also
+    /// withdraws such activity from the feeds.
     async fn move_page(
         &self,
         origin: &Origin,
@@ -81,6 +86,7 @@ impl WriteContext {
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
         let erased = read_store(move || erased_among(&node.store, ids)).await?;
+
         let mut moved = Vec::new();
         let mut withdrawals = Vec::new();
         for ((named, state), draft) in activities.into_iter().zip(drafts) {
@@ -98,6 +104,7 @@ impl WriteContext {
                 let index = withdrawals.len();
                 withdrawals.push(Draft::new(index, Statement::Withdraw(withdraw), Vec::new()));
             }
+
             let is_new = entries.is_empty()
                 && !is_erased
                 && !draft.ids.iter().any(|id| deleted.contains(id))
@@ -106,6 +113,7 @@ impl WriteContext {
                 page.skipped += 1;
                 continue;
             }
+
             page.disputes += u32::from(!is_new || state.is_disputed());
             match state.activity.kind {
                 ActivityKind::Applied => page.applications += u32::from(is_new),
@@ -116,6 +124,7 @@ impl WriteContext {
                 (is_new && !is_reported).then(|| encoded(Vec::new(), Action::Record(draft)));
             moved.push(MovedActivity { named, update });
         }
+
         if !moved.is_empty() {
             let entry = origin.entry(
                 "ACTIVITY",
@@ -133,7 +142,7 @@ impl WriteContext {
     }
 }
 
-/// Blocks.
+/// Those of these entries that were erased. Blocks.
 fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, LedgerError> {
     let mut erased = BTreeSet::new();
     for id in ids {
@@ -144,7 +153,8 @@ fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, L
     Ok(erased)
 }
 
-/// A page of current activities, and a response with the number of the others and the next token. Blocks.
+/// Reads a page of activities that are not too old to keep. The response has the number of skipped ones
+/// and the next page's token. Blocks.
 fn feed_activities(
     node: &ReadContext,
     from: Position,
@@ -160,12 +170,11 @@ fn feed_activities(
     let reader = node.evidence_reader(&charters);
     let mut found = Vec::new();
     let mut read = 0;
-    let is_kept = |it: &FeedActivity| {
-        reader.now
-            < it.activity
-                .observed_at
-                .plus(activity_kept(it.activity.kind))
+    let is_kept = |state: &FeedActivity| {
+        let activity = &state.activity;
+        reader.now < activity.observed_at.plus(activity_kept(activity.kind))
     };
+
     for feed in charters
         .newest()
         .feeds()
@@ -180,6 +189,7 @@ fn feed_activities(
             let Some(row) = record_at(&node.store, feed, sequence)? else {
                 break;
             };
+
             let record = row.verified()?;
             for (index, named) in reader.activities_in(&record)? {
                 if index < done {
@@ -213,7 +223,8 @@ fn position(token: &str) -> Option<Position> {
     }
 }
 
-/// A shared loan that was reported after the switch has had its entry.
+/// Whether to record an activity at the counter. A shared loan that was reported after the switch has
+/// already been sent, and retracted or disproved activity must not return.
 fn needs_entry(state: &FeedActivity) -> bool {
     let was_sent = state
         .loan

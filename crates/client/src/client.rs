@@ -13,7 +13,9 @@ use tonic::transport::{self, Endpoint};
 use tonic::{Response, Status, Streaming};
 
 use crate::borrower::misses_subject;
+use crate::erased::{AnyRequest, AnyResponse, BoxFuture, downcast, erase};
 use crate::error::root_cause;
+use crate::failover::Answer;
 use crate::lookup_stream::LookupStream;
 use crate::nodes::Nodes;
 use crate::token::{Bearer, Channel, Headers};
@@ -172,35 +174,7 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn call<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
-        let attempts = if Q::RETRIED { MAX_ATTEMPTS } else { 1 };
-        let deadline = self.deadline();
-        let mut back_off = FIRST_RETRY;
-        let mut attempt = 0;
-        loop {
-            let error = match self.attempt(request).await {
-                Ok(response) => return Ok(response),
-                Err(error) if request.names_borrower() && misses_subject(&error) => {
-                    return Err(self.borrowers_unsupported());
-                }
-                Err(error) if error.is_counter_failure() => return Err(error),
-                Err(error) => error,
-            };
-            attempt += 1;
-            let requested = error.refusal().and_then(|refusal| refusal.retry_after);
-            let is_retried = error.is_transient() && !self.has_several_nodes();
-            let Some(delay) = requested.or_else(|| is_retried.then_some(back_off)) else {
-                return Err(error);
-            };
-            // A node holds other writes during an election, but refuses an application check at once.
-            let awaits_leader = Q::HEDGED
-                && error.reason() == Some(&ErrorReason::NoLeader)
-                && tokio::time::Instant::now() + delay < deadline;
-            if delay > MAX_RETRY || (attempt >= attempts && !awaits_leader) {
-                return Err(error);
-            }
-            tokio::time::sleep(delay).await;
-            back_off = (back_off * 2).min(MAX_BACK_OFF);
-        }
+        self.call_erased(request).await.map(downcast::<Q>)
     }
 
     /// Opens a finite stream. For an endless one, see [`Self::follow`].
@@ -218,28 +192,80 @@ impl Client {
         })
     }
 
+    fn call_erased<'a>(
+        &'a self,
+        request: &'a dyn AnyRequest,
+    ) -> BoxFuture<'a, Result<AnyResponse, Error>> {
+        Box::pin(self.call_with_retries(request))
+    }
+
+    async fn call_with_retries(&self, request: &dyn AnyRequest) -> Result<AnyResponse, Error> {
+        let attempts = if request.is_retried() {
+            MAX_ATTEMPTS
+        } else {
+            1
+        };
+        let deadline = self.deadline();
+        let mut back_off = FIRST_RETRY;
+        let mut attempt = 0;
+
+        loop {
+            let error = match self.attempt(request).await {
+                Ok(response) => return Ok(response),
+                Err(error) if request.names_borrower() && misses_subject(&error) => {
+                    return Err(self.borrowers_unsupported());
+                }
+                Err(error) if error.is_counter_failure() => return Err(error),
+                Err(error) => error,
+            };
+
+            attempt += 1;
+            let requested = error.refusal().and_then(|refusal| refusal.retry_after);
+            let is_retried = error.is_transient() && !self.has_several_nodes();
+            let Some(delay) = requested.or_else(|| is_retried.then_some(back_off)) else {
+                return Err(error);
+            };
+            // A node holds other writes during an election, but refuses an application check at once.
+            let awaits_leader = request.is_hedged()
+                && error.reason() == Some(&ErrorReason::NoLeader)
+                && tokio::time::Instant::now() + delay < deadline;
+            if delay > MAX_RETRY || (attempt >= attempts && !awaits_leader) {
+                return Err(error);
+            }
+
+            tokio::time::sleep(delay).await;
+            back_off = (back_off * 2).min(MAX_BACK_OFF);
+        }
+    }
+
+    /// Opens a follower's stream without retries. With a single node, it has no timeout.
+    pub(crate) fn open_stream<'a>(&'a self, request: &'a dyn AnyRequest) -> BoxFuture<'a, Answer> {
+        if self.has_several_nodes() {
+            Box::pin(self.fail_over(request))
+        } else {
+            Box::pin(async move { Ok((0, self.send(0, request).await?)) })
+        }
+    }
+
     /// Makes one attempt at one node, without a timeout.
-    pub(crate) async fn send<Q: Rpc>(
+    pub(crate) async fn send(
         &self,
         node: usize,
-        request: &Q,
-    ) -> Result<Q::Response, Error> {
+        request: &dyn AnyRequest,
+    ) -> Result<AnyResponse, Error> {
         // Only a unary call's headers can warn about a consent reference.
         let lookup = request
             .as_lookup()
             .filter(|it| it.consent.is_empty() || self.on_warning.is_none());
         let lookup = lookup.map(|it| (it, self.lookup_stream(node).begin(|| self.channel(node))));
         if let Some((request, running)) = &lookup
-            && let Some(answer) = running
-                .ask(request)
-                .await
-                .inspect(|it| self.warn_of_gaps(it))
-            && let Some(response) = Q::from_lookup(answer)
+            && let Some(answer) = running.ask(request).await
         {
-            return Ok(response);
+            self.warn_of_gaps(&answer);
+            return Ok(erase(answer));
         }
-        // Boxed, because gRPC futures are large and callers nest several.
-        let result = Box::pin(request.clone().send(self.channel(node))).await;
+
+        let result = request.send(self.channel(node)).await;
         let headers = result
             .as_ref()
             .map_or_else(Status::metadata, Response::metadata);
@@ -292,7 +318,7 @@ impl Client {
         self.nodes.count() > 1
     }
 
-    async fn attempt<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
+    async fn attempt(&self, request: &dyn AnyRequest) -> Result<AnyResponse, Error> {
         if self.has_several_nodes() {
             return Ok(Box::pin(self.fail_over(request)).await?.1);
         }

@@ -10,11 +10,12 @@ use std::time::Duration;
 
 use interlock_wire::v1::{self, DegradedReason};
 use tokio::time::{Instant, sleep_until, timeout_at};
-use tonic::{Response, Status};
+use tonic::Response;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
+use crate::erased::{AnyRequest, AnyResponse, GrpcCall, erase};
 use crate::nodes::AVOID_DEGRADED;
 use crate::token::Channel;
 use crate::{Client, Error, Rpc};
@@ -28,7 +29,7 @@ const FIRST_BACK_OFF: Duration = Duration::from_millis(25);
 const MAX_BACK_OFF: Duration = Duration::from_millis(250);
 
 /// A response, and the node that gave it.
-type Answer<Q> = Result<(usize, <Q as Rpc>::Response), Error>;
+pub(crate) type Answer = Result<(usize, AnyResponse), Error>;
 
 /// When a hedged call gives up before its deadline.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,13 +44,13 @@ struct Probe;
 
 impl Client {
     /// Tries the nodes until one answers or the timeout has passed.
-    pub(crate) async fn fail_over<Q: Rpc>(&self, request: &Q) -> Answer<Q> {
+    pub(crate) async fn fail_over(&self, request: &dyn AnyRequest) -> Answer {
         let deadline = self.deadline();
-        if Q::HEDGED {
+        if request.is_hedged() {
             return self.hedge(request, deadline, GiveUp::Never).await;
         }
 
-        let is_repeatable = Q::RETRIED && !request.lacks_key();
+        let is_repeatable = request.is_retried() && !request.lacks_key();
         let mut node = if is_repeatable {
             self.nodes.preferred()
         } else {
@@ -95,12 +96,12 @@ impl Client {
         Ok(Box::pin(self.hedge(&Probe, deadline, give_up)).await?.0)
     }
 
-    async fn hedge<Q: Rpc>(
+    async fn hedge(
         &self,
-        request: &Q,
+        request: &dyn AnyRequest,
         mut deadline: Instant,
         give_up: GiveUp,
-    ) -> Answer<Q> {
+    ) -> Answer {
         let nodes = &self.nodes;
         let delay = HEDGE_AFTER.min(self.timeout / 3);
         // In the order in which they started.
@@ -168,7 +169,7 @@ impl Client {
             };
 
             let has_left_node =
-                Q::is_degraded(&response) && nodes.leave_degraded(node, AVOID_DEGRADED);
+                request.is_degraded(&response) && nodes.leave_degraded(node, AVOID_DEGRADED);
             if !has_left_node || degraded.is_some() {
                 return Ok((node, response));
             }
@@ -201,17 +202,18 @@ impl Rpc for Probe {
         response.status() != ServingStatus::Serving
     }
 
-    async fn send(self, channel: Channel) -> Result<Response<HealthCheckResponse>, Status> {
-        match HealthClient::new(channel)
-            .check(HealthCheckRequest::default())
-            .await
-        {
-            // A refusal also shows that the node is alive.
-            Err(status) if !crate::error::is_transient(&status) => {
-                Ok(Response::new(HealthCheckResponse::default()))
-            }
-            result => result,
-        }
+    fn send(&self, channel: Channel) -> GrpcCall {
+        Box::pin(async move {
+            let mut client = HealthClient::new(channel);
+            let response = match client.check(HealthCheckRequest::default()).await {
+                // A refusal also shows that the node is alive.
+                Err(status) if !crate::error::is_transient(&status) => {
+                    Response::new(HealthCheckResponse::default())
+                }
+                result => result?,
+            };
+            Ok(response.map(erase))
+        })
     }
 }
 

@@ -10,6 +10,7 @@ use interlock_wire::v1::{
 use tokio::time::{Instant, timeout_at};
 use tonic::{Code, Streaming};
 
+use crate::erased::downcast;
 use crate::failover::is_locally_degraded;
 use crate::nodes::AVOID_DEGRADED_STREAM;
 use crate::{Client, Error, NodeAddress, Rpc};
@@ -216,13 +217,9 @@ impl<W: Watch> Follower<W> {
     }
 
     async fn connect(&mut self) -> Result<(), Error> {
-        let (node, stream) = if self.client.has_several_nodes() {
-            Box::pin(self.client.fail_over(&self.request)).await?
-        } else {
-            (0, self.client.send(0, &self.request).await?)
-        };
+        let (node, stream) = self.client.open_stream(&self.request).await?;
         self.node = node;
-        self.stream = Some(Box::new(stream));
+        self.stream = Some(Box::new(downcast::<W>(stream)));
         self.has_greeted = false;
         Ok(())
     }

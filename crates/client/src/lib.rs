@@ -23,6 +23,7 @@
 mod address;
 mod borrower;
 mod client;
+mod erased;
 mod error;
 mod failover;
 mod follow;
@@ -32,6 +33,7 @@ mod nodes;
 mod paging;
 mod rpc;
 mod token;
+mod unary;
 
 pub mod diagnostic;
 pub mod explanation;

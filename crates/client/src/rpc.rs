@@ -4,12 +4,13 @@ use std::any::Any;
 
 use interlock_wire::methods::{Method, MethodRequest, Retry};
 use interlock_wire::v1;
-use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::platform_client::PlatformClient;
-use tonic::{Response, Status, Streaming};
+use tonic::Streaming;
 
+use crate::erased::{GrpcCall, erase};
 use crate::failover::is_locally_degraded;
 use crate::token::Channel;
+use crate::unary;
 
 /// The largest answer, in bytes. A subject's whole history comes as one.
 pub(crate) const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
@@ -17,7 +18,7 @@ pub(crate) const MAX_ANSWER_BYTES: usize = 64 * 1024 * 1024;
 /// A request that [`Client::call`](crate::Client::call) can send.
 pub trait Rpc: Clone + Send + Sync {
     /// The method's response.
-    type Response: Send;
+    type Response: Send + 'static;
 
     /// Whether the client repeats the call after a transient failure.
     const RETRIED: bool = true;
@@ -44,23 +45,16 @@ pub trait Rpc: Clone + Send + Sync {
         false
     }
 
-    /// The request, if it may go over the shared stream of look-ups.
+    /// The request, if it may go over the shared stream of look-ups. Its response must then be a
+    /// [`v1::LookupResponse`].
     #[doc(hidden)]
     fn as_lookup(&self) -> Option<&v1::LookupRequest> {
         None
     }
 
-    /// The response to such a request.
+    /// The gRPC call, whose response must be a [`Self::Response`].
     #[doc(hidden)]
-    fn from_lookup(_response: v1::LookupResponse) -> Option<Self::Response> {
-        None
-    }
-
-    #[doc(hidden)]
-    fn send(
-        self,
-        channel: Channel,
-    ) -> impl Future<Output = Result<Response<Self::Response>, Status>> + Send;
+    fn send(&self, channel: Channel) -> GrpcCall;
 }
 
 /// The constants of [`Rpc`] for a method.
@@ -71,27 +65,44 @@ macro_rules! retry_class {
     };
 }
 
-/// The methods of [`Rpc`] that only `Lookup` has.
+/// The method of [`Rpc`] that only `Lookup` has.
 macro_rules! streamable {
     (LookupRequest) => {
         fn as_lookup(&self) -> Option<&Self> {
             Some(self)
         }
-
-        fn from_lookup(response: v1::LookupResponse) -> Option<Self::Response> {
-            Some(response)
-        }
     };
     ($other:ident) => {};
 }
 
+/// [`Rpc::send`] for a response that is a `v1` message, or else a `tonic` stream.
+macro_rules! send {
+    (v1, $($generated:tt)+) => {
+        fn send(&self, channel: Channel) -> GrpcCall {
+            unary::call::<Self::Response>(channel, Self::METHOD, self)
+        }
+    };
+    (tonic, $module:ident::$client:ident.$method:ident) => {
+        fn send(&self, channel: Channel) -> GrpcCall {
+            let request = Clone::clone(self);
+            Box::pin(async move {
+                let client = v1::$module::$client::new(channel);
+                let mut client = client.max_decoding_message_size(MAX_ANSWER_BYTES);
+                Ok(client.$method(request).await?.map(erase))
+            })
+        }
+    };
+}
+
 macro_rules! rpcs {
-    ($($module:ident::$client:ident.$method:ident($request:ident) -> $response:ty
+    ($($module:ident::$client:ident.$method:ident($request:ident)
+        -> $origin:ident::$response:ident $(<$item:ty>)?
         $(, key = $key:ident)? $(, freshness = $freshness:ident)?;)+) => {$(
         impl Rpc for v1::$request {
-            type Response = $response;
+            type Response = $origin::$response $(<$item>)?;
             retry_class!(Self::METHOD);
             streamable!($request);
+            send!($origin, $module::$client.$method);
 
             $(fn is_degraded(response: &Self::Response) -> bool {
                 is_locally_degraded(response.$freshness.as_ref().and_then(|it| it.readiness.as_ref()))
@@ -103,11 +114,6 @@ macro_rules! rpcs {
 
             fn names_borrower(&self) -> bool {
                 names_borrower(self)
-            }
-
-            async fn send(self, channel: Channel) -> Result<Response<$response>, Status> {
-                let client = v1::$module::$client::new(channel);
-                client.max_decoding_message_size(MAX_ANSWER_BYTES).$method(self).await
             }
         }
     )+};
@@ -144,9 +150,10 @@ impl Rpc for PreviewRecall {
     type Response = Streaming<v1::PreviewRecallResponse>;
     retry_class!(Method::PreviewRecall);
 
-    async fn send(self, channel: Channel) -> Result<Response<Self::Response>, Status> {
+    fn send(&self, channel: Channel) -> GrpcCall {
+        let request = self.0.clone();
         let mut client = PlatformClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
-        client.preview_recall(self.0).await
+        Box::pin(async move { Ok(client.preview_recall(request).await?.map(erase)) })
     }
 }
 
@@ -158,8 +165,7 @@ impl Rpc for PreviewLoans {
     type Response = v1::ReportLoansResponse;
     retry_class!(Method::PreviewLoans);
 
-    async fn send(self, channel: Channel) -> Result<Response<Self::Response>, Status> {
-        let mut client = LoansClient::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
-        client.preview_loans(self.0).await
+    fn send(&self, channel: Channel) -> GrpcCall {
+        unary::call::<Self::Response>(channel, Method::PreviewLoans, &self.0)
     }
 }

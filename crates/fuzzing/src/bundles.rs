@@ -97,6 +97,7 @@ fn decided(verdict: &Verdict) {
             "each change goes on from the last one"
         );
     }
+
     let meant = |flag: &StatementId| {
         verdict.statements.iter().any(|said| {
             said.id == *flag
@@ -109,6 +110,7 @@ fn decided(verdict: &Verdict) {
         .iter()
         .flat_map(|(_, _, _, because)| because);
     because.for_each(|flag| assert!(meant(flag), "a change is because of flags that are here"));
+
     let now = decided
         .transitions
         .iter()
@@ -122,6 +124,7 @@ fn decided(verdict: &Verdict) {
         decided.effective_now <= decided.announced_now,
         "nothing is in force unannounced"
     );
+
     for said in &verdict.statements {
         assert!(said.seen_by.groups <= said.seen_by.of);
         assert!(verdict.signatures > 0, "what is said is signed");

@@ -86,6 +86,7 @@ fn holds(record: &VerifiedRecord) {
         VerifiedRecord::from_trusted_store(signed.clone()).as_ref(),
         Ok(record)
     );
+
     let key = key_of(header.feed).expect("its key was found before");
     for (index, id, said) in record.statements(NEWEST_RULES) {
         let place = usize::try_from(index).expect("it is in the body");
@@ -101,6 +102,7 @@ fn holds(record: &VerifiedRecord) {
             );
         }
     }
+
     let mut erased = record.clone();
     (0..header.statements).for_each(|index| erased.erase(index));
     let erased =
@@ -109,12 +111,14 @@ fn holds(record: &VerifiedRecord) {
         (erased.id(), erased.signed().body_bytes()),
         (record.id(), 0)
     );
+
     let mut forged = signed.clone();
     forged.signature.0[17] ^= 1;
     assert!(
         verify(forged, &CONSORTIUM.id(), &key).is_err(),
         "another signature is none"
     );
+
     if let Ok(head) = FeedHead::empty().next(record) {
         assert_eq!(FeedHead::from_bytes(&head.to_bytes()).as_ref(), Ok(&head));
         assert_eq!(head.next(record), Err(ChainError::Known { sequence: 1 }));
@@ -165,6 +169,7 @@ pub fn statement(bytes: &[u8]) {
         let is_activity = matches!(statement, Statement::Activity(_));
         assert_eq!(Statement::is_activity_bytes(bytes), is_activity);
     }
+
     if let Ok(Statement::Flag(flag)) = &said {
         let decode = |at| Statement::decode(bytes, NEWEST_RULES, at);
         assert_eq!(decode(flag.observed_at), said);
@@ -177,6 +182,7 @@ pub fn statement(bytes: &[u8]) {
             );
         }
     }
+
     // Whatever it says or does not say, a record may hold it and the chain goes on.
     let context = SealContext {
         consortium: CONSORTIUM.id(),

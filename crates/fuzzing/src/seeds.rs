@@ -123,6 +123,7 @@ fn statements() -> impl Iterator<Item = (&'static str, Vec<u8>)> {
         sequence: 3,
         id: RecordId([4; 32]),
     };
+
     [
         ("flag", Statement::Flag(flag)),
         ("flag-full", Statement::Flag(full)),
@@ -259,6 +260,7 @@ fn texts() -> Vec<Whole> {
     let chain = ChainFile::of(&[unsigned, amended()]);
     let chain = serde_json::to_string_pretty(&chain).expect("it can be written");
     let empty = "{\"kind\": \"interlock charter chain 1\", \"charters\": [{\"document\": \"\"}]}";
+
     vec![
         ("charter", "first", text(&first.text)),
         ("charter", "amended", text(&amended().document)),
@@ -321,6 +323,7 @@ fn lines() -> Vec<Whole> {
     let looked_at = "batch,subject,op,issuer,time,severity,confidence\n\
         7,s1,add,acme,2026-01-01T00:00:00Z,LOW,\n\
         \"7\",\"s 1\",del,bolt,2026-01-01T00:00:01Z,,55\r\n";
+
     let key = own_key().public();
     let refused = |code: &str| (code.to_owned(), "why".to_owned());
     let (code, text) = refused("ALREADY_SIGNED");
@@ -343,6 +346,7 @@ fn lines() -> Vec<Whole> {
         domain: Domain::Transport,
         payload: vec![0, 255],
     };
+
     vec![
         ("played_events", "as-written", played.into_bytes()),
         (
@@ -374,6 +378,7 @@ fn frames() -> Vec<Whole> {
         signature: second.signed().signature.0.to_vec(),
         ..head.clone()
     };
+
     let range = peer::Range {
         member: own_feed().member.to_string(),
         feed: 1,
@@ -394,6 +399,7 @@ fn frames() -> Vec<Whole> {
         consortium: Vec::new(),
         ranges: vec![content],
     };
+
     let micros = time().micros();
     let times = peer::FrameTimes {
         sent: micros,
@@ -419,6 +425,7 @@ fn frames() -> Vec<Whole> {
         reason: "GAP".to_owned(),
         detail: "a gap".to_owned(),
     };
+
     let push = |kind| peer::PushFrame { kind: Some(kind) }.encode_to_vec();
     let reply = |kind| peer::ReplyFrame { kind: Some(kind) }.encode_to_vec();
     let forks = peer::Forks {
@@ -430,6 +437,7 @@ fn frames() -> Vec<Whole> {
     };
     let instant = interlock_wire::timestamp(time());
     let charter = peer::FetchChartersResponse::from(&amended());
+
     vec![
         (
             "push_frame",

@@ -193,6 +193,7 @@ pub fn played_events(bytes: &[u8]) {
         issuers: &issuers,
         countries: &[Country::CHINA],
     });
+
     for purpose in purposes.into_iter().chain([Purpose::LookingAt]) {
         let reading = Reading {
             said,
@@ -217,6 +218,7 @@ pub fn played_events(bytes: &[u8]) {
                 continue;
             }
         };
+
         assert!(!events.is_empty());
         for of_issuer in events.values() {
             assert!(!of_issuer.is_empty() && of_issuer.is_sorted_by_key(|event| event.at));
@@ -226,6 +228,7 @@ pub fn played_events(bytes: &[u8]) {
                     .all(|event| (1..=100).contains(&event.said.confidence))
             );
         }
+
         if let Some(text) = written(&events) {
             let again = events::read("it", text.into_bytes(), &reading);
             let again = again.expect("what was written is read again").events;

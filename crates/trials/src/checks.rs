@@ -282,6 +282,7 @@ impl Followed {
             }
             Ok(())
         };
+
         match &entry.event {
             JournalEvent::Announced(decided) if !decided.own => {
                 early(decided.at)?;
@@ -338,6 +339,7 @@ impl Followed {
                 )));
             }
         }
+
         for (key, row) in decided {
             let applied = measure(row.applied);
             let scope = row.consortium.unwrap_or_default();
@@ -348,6 +350,7 @@ impl Followed {
                     "{followed} was told to be applied, the ledger has {applied}"
                 )));
             }
+
             let told = self
                 .in_force
                 .get(&subject)
@@ -359,6 +362,7 @@ impl Followed {
                     scope.journaled_measure
                 )));
             }
+
             let settled = Time::from_micros(scope.journaled_through).unwrap_or(Time::MIN);
             let announced = self
                 .announced

@@ -97,6 +97,7 @@ impl Consortium {
              pepper_epoch = 1\npepper_check = \"{pepper}\"\n",
             hex(&[1; 32]),
         );
+
         for number in 0..shape.members {
             let id = member(number);
             let group = number / shape.group.max(1);
@@ -125,6 +126,7 @@ impl Consortium {
                 );
             }
         }
+
         text.push_str(shape.policy);
         let charter = Charter::parse("made-up", &text).expect("a shape that a charter allows");
         Self {

@@ -334,7 +334,9 @@ impl Network {
     fn perform(&mut self, seat: usize, effect: Effect) {
         match effect {
             Effect::Written { ticket, response } => {
-                if let Some(result) = response.published().filter(|_| ticket > 0) {
+                if let Some(result) = response.published()
+                    && ticket > 0
+                {
                     self.answers.insert(ticket, result);
                 }
             }

@@ -51,6 +51,7 @@ pub fn in_order<M, T: Send, E>(
         let mut memory = memory();
         return (0..pieces).try_for_each(|piece| take(work(&mut memory, piece)));
     }
+
     let shelf = Mutex::new(Shelf {
         next: 0,
         wanted: 0,
@@ -60,6 +61,7 @@ pub fn in_order<M, T: Send, E>(
     let changed = Condvar::new();
     let room = jobs * AHEAD;
     let wait = |guard| changed.wait(guard).unwrap_or_else(PoisonError::into_inner);
+
     let worker = || {
         let _alarm = Alarm {
             shelf: &shelf,
@@ -77,11 +79,13 @@ pub fn in_order<M, T: Send, E>(
             }
             guard.next += 1;
             drop(guard);
+
             let result = work(&mut memory, piece);
             lock(&shelf).done.insert(piece, result);
             changed.notify_all();
         }
     };
+
     std::thread::scope(|scope| {
         for _ in 0..jobs.min(pieces) {
             scope.spawn(worker);
@@ -98,6 +102,7 @@ pub fn in_order<M, T: Send, E>(
             guard.wanted = piece + 1;
             drop(guard);
             changed.notify_all();
+
             if let Err(error) = take(result) {
                 // Nobody begins anything more.
                 lock(&shelf).next = pieces;

@@ -47,9 +47,9 @@ pub const fn hard_flag(subject: SubjectTag, observed_at: Time) -> Flag {
 
 /// One statement, about anything, made at `now`.
 pub fn statement(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
-    let about = pick(dice, topics.statements).copied();
-    let Some(about) = about.filter(|_| dice.permille(550)) else {
-        return fresh(dice, topics, now);
+    let about = match pick(dice, topics.statements) {
+        Some(about) if dice.permille(550) => *about,
+        _ => return fresh(dice, topics, now),
     };
     match dice.below(10) {
         0..=3 => Statement::Withdraw(Withdraw {

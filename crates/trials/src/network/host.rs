@@ -242,10 +242,12 @@ impl Host {
         if self.committing.is_some() || (self.inbox.is_empty() && !self.ticked) {
             return None;
         }
+
         let mut inputs = std::mem::take(&mut self.inbox);
         if std::mem::take(&mut self.ticked) {
             inputs.push(Input::Tick);
         }
+
         let clock = self.clock(now);
         let words = trace.words(&inputs);
         let stepped_at = self.stepped_at.replace(now).unwrap_or(now);
@@ -260,6 +262,7 @@ impl Host {
             words.as_deref(),
             (&step.changes, &step.effects),
         );
+
         let mut committing = Committing {
             changes: step.changes,
             signed: step.signed,
@@ -268,6 +271,7 @@ impl Host {
         if committing.changes.is_empty() {
             return Some(Stepped::Done(committing.effects));
         }
+
         let early = if mutated(Mutant::AcknowledgedEarly) {
             std::mem::take(&mut committing.effects)
         } else {
@@ -280,6 +284,7 @@ impl Host {
             }
             return Some(Stepped::Crashed(early));
         }
+
         match self.disk {
             Disk::Slow(span) => {
                 self.committing = Some(committing);
@@ -312,10 +317,9 @@ impl Host {
         for (key, value) in changes.all(Column::Timers) {
             let due = timer_due(key);
             fired |= value.is_none() && due == self.due;
-            sooner = sooner
-                .into_iter()
-                .chain(due.filter(|_| value.is_some()))
-                .min();
+            if value.is_some() {
+                sooner = sooner.into_iter().chain(due).min();
+            }
         }
         self.ledger.take(changes);
         self.due = if fired {

@@ -146,6 +146,7 @@ impl Network {
             if !self.hosts[seat].links[peer].up {
                 continue;
             }
+
             let faults = self.faults;
             let chance = |permille| permille > 0 && self.dice.permille(permille);
             let [lost, twice, overtakes] = [
@@ -161,6 +162,7 @@ impl Network {
                 link.lost = true;
                 continue;
             }
+
             let made_good = std::mem::take(&mut link.lost);
             let delay = faults.delay(&mut self.dice);
             let sooner = now + delay;
@@ -170,6 +172,7 @@ impl Network {
                 sooner.max(link.last)
             };
             link.last = at.max(link.last);
+
             let pushed = || Arrival::Pushed {
                 from: seat,
                 frame: frame.clone(),
@@ -264,6 +267,7 @@ impl Network {
         if let Arrival::OutOfBand { records, .. } = &arrival {
             return Some(self.opened(seat, from, records));
         }
+
         if !self.reaches(seat, from) {
             // It was under way when the network parted.
             return match arrival {
@@ -277,6 +281,7 @@ impl Network {
                 _ => None,
             };
         }
+
         match arrival {
             Arrival::Tick
             | Arrival::Committed
@@ -370,7 +375,9 @@ impl Network {
     ) {
         let host = &self.hosts[seat];
         for RequestedRange { range, missing } in &mut ranges {
-            missing.take_if(|_| host.is_released);
+            if host.is_released {
+                *missing = None;
+            }
             if range.head.is_none() && ticket.is_none() {
                 range.last = range.last.min(range.first.saturating_add(MAX_RANGE));
             }
@@ -383,6 +390,7 @@ impl Network {
             let at = self.after_delay();
             return self.send(at, by, Arrival::failed_pull(seat, ticket));
         };
+
         let mut records = Vec::new();
         while let Some(record) = reader.next(&host.ledger).expect("memory does not fail") {
             let strips =
@@ -395,6 +403,7 @@ impl Network {
             .into_iter()
             .map(|it| ends[it as usize])
             .collect();
+
         let broken = self.dice.permille(self.faults.broken_pulls_permille);
         if broken {
             records.truncate(records.len() / 2);
@@ -411,6 +420,7 @@ impl Network {
                 },
             );
         }
+
         let ended = if broken {
             PullEnd::Failed
         } else {

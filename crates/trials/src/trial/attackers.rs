@@ -222,6 +222,7 @@ impl Attackers {
             number: FIRST_FEED,
         };
         let mut forged = vec![vec![0xff; 100], Vec::new()];
+
         let last = network
             .replica(member)
             .heads()
@@ -253,6 +254,7 @@ impl Attackers {
                 .encode(),
             );
         }
+
         // In another's name, and with its own key.
         let mut signer = RawSigner::new(
             network.consortium(),

@@ -222,6 +222,7 @@ impl Backends {
             member,
             number: SECOND_FEED,
         };
+
         if matches!(self.progress[index], Progress::Waits) {
             let clock = network.clock(member);
             let Some(statements) = self.statements(index, clock) else {
@@ -242,6 +243,7 @@ impl Backends {
                 last_written: ids.last().copied(),
                 statements: ids,
             });
+
             let bytes = record.signed().encode();
             second.records.push(record);
             let members = network.members();
@@ -252,6 +254,7 @@ impl Backends {
                 }
             }
         }
+
         let Progress::Signed(write) = &self.progress[index] else {
             return;
         };
@@ -273,6 +276,7 @@ impl Backends {
                 }],
             );
         }
+
         if network.is_up(member) && network.is_at_rest(member) && head(network) >= write.sequence {
             self.progress[index] = Progress::Acknowledged(write.clone());
         }
@@ -295,7 +299,7 @@ impl Backends {
         }
     }
 
-    /// What a operation says, if all that it is about was acknowledged.
+    /// What an operation says, if all that it is about was acknowledged.
     fn statements(&self, index: usize, now: Time) -> Option<Vec<Statement>> {
         let one = match &self.operations[index].action {
             Action::Flag {

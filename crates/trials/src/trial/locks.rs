@@ -106,6 +106,7 @@ impl FlagHistory {
                 }
             }
         }
+
         let mut releases = BTreeMap::new();
         others.sort_by_key(|(by, _)| *by);
         for (by, statement) in &others {
@@ -124,6 +125,7 @@ impl FlagHistory {
                 held.for_each(|raised| raised.doubtful = true);
             }
         }
+
         let mut said = Self {
             flags: BTreeMap::new(),
         };
@@ -152,6 +154,7 @@ fn note(
         Some((time, how)) if time <= by.time => Some((time, how)),
         _ => Some((by.time, how)),
     };
+
     match statement {
         Statement::Withdraw(withdraw) => {
             let named = |raised: &&mut Raised| raised.id == withdraw.statement && own(raised);
@@ -309,6 +312,7 @@ pub(super) fn check(
     let said = FlagHistory::read(ledger, charters, forked);
     let needed = case.witnesses as usize;
     let lock = u32::from(Measure::Lock.number());
+
     for (subject, flags) in &said.flags {
         let row = ledger
             .get(Column::Decisions, subject.as_bytes())
@@ -318,6 +322,7 @@ pub(super) fn check(
         said_once(flags, case.restored)?;
         in_force_after_notice(&scope).map_err(|wrong| format!("{subject:.12} {wrong}"))?;
         told_in_time(&scope, now).map_err(|wrong| format!("{subject:.12} {wrong}"))?;
+
         let backs = flags
             .iter()
             .filter_map(|raised| raised.taken_back.map(|(at, _)| at));
@@ -336,6 +341,7 @@ pub(super) fn check(
                 ));
             }
         }
+
         // A later flag of the same member takes the place of the one before.
         let milder = |raised: &Raised| {
             let mut same = flags
@@ -349,6 +355,7 @@ pub(super) fn check(
                 "{subject:.12} is not locked at {now}, though {must:?} have fresh grave flags on it"
             ));
         }
+
         for step in &scope.transitions {
             tally.add(State::Locked, u64::from(step.to >= lock));
             let opened = step.from >= lock && step.to < lock;
@@ -368,6 +375,7 @@ pub(super) fn check(
                 u64::from(opened && by(TakenBack::Withdrawn)),
             );
         }
+
         let ever = scope.transitions.iter().any(|step| step.to >= lock);
         let in_force = scope.effective.iter().any(|step| step.measure >= lock);
         tally.add(State::NeverInForce, u64::from(ever && !in_force));
@@ -376,6 +384,7 @@ pub(super) fn check(
             .filter(|raised| raised.counts_from > Some(raised.by.time));
         tally.add(State::BreakerReleased, released.count() as u64);
     }
+
     nobody_is_locked_without_flags(ledger, &said, tally)
 }
 

@@ -227,6 +227,7 @@ fn draw_fault(shape: &TrialShape, hostile: &[MemberId], dice: &mut Dice) -> Faul
         crate::consortium::member(u32::try_from(number).unwrap_or(0))
     };
     let [one, two, three] = [member(), member(), member()];
+
     let kind = match dice.below(if hostile.is_empty() { 13 } else { 18 }) {
         0 | 1 => {
             let mut cut = vec![one, two, three];
@@ -281,6 +282,7 @@ fn draw_fault(shape: &TrialShape, hostile: &[MemberId], dice: &mut Dice) -> Faul
             FaultKind::Attack(who, Attack::ALL[what])
         }
     };
+
     Fault {
         at_ms,
         until_ms,

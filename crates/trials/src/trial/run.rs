@@ -73,6 +73,7 @@ impl Run {
         let mut network = Network::new(consortium, FAIR, trial.seed);
         network.set_trace(trace);
         network.see_every(seen_every(trial));
+
         let members = network.members();
         let honest = members
             .iter()
@@ -87,15 +88,20 @@ impl Run {
             // They use their second feed for other things.
             operation.gateway = workload::Gateway::Node;
         }
+
         let mut backends = Backends::new(operations, trial.seed);
         let mut dice = Dice::new(trial.seed ^ 0x5061_7374);
         for member in honest.iter().take(2) {
             backends.add_history(*member, dice.below(8), &mut network);
         }
+
         let released_permille = dice.weighted(&[(0, 2), (400, 1)]);
-        for member in members.iter().filter(|_| dice.permille(released_permille)) {
-            network.set_released(*member);
+        for member in &members {
+            if dice.permille(released_permille) {
+                network.set_released(*member);
+            }
         }
+
         Self {
             backends,
             attackers: Attackers::new(trial.seed),
@@ -351,6 +357,7 @@ impl Run {
             self.end_fault(index);
         }
         self.network.set_faults(FAIR);
+
         let passed = Span::from_millis(u32::try_from(self.busy_ms).unwrap_or(u32::MAX));
         let quiet = self.lasts.micros() - passed.micros();
         self.network
@@ -358,6 +365,7 @@ impl Run {
         self.backends
             .collect_answers(&self.network, &mut self.tally);
         self.inspect()?;
+
         let taken = self.waited.iter().filter(|(member, feed, sequence)| {
             let head = self.network.replica(*member).heads().get(feed);
             head.is_some_and(|head| head.sequence >= *sequence)
@@ -369,6 +377,7 @@ impl Run {
         let filled = self.holes.iter().filter(filled).count();
         self.tally.add(State::HoleFilled, filled as u64);
         self.tally.acknowledged += self.backends.acknowledged().count() as u64;
+
         all_are_complete(&self.network, &self.honest)?;
         let witnesses = self.kind.witnesses;
         let restored_members = self.gone.keys().map(|feed| feed.member).collect();

@@ -25,7 +25,10 @@ impl Trial {
                     .drain(from..(from + piece).min(plan.faults.len()));
                 tries += 1;
                 match fails(&fewer) {
-                    Some(still) => (plan, wrong) = (fewer, still),
+                    Some(still) => {
+                        plan = fewer;
+                        wrong = still;
+                    }
                     None => from += piece,
                 }
             }

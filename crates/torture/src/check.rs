@@ -125,6 +125,7 @@ pub async fn check(
             followed.1.lock().numbers.len() as u64,
         );
     }
+
     for (node, theirs) in consortium.nodes.iter().zip(&statements) {
         let differ = statements[0].symmetric_difference(theirs).count();
         if differ > 0 {
@@ -137,6 +138,7 @@ pub async fn check(
     }
     let announced = timelines::check(consortium, history, journals);
     figures.add(Figure::MeasuresCompared, announced as u64);
+
     let calls = history.calls();
     for (number, call) in calls.iter().enumerate() {
         let Outcome::Acknowledged(ids) = &call.outcome else {

@@ -109,6 +109,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
     if let Some(faults) = options.cluster {
         return run_cluster(options, faults, &program, upgrade_from.as_deref(), &dir).await;
     }
+
     let mut counts = [
         (Fault::Kill, options.kills),
         (Fault::PowerCut, options.power_cuts),
@@ -127,6 +128,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         rounds > 0,
         "no faults to inject: see scripts/torture --help"
     );
+
     let mut total = Figures::default();
     for number in 0..rounds {
         // Its part of each count.
@@ -145,6 +147,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
             upgrade_from,
             dir,
         };
+
         let (figures, wrong) = round::run(&round).await?;
         total.add_all(&figures);
         total.add(Figure::Wrong, wrong.len() as u64);
@@ -153,6 +156,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
             println!("{}", total.table());
             return Ok(ExitCode::FAILURE);
         }
+
         let faults = round.faults.len();
         let seconds = figures.of(Figure::Seconds);
         eprintln!(
@@ -161,6 +165,7 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         );
         std::fs::remove_dir_all(&round.dir)?;
     }
+
     println!("{}", total.table());
     for what in left_out {
         println!("SKIPPED: {what}");
@@ -184,6 +189,7 @@ async fn run_cluster(
         rounds > 0,
         "no faults to inject: see scripts/torture --help"
     );
+
     let released = std::env::var_os("INTERLOCK_RELEASED").filter(|it| !it.is_empty());
     let released = released.map(|it| Path::new(&it).join("interlock-c1959f6"));
     let peers = options
@@ -197,6 +203,7 @@ async fn run_cluster(
         "the other members run {}",
         peers.as_deref().unwrap_or(program).display()
     );
+
     let mut total = Figures::default();
     for number in 0..rounds {
         let seed = options.seed + number;
@@ -210,6 +217,7 @@ async fn run_cluster(
             upgrade_from: upgrade_from.map(Path::to_owned),
             dir: own_directory(&dir.join(format!("seed-{seed}")))?,
         };
+
         let (figures, mut wrong) = round.run().await?;
         wrong.extend(exceeded_limits(&figures));
         total.add_all(&figures);
@@ -219,6 +227,7 @@ async fn run_cluster(
             println!("{}", total.table());
             return Ok(ExitCode::FAILURE);
         }
+
         let faults = round.faults;
         let seconds = figures.of(Figure::Seconds);
         eprintln!(
@@ -227,6 +236,7 @@ async fn run_cluster(
         );
         std::fs::remove_dir_all(&round.dir)?;
     }
+
     println!("{}", total.table());
     // It stays where it has something in it that is not ours.
     let _ = std::fs::remove_dir(dir);

@@ -103,7 +103,9 @@ impl History {
     /// A call has ended.
     pub fn end(&self, number: usize, (tries, unanswered): (u32, u32), outcome: Outcome) {
         let call = &mut lock(&self.calls)[number];
-        (call.tries, call.unanswered, call.outcome) = (tries, unanswered, outcome);
+        call.tries = tries;
+        call.unanswered = unanswered;
+        call.outcome = outcome;
         call.took = call.begun.elapsed();
     }
 

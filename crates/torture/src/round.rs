@@ -205,6 +205,7 @@ impl Load {
             followers: JoinSet::new(),
             followed: Vec::new(),
         };
+
         for node in 0..consortium.nodes.len() {
             for _ in 0..callers {
                 let dice = Dice::new(dice.next());
@@ -220,6 +221,7 @@ impl Load {
                     .call(load.stopped()),
                 );
             }
+
             let follower = || {
                 let consortium = consortium.clone();
                 let history = history.clone();

@@ -157,6 +157,7 @@ impl Book {
             reference.context("the part shared needs --reference or INTERLOCK_RELEASED")?;
         let loans = Loans::mixed(self.subjects.unwrap_or(20_000));
         let nights = self.nights.unwrap_or(MONTH);
+
         // A server has one log for all of its databases.
         let servers = [
             self.database("shared")?,
@@ -172,6 +173,7 @@ impl Book {
                 .await?,
             Lender::start(reference, &directory, loans, Setup::Sharing(&other?)).await?,
         ];
+
         let mut cpu_micros: [Vec<f64>; 3] = Default::default();
         let mut log_bytes: [Vec<f64>; 3] = Default::default();
         for _ in 0..=nights {
@@ -180,6 +182,7 @@ impl Book {
                 log_bytes[index].push(servers[index].checkpoint()?);
             }
         }
+
         let reports = loans.count as f64 * f64::from(nights);
         let per_report = |totals: Vec<f64>| (totals[totals.len() - 1] - totals[0]) / reports;
         let [cpu, unshared_cpu, other_cpu] = cpu_micros.map(per_report);
@@ -210,6 +213,7 @@ impl Book {
             .lender(&format!("{name}-small"), Loans::mixed(count / 10), small)
             .await?;
         let table = Table::start(&self.site.directory.canonicalize()?.join(name)).await?;
+
         let cases = [
             large.nights(),
             large.idle(),
@@ -220,6 +224,7 @@ impl Book {
             .with_rounds(self.nights.unwrap_or(3))
             .compare(cases)
             .await?;
+
         let upserts = upserts.rate("  floor: PostgreSQL", "loans/s");
         let cpu = nights.cpu_per_turn("a night, to a tenth of the book");
         let memory = Row::of(

@@ -112,6 +112,7 @@ impl Cluster {
         for node in [embedded, leader] {
             flag_borrowers(node.connect().await?, FLAGGED).await?;
         }
+
         let flags = [
             ("flags, 256 callers, embedded", embedded, ""),
             ("flags at the leader", leader, ">= 0.6"),
@@ -129,6 +130,7 @@ impl Cluster {
             ("look-ups while flags arrive, leader", leader, ""),
             ("look-ups while flags arrive, standby", standby, ""),
         ];
+
         let mut rows = Vec::new();
         for (nodes, flags_arrive, deferral) in [
             (&lookups[..], false, Duration::ZERO),
@@ -144,6 +146,7 @@ impl Cluster {
             let degraded = DEGRADED.swap(0, Ordering::Relaxed) as f64;
             rows.push(Row::of("  answered as degraded", degraded, "calls"));
         }
+
         let flag = |channel| Flags::new(channel, 1);
         let load = Load {
             callers: 256,

@@ -225,6 +225,7 @@ impl Caller for Checks {
                 by: Some(By::Identifier(raw)),
             });
         }
+
         let request = v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant {
                 identifiers,
@@ -234,6 +235,7 @@ impl Caller for Checks {
             ..Default::default()
         };
         let answer = client.check_application(request).await?.into_inner();
+
         ensure!(
             !answer.known && answer.counts.is_some_and(|it| it.lenders == 1),
             "expected a new application at one lender"

@@ -159,6 +159,7 @@ impl CountingProxy {
         if config.data.exists() {
             std::fs::remove_dir_all(&config.data)?;
         }
+
         self.bytes.store(0, Ordering::Relaxed);
         let _from = start_node(interlock, &self.config)?;
         let _to = start_node(interlock, to)?;
@@ -171,6 +172,7 @@ impl CountingProxy {
                 Err(_) => tokio::time::sleep(POLL).await,
             }
         };
+
         let mut begun = None;
         while Instant::now() < given_up {
             let status = client
@@ -185,7 +187,9 @@ impl CountingProxy {
             if known > 0 || self.bytes.load(Ordering::Relaxed) > 0 {
                 begun.get_or_insert_with(Instant::now);
             }
-            if let Some(begun) = begun.filter(|_| known >= records) {
+            if let Some(begun) = begun
+                && known >= records
+            {
                 return Ok((begun.elapsed(), self.bytes.load(Ordering::Relaxed)));
             }
             tokio::time::sleep(POLL).await;

@@ -63,6 +63,7 @@ impl Ingest {
         });
         let mut senders = Senders::new(&consortium);
         let mut node = Node::open(&consortium, &self.directory.join("store"))?;
+
         let begun = Instant::now();
         node.fill(&mut senders, self.subjects)?;
         let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
@@ -79,6 +80,7 @@ impl Ingest {
             self.subjects,
             begun.elapsed().as_secs_f64()
         );
+
         let mut rows = Vec::new();
         for &size in &self.batches {
             let floor_store = Store::open(&self.directory.join(format!("floor-{size}")), [2; 8])?;
@@ -106,6 +108,7 @@ impl Ingest {
                 let took = floor(&consortium.charter, &floor_store, &steps)?;
                 with_cpu_since(before, Turn::of(steps.len() as u64 * size, took)).await
             });
+
             let [ingest, floor] = schedule.compare([ingest, floor]).await?;
             let floor = floor.rate("  floor: verifying and appending the records", "flags/s");
             let row = ingest
@@ -157,6 +160,7 @@ impl Node {
         let begun = Instant::now();
         let verified = verifying(charter, steps);
         let (mut pipeline, disk) = commit::spawn(self.store.clone(), disk, |()| {})?;
+
         for records in verified {
             let records = records?;
             pipeline.ready().await?;
@@ -166,6 +170,7 @@ impl Node {
                 .step(pipeline.ledger(), now, vec![came(records)])?;
             pipeline.commit(Arc::new(step.changes), None, ()).await?;
         }
+
         while let Some(now) = until
             && self
                 .replica
@@ -178,6 +183,7 @@ impl Node {
                 .step(pipeline.ledger(), now, vec![Input::Tick])?;
             pipeline.commit(Arc::new(step.changes), None, ()).await?;
         }
+
         drop(pipeline);
         disk.await.context("the disk's thread panicked")??;
         let took = begun.elapsed();

@@ -117,6 +117,7 @@ fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecor
         start,
     };
     let mut replica = Replica::open(&ledger, opening)?.without_clock_check();
+
     let statements = applications + applications / APPLICATIONS_PER_FLAG;
     let gap = Span::from_micros(HISTORY.1.micros() / i64::try_from(statements)?);
     let gap = gap.context("too many")?;
@@ -127,20 +128,16 @@ fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecor
         let statement = if number % (APPLICATIONS_PER_FLAG + 1) == 0 {
             Statement::Flag(hard_flag(subject, at))
         } else {
-            let id_type = IdType::IdNumber;
-            let kind = ActivityKind::Applied;
-            let observed_at = at;
-            let case_ref = None;
-            let journey = None;
             Statement::Activity(Activity {
                 subject,
-                id_type,
-                kind,
-                observed_at,
-                case_ref,
-                journey,
+                id_type: IdType::IdNumber,
+                kind: ActivityKind::Applied,
+                observed_at: at,
+                case_ref: None,
+                journey: None,
             })
         };
+
         let statements = vec![SaltedDraft::new(random()?, statement)];
         let step = replica.step(&ledger, at, vec![Input::publish(1, statements, None)])?;
         ledger.take(step.changes);

@@ -189,6 +189,7 @@ impl Servers {
         // Queries that share a connection are pipelined.
         let postgres = self.postgres.connect().await?;
         let redis = self.redis.connect().await?.keys_per_command(groups);
+
         let cases = [
             stream(self.questions()).await?,
             stream(self.questions().brief()).await?,
@@ -217,6 +218,7 @@ impl Servers {
             postgres_any,
             redis_mget,
         ] = schedule.compare(cases).await?;
+
         let rate = |measured: &Measured, per_request: u64, name: &str| {
             let name = format!("{IN_FLIGHT} in flight, {per_request} per request: {name}");
             measured.rate(name, "look-ups/s")

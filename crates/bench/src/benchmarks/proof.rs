@@ -50,6 +50,7 @@ impl Proof {
             verdict.statements.len() == FLAGS as usize,
             "expected every member's flag"
         );
+
         let signatures = verdict.signatures;
         let beside = file.len() - consortium.charter.text.len();
         eprintln!(
@@ -60,6 +61,7 @@ impl Proof {
             beside <= MOST_BYTES,
             "the bundle takes {beside} bytes beside the charter"
         );
+
         let key = consortium.key(feed(1, 1));
         let message = [7; 200];
         let signature = key.sign(Domain::Record, &message);
@@ -77,6 +79,7 @@ impl Proof {
             }),
         ];
         let [made, checked, floor] = schedule.compare(cases).await?;
+
         let floor = floor.latency("  floor: as many signatures alone");
         let checked = checked.latency("verify").beside(&floor);
         ensure!(
@@ -112,6 +115,7 @@ fn flagged(consortium: &Consortium, records: u32) -> anyhow::Result<(MemoryLedge
     let mut feeds: Vec<(FeedId, FeedHead)> = (1..=FLAGS)
         .map(|number| (feed(number, 1), FeedHead::empty()))
         .collect();
+
     let now = at(i64::from(records) + 100)?;
     let mut dice = Dice::new(1);
     for (feed, head) in &mut feeds {
@@ -128,6 +132,7 @@ fn flagged(consortium: &Consortium, records: u32) -> anyhow::Result<(MemoryLedge
         }
         take(&mut replica, &mut ledger, now, said)?;
     }
+
     let heads = feeds.iter().filter_map(|(feed, head)| {
         Some(SeenHead {
             feed: *feed,

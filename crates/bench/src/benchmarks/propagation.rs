@@ -63,6 +63,7 @@ impl Propagation {
                     .with_context(|| address.clone())?,
             );
         }
+
         let empty = calling([EmptyCalls::new(nodes[0].channel.clone())]);
         let mut rounds_apart = Vec::new();
         let flags = Case::new(async |budget: Budget| {
@@ -75,6 +76,7 @@ impl Propagation {
         });
         let cases = [flags, empty, floor::fsyncs(&self.directory)?, late_timers()];
         let [flags, empty, fsync, timers] = schedule.compare(cases).await?;
+
         let empty = empty.latency("  floor: empty call");
         let fsync = fsync.latency("  floor: fsync");
         let timers = timers.latency("  floor: how late a timer fires");

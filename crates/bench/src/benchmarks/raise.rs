@@ -22,11 +22,12 @@ impl Raise {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let node = OwnNode::fresh(&self.site, Tcp::Plain).await?;
         let mut rows = Vec::new();
-        for &callers in if self.callers.is_empty() {
+        let caller_counts = if self.callers.is_empty() {
             &[1, 16, 256][..]
         } else {
             &self.callers
-        } {
+        };
+        for &callers in caller_counts {
             let channels = node.channels(callers.into()).await?;
             let flags = node.flags(&channels, 1);
             let empty = node.case(channels.into_iter().map(EmptyCalls::new));
@@ -49,6 +50,7 @@ impl Raise {
                 rows.extend([rate, flags.latency("  until acknowledged"), empty]);
             }
         }
+
         if self.callers.is_empty() {
             let batches = node.flags(&node.channels(BATCH_CALLERS).await?, BATCH);
             let [batches] = schedule.compare([batches]).await?;

@@ -54,6 +54,7 @@ impl Sim {
         let policy = Policy::from_toml("policy", &text)?;
         let thresholds = Thresholds::of_receipts(&policy, MOST_PEERS);
         let mut dice = Dice::new(self.seed);
+
         let mut spread = Spread::default();
         let mut cascade = Vec::new();
         let mut asking = Vec::new();
@@ -72,6 +73,7 @@ impl Sim {
             }
             cascade.push(took);
             with_graph.push(drawn + took);
+
             let (again, took) = timed(|| {
                 let thresholds = Thresholds::of_receipts(black_box(&policy), MOST_PEERS);
                 spread.run(
@@ -81,6 +83,7 @@ impl Sim {
                 )
             })?;
             asking.push(took);
+
             let needed: Vec<u32> = (0..MEMBERS).map(needed).collect();
             let (searched, took) = timed(|| search(black_box(&graph), &needed, first))?;
             floor.push(took);
@@ -89,6 +92,7 @@ impl Sim {
                 "they differ: {locked} {again} {searched}"
             );
         }
+
         let floor = Row::spans("floor: a search with an array of thresholds", floor);
         let cascade = Row::spans("cascade of 10,000 members, z = 4", cascade);
         ensure!(
@@ -145,6 +149,7 @@ impl Sim {
         let mut network = Network::new(Consortium::new(&shape), Faults::NONE, self.seed);
         let mut dice = Dice::new(self.seed);
         let members = network.members();
+
         let ((), took) = timed(|| {
             for _ in 0..RECORDS_EACH {
                 for member in &members {
@@ -165,6 +170,7 @@ impl Sim {
             }
             network.run(Span::from_secs(1));
         })?;
+
         let taken = members
             .iter()
             .map(|member| network.replica(*member).counters().statements);

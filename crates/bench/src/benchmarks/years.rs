@@ -124,9 +124,11 @@ impl Years {
                 samples.push(sample);
             }
         }
+
         if let Some(file) = &self.plot {
             std::fs::write(file, over_years(&MEASURES.map(|it| it.series(&samples)))?)?;
         }
+
         let mut rows = Vec::new();
         let mut growing = Vec::new();
         for Measure {
@@ -144,7 +146,9 @@ impl Years {
             let label = format!("{name}: year {} over year {base_year}", years.len());
             let row = Row::of(label, last, unit).over(base);
             rows.push(if must_be_flat { row.aim("1.3") } else { row });
-            growing.extend((must_be_flat && last > base * FLAT).then_some(name));
+            if must_be_flat && last > base * FLAT {
+                growing.push(name);
+            }
         }
         rows.extend(growth(&samples));
         if !growing.is_empty() {

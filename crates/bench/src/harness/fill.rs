@@ -71,6 +71,7 @@ pub(crate) fn fill(
     let pepper = materials.peppers.of(materials.first.pepper_epoch).cloned();
     let pepper = pepper.context("expected the charter's pepper")?;
     let Node { store, mut replica } = open(materials)?;
+
     let begun = Instant::now();
     let mut done = subjects.start;
     let mut records = Vec::new();
@@ -94,6 +95,7 @@ pub(crate) fn fill(
             Ok(SaltedDraft::new(salt, Statement::Flag(flag)))
         });
         let statements = statements.collect::<anyhow::Result<_>>()?;
+
         let input = Input::publish(1, statements, None);
         let step = replica.step(&store, now, vec![input])?;
         store.commit(&step.changes)?;
@@ -114,6 +116,7 @@ pub(crate) fn fill(
         }
         done += some;
     }
+
     // What was announced comes into force: else the node is busy with that while it is measured.
     std::thread::sleep(NOTICE);
     loop {
@@ -124,6 +127,7 @@ pub(crate) fn fill(
             break;
         }
     }
+
     let many = subjects.end - subjects.start;
     eprintln!("{many} subjects in {:.1} s", begun.elapsed().as_secs_f64());
     Ok(records)

@@ -450,17 +450,12 @@ impl Attempts {
         result: Result<Response<T>, Status>,
     ) -> Result<Option<T>, Status> {
         self.0 += 1;
-        match result
-            .as_ref()
-            .err()
-            .and_then(retry_delay)
-            .filter(|_| self.0 < MAX_ATTEMPTS)
-        {
-            Some(delay) => {
+        match result.as_ref().err().and_then(retry_delay) {
+            Some(delay) if self.0 < MAX_ATTEMPTS => {
                 tokio::time::sleep(delay).await;
                 Ok(None)
             }
-            None => Ok(Some(result?.into_inner())),
+            _ => Ok(Some(result?.into_inner())),
         }
     }
 }

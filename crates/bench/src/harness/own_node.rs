@@ -77,6 +77,7 @@ pub(crate) fn found(
                 .current_dir(&directory),
         )
     };
+
     let mut options = vec!["--name", "bench"];
     let mut policy = run("policy show automatic")?;
     if notice == Notice::Short {
@@ -87,6 +88,7 @@ pub(crate) fn found(
         )?;
         options.extend(["--max-clock-skew", MAX_CLOCK_SKEW]);
     }
+
     let mut nodes = Vec::new();
     for number in 1..=members {
         let name = format!("lender-{number}");
@@ -99,6 +101,7 @@ pub(crate) fn found(
             program.clone(),
         ));
     }
+
     let members = nodes
         .iter()
         .map(|node| format!("{}={}", node.name, node.address));

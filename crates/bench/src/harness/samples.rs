@@ -185,9 +185,10 @@ impl Row {
 
     /// The lowest and the highest round, if there are several.
     fn range(&self, spread: Option<Spread>) -> Option<[f64; 2]> {
-        spread
-            .filter(|_| self.values.len() > 1)
-            .map(|it| [it.min, it.max])
+        if self.values.len() <= 1 {
+            return None;
+        }
+        spread.map(|it| [it.min, it.max])
     }
 
     pub(crate) fn to_json(&self) -> Value {

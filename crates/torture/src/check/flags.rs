@@ -33,6 +33,7 @@ pub(super) async fn check(
     for node in &consortium.nodes {
         clients.push(node.platform().await?);
     }
+
     let withdrawn = withdrawals(calls);
     let cases = digested_cases(consortium, calls);
     let mut found: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
@@ -52,6 +53,7 @@ pub(super) async fn check(
                 ));
             }
         }
+
         figures.add(Figure::FlagsCompared, answers[0].flags.len() as u64);
         for flag in &answers[0].flags {
             match raised_by(consortium, calls, number, flag) {
@@ -70,6 +72,7 @@ pub(super) async fn check(
             }
         }
     }
+
     for (number, call) in calls.iter().enumerate() {
         let Write::Flags(flags) = &call.write else {
             continue;

@@ -134,7 +134,8 @@ impl LocalData {
         let tokens = AccessClient::new(channel)
             .list_tokens(v1::ListTokensRequest {})
             .await?;
-        let (customers, tokens) = (customers.into_inner().customers, tokens.into_inner().tokens);
+        let customers = customers.into_inner().customers;
+        let tokens = tokens.into_inner().tokens;
         Ok(Self {
             audit,
             customers,

@@ -135,6 +135,7 @@ impl Deployment {
         };
         let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
         let member = others.remove(0);
+
         let database = Database::start(dir, layout.network)?;
         let mut nodes = Vec::new();
         let mut sites = Vec::new();
@@ -150,6 +151,7 @@ impl Deployment {
             backends.push(backend);
         }
         nodes.extend(others);
+
         let api = reserve()?;
         let this = Self {
             _haproxy: haproxy::start(dir, api, member.address, &backends)?,
@@ -158,6 +160,7 @@ impl Deployment {
             api,
             database: Mutex::new(database),
         };
+
         for (index, node) in this.consortium.nodes.iter().enumerate() {
             if index < NODES {
                 let verb = if index == 0 { "init" } else { "join" };
@@ -178,6 +181,7 @@ impl Deployment {
                 .await??;
             }
         }
+
         this.consortium.connected().await?;
         this.recovered().await?;
         Ok(this)
@@ -213,6 +217,7 @@ impl Deployment {
                     .as_ref()
                     .is_some_and(|it| it.reasons().all(is_harmless));
                 ensure!(is_ready, "{name}: {readiness:?}, {cluster:?}");
+
                 ensure!(
                     cluster.is_leader == (cluster.leader == *name),
                     "{name}: {cluster:?}"
@@ -231,6 +236,7 @@ impl Deployment {
                 }
                 leaders.push(cluster.leader);
             }
+
             ensure!(
                 leaders.iter().all(|it| *it == leaders[0]),
                 "the leaders are {leaders:?}"
@@ -240,6 +246,7 @@ impl Deployment {
                 .position(|name| *name == leaders[0])
                 .context("there is no leader")
         };
+
         self.consortium
             .until_settled("the cluster recovers", check)
             .await
@@ -344,6 +351,7 @@ async fn configure(
         relays.push(Relay::start(address, &[target]).await?);
         Ok(address)
     };
+
     let api = reserve()?;
     let members = reserve()?;
     let metrics = reserve()?;
@@ -361,6 +369,7 @@ async fn configure(
         members: route(members, &mut from_proxy).await?,
         metrics: route(metrics, &mut from_proxy).await?,
     };
+
     // With the default, most answers on a busy machine would be degraded, and so not be checked.
     let read_timeout = if network == Network::Faulty {
         "read_timeout = '200ms'\n"
@@ -379,6 +388,7 @@ async fn configure(
         LOG_RETENTION.as_secs(),
     );
     std::fs::write(node.home.join("node.toml"), text)?;
+
     Ok((
         Site {
             api,

@@ -55,6 +55,7 @@ impl Injector<'_> {
             node.name,
             node.log_end()
         );
+
         self.note(format!("{}: {planned:?}", node.name))?;
         self.history.add(figure(planned.fault), 1);
         match planned.fault {
@@ -91,6 +92,7 @@ impl Injector<'_> {
             Fault::RollingRestart => rolling_restart(deployment, self.history).await?,
             Fault::RestartDatabase | Fault::Failover => self.interrupt_database(planned).await?,
         }
+
         self.note("the fault has ended")
     }
 

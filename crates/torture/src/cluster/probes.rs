@@ -34,6 +34,7 @@ pub async fn probe(
         if *stopped.borrow() {
             return;
         }
+
         let run = site.current_run();
         let begun = Instant::now();
         let (result, count, longest) = if is_lookup {
@@ -52,6 +53,7 @@ pub async fn probe(
                 Figure::SlowestApplicationMs,
             )
         };
+
         let must_answer = run.is_some() && run == answering && run == site.current_run();
         match result {
             Ok(()) if must_answer => history.count(count, longest, begun.elapsed()),

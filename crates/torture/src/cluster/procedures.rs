@@ -137,10 +137,12 @@ impl Operator<'_> {
             .await
         };
         let text = |value: &Value| value.as_str().map(str::to_owned).context("expected a path");
+
         self.apply(first, &text(&reach("ADD_FEED").await?["file"])?)?;
         let switch = &reach("RESTART").await?["cluster"];
         let key = text(&switch["key_file"])?;
         let charter = text(&switch["charter_file"])?;
+
         for index in order {
             let node = &self.deployment.nodes()[index];
             if index != order[0] {
@@ -162,6 +164,7 @@ impl Operator<'_> {
             }
             self.restart(index).await?;
         }
+
         self.apply(first, &text(&reach("RETIRE_FEED").await?["file"])?)?;
         reach("DONE").await.map(drop)
     }

@@ -87,7 +87,11 @@ async fn restart_each(deployment: &Deployment) -> anyhow::Result<()> {
 }
 
 async fn call(client: &Client, history: &History, stopped: &watch::Receiver<bool>) {
-    for kind in (0..4).cycle().take_while(|_| !*stopped.borrow()) {
+    for kind in (0..4).cycle() {
+        if *stopped.borrow() {
+            break;
+        }
+
         let subject = Fresh::next();
         let result = match kind {
             0 => client.call(&subject.lookup()).await.map(drop),

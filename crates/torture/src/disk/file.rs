@@ -102,6 +102,7 @@ impl File {
             2 => sector < first_lost,
             _ => dice.permille(500),
         };
+
         let mut left = self.synced.clone();
         left.resize(if reached(0) { self.now.size } else { left.size });
         for (block, first) in self.changed.iter().zip((0..).step_by(BLOCK / SECTOR)) {
@@ -118,6 +119,7 @@ impl File {
         }
         // Behind its end are zeros again.
         left.resize(left.size);
+
         let lost = self
             .changed
             .iter()

@@ -337,6 +337,7 @@ impl Disk {
                 }
             }
         }
+
         let fresh = self.next;
         let renumbered = |number: u64| if number == ROOT { ROOT } else { number + fresh };
         let before = std::mem::take(&mut self.inodes);

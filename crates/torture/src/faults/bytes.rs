@@ -45,6 +45,7 @@ impl Injector<'_> {
         signs(victim).await?;
         let before = victim.status().await?;
         victim.kill();
+
         let kinds = KINDS
             .iter()
             .cycle()
@@ -54,6 +55,7 @@ impl Injector<'_> {
             .find_map(|kind| newest(&victim.home, *kind));
         self.bytes_changed += 1;
         let path = found.context("a node has files")?;
+
         let size = std::fs::metadata(&path)?.len();
         let place = self.dice.below(size);
         let flip = 1u8 << self.dice.below(8);
@@ -62,6 +64,7 @@ impl Injector<'_> {
             "{}: bits {flip:#x} of byte {place} of {size}",
             path.display()
         );
+
         victim.start()?;
         let result = outcome(victim, &before)
             .await
@@ -74,6 +77,7 @@ impl Injector<'_> {
             },
             1,
         );
+
         victim.kill();
         // What the node has removed or written anew is right again.
         let is_rewritten = path.starts_with(victim.home.join("disk")) && !is_table(&path);

@@ -88,6 +88,7 @@ impl Lender {
             file,
             format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"),
         )?;
+
         let mut counter = None;
         if let Setup::Counter(url) | Setup::Sharing(url) = setup {
             let home = &consortium.nodes[0].home;
@@ -96,6 +97,7 @@ impl Lender {
                 home.join("counter.log"),
             )?);
         }
+
         let node = OwnNode::start(consortium, Tcp::Tls).await?;
         let token = node
             .token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate])
@@ -113,6 +115,7 @@ impl Lender {
             shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
             flags: Arc::default(),
         };
+
         let this = Self {
             node,
             _counter: counter,
@@ -306,7 +309,8 @@ fn report(loan: &Loan, as_of: SystemTime) -> v1::LoanReport {
         ..overdue(loan.borrower)
     };
     if loan.days_overdue == 0 {
-        (report.status, report.applied_measure) = (v1::LoanStatus::Current.into(), None);
+        report.status = v1::LoanStatus::Current.into();
+        report.applied_measure = None;
     }
     report
 }

@@ -71,6 +71,7 @@ async fn bytes_per_round(
         std::fs::write(file, format!("{config}\n[clock]\nstands_at = \"{at}\"\n"))?;
     }
     mesh::start(&nodes).await?;
+
     let mut records = 0;
     let mut bytes = 0.0;
     for round in 1..=ROUNDS {
@@ -80,6 +81,7 @@ async fn bytes_per_round(
         .await?;
         records += members as u64;
         mesh::have_records(&nodes, records).await?;
+
         at = at.plus(every);
         step(&nodes, at.minus(MARGIN)).await?;
         sleep(Duration::from_secs(1)).await;
@@ -88,6 +90,7 @@ async fn bytes_per_round(
             nodes[0].status().await?.records == records,
             "acknowledged before {every}"
         );
+
         at = at.plus(MARGIN);
         step(&nodes, at).await?;
         records += members as u64;

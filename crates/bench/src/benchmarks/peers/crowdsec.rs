@@ -42,6 +42,7 @@ impl CrowdSec {
             directory.join("config.yaml"),
             configuration(directory, address),
         )?;
+
         let secret = interlock_record::hex(&interlock_node::system::clock::random::<16>()?);
         for arguments in [
             &[
@@ -67,6 +68,7 @@ impl CrowdSec {
                 String::from_utf8_lossy(&ended.stderr)
             );
         }
+
         let mut command = Command::new("crowdsec");
         command.args(["-c", "config.yaml", "-no-cs", "-no-capi"]);
         let process = spawn(&mut command, directory)?;

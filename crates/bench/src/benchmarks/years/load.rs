@@ -103,7 +103,8 @@ impl<'a> Load<'a> {
     }
 
     pub(super) fn run_day(&mut self, day: u16, node: &mut Node<'_>) -> anyhow::Result<()> {
-        (self.day, self.micros) = (day, 0);
+        self.day = day;
+        self.micros = 0;
         node.settle(self.now())?;
         self.erase_expired(node)?;
         self.publish(node)?;
@@ -244,8 +245,10 @@ impl<'a> Load<'a> {
         let now = self.now();
         let mut reports = self.repayments.remove(&self.day).unwrap_or_default();
         for report in &mut reports {
-            (report.state.as_of, report.state.status) = (now.micros(), LoanStatus::Settled.into());
+            report.state.as_of = now.micros();
+            report.state.status = LoanStatus::Settled.into();
         }
+
         for _ in 0..self.flags / FLAGS_PER_LOAN {
             let tag = self.borrower();
             let report = LoanReport {
@@ -274,6 +277,7 @@ impl<'a> Load<'a> {
                 .push(report.clone());
             reports.push(report);
         }
+
         let seed = Seed::new(self.bytes());
         let batch = LoanBatch::new(reports, seed, interlock_engine::local::Actor::node());
         for effect in node.step(now, vec![Input::write(0, batch)])? {

@@ -153,6 +153,7 @@ impl<'a> Node<'a> {
             pending == 0,
             "{pending} erasures are not carried out at the end of the day"
         );
+
         let memory = resident_bytes(std::process::id())?;
         let lookup = repeat(|| {
             borrowers
@@ -165,6 +166,7 @@ impl<'a> Node<'a> {
             .map(|column| Ok(store.table_sizes(*column)?.0));
         let columns = columns.collect::<anyhow::Result<_>>()?;
         drop((store, keys));
+
         let counters = replica.counters();
         let sample = Sample {
             columns,

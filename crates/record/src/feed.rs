@@ -89,6 +89,7 @@ impl FeedHead {
                 got: header.sequence,
             });
         }
+
         if header.previous != self.id {
             return Err(ChainError::WrongPrevious);
         }
@@ -101,6 +102,7 @@ impl FeedHead {
         if header.charter_version < self.charter_version {
             return Err(ChainError::CharterVersionLower);
         }
+
         let mut tree = self.tree.clone();
         tree.append(leaf_hash(record.id().as_bytes()));
         Ok(Self {
@@ -150,6 +152,7 @@ impl FeedHead {
             .map(|root| Digest::from_slice(root))
             .collect();
         let tree = roots.and_then(|roots| CompactTree::from_parts(message.sequence, roots));
+
         let started = message.sequence > 0;
         let consistent = id.is_some() == started
             && time.is_some() == started

@@ -114,6 +114,7 @@ impl Header {
             flags: message.flags,
             body_root: Digest::from_slice(&message.body_root).ok_or(out_of_range("body_root"))?,
         };
+
         header.check()?;
         Ok(header)
     }

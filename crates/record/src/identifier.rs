@@ -105,6 +105,7 @@ pub fn normalise_in(
     if rules < id_type.since_rules() {
         return Err(IdentifierError::Rules { id_type, rules });
     }
+
     let raw = raw.trim();
     let text = match id_type {
         IdType::IdNumber => national::id_number(raw, home),
@@ -156,12 +157,14 @@ fn id_number(id_type: IdType, raw: &str) -> Result<Zeroizing<String>, Identifier
     {
         return Ok(Zeroizing::new(raw.to_owned()));
     }
+
     let length = typed(raw, &ID_NUMBER_PUNCTUATION).count();
     if length != 15 && length != 18 {
         return Err(IdentifierError::Length { id_type, length });
     }
     let is_part = |at, c: char| c.is_ascii_digit() || (at == 17 && "xX".contains(c));
     let given = only(id_type, raw, &ID_NUMBER_PUNCTUATION, is_part)?;
+
     let mut text = room_for(18);
     if length == 15 {
         text.push_str(&given[..6]);
@@ -172,6 +175,7 @@ fn id_number(id_type: IdType, raw: &str) -> Result<Zeroizing<String>, Identifier
     }
     let check = id_check_digit(&text);
     text.push(check);
+
     if !is_date(&text[6..14]) {
         return Err(IdentifierError::Date { id_type });
     }
@@ -265,6 +269,7 @@ fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
             length: dialled.len(),
         });
     }
+
     let number = &text[1..];
     if !(8..=15).contains(&number.len()) {
         return Err(IdentifierError::Length {
@@ -272,6 +277,7 @@ fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
             length: number.len(),
         });
     }
+
     // No country code begins with 0.
     let possible = match number.strip_prefix("86") {
         Some(national) if national.starts_with('1') => {

@@ -124,6 +124,7 @@ pub fn verify_inclusion(
     if index >= size {
         return false;
     }
+
     let mut at = index;
     let mut last = size - 1;
     let mut hash = *leaf;
@@ -134,7 +135,7 @@ pub fn verify_inclusion(
         if at % 2 == 1 || at == last {
             hash = node_hash(*sibling, hash);
             // A right edge that has no sibling on some levels climbs until it has one.
-            while at % 2 == 0 && at != 0 {
+            while at.is_multiple_of(2) && at != 0 {
                 at >>= 1;
                 last >>= 1;
             }
@@ -144,6 +145,7 @@ pub fn verify_inclusion(
         at >>= 1;
         last >>= 1;
     }
+
     last == 0 && hash == *root
 }
 

@@ -111,6 +111,7 @@ impl UnsignedRecord {
                 last: head.charter_version,
             });
         }
+
         let flags = statements
             .iter()
             .filter(|(_, bytes)| Statement::is_flag_bytes(bytes))
@@ -122,6 +123,7 @@ impl UnsignedRecord {
         let count = |count: usize| {
             u32::try_from(count).map_err(|_| SealError::StatementCount { got: count })
         };
+
         let header = Header {
             version: HEADER_VERSION,
             consortium: context.consortium,
@@ -140,6 +142,7 @@ impl UnsignedRecord {
             flags: count(flags)?,
             body_root: body_root(&body),
         };
+
         header.check().map_err(|error| match error {
             RecordError::OutOfRange { field } => SealError::OutOfRange { field },
             _ => SealError::OutOfRange { field: "header" },

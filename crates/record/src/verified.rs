@@ -214,6 +214,7 @@ impl VerifiedRecord {
                 }
             });
         }
+
         // Any erased statement may have been a flag.
         let count_is_right = (flags..=flags + erased).contains(&self.header.flags);
         (0..).zip(statements).map(move |(index, statement)| {

@@ -120,13 +120,21 @@ impl AuditRow {
             let words = || self.detail.split([' ', ',']);
             let after = |word| words().skip_while(|it| *it != word).nth(1);
             let time_after = |word| after(word)?.parse().ok().map(Time::micros);
-            let measure = words().find_map(|word| word.parse::<Measure>().ok());
+            let measure = if self.subject.is_empty() {
+                None
+            } else {
+                words().find_map(|word| word.parse::<Measure>().ok())
+            };
+            let ended_at = if self.act == "REMEDIED" {
+                time_after("at")
+            } else {
+                None
+            };
+
             AuditFacts {
-                measure: measure
-                    .filter(|_| !self.subject.is_empty())
-                    .map(|it| it.number().into()),
+                measure: measure.map(|it| it.number().into()),
                 until: time_after("until"),
-                ended_at: time_after("at").filter(|_| self.act == "REMEDIED"),
+                ended_at,
                 approval: after("request").and_then(|id| id.parse().ok()),
                 statement: after("statement").and_then(unhex).unwrap_or_default(),
                 ..AuditFacts::default()

@@ -61,9 +61,14 @@ impl LossRow {
 
     /// Stable names for the kinds of data that may be missing and that peers cannot resend.
     pub fn kinds(&self) -> Vec<String> {
-        let local = LOCAL_DATA.into_iter().filter(|_| !self.is_store_intact);
-        let voided = (self.voided_records > 0).then_some(Self::VOIDED_RECORDS);
-        local.chain(voided).map(str::to_owned).collect()
+        let mut kinds = Vec::new();
+        if !self.is_store_intact {
+            kinds.extend(LOCAL_DATA.map(str::to_owned));
+        }
+        if self.voided_records > 0 {
+            kinds.push(Self::VOIDED_RECORDS.to_owned());
+        }
+        kinds
     }
 }
 

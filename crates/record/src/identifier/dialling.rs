@@ -76,6 +76,7 @@ fn as_written(raw: &str, country: Country) -> Result<Zeroizing<String>, Identifi
         IdentifierError::Character { position, .. } => refusal(NumberFault::Character(position)),
         _ => refusal(NumberFault::Impossible),
     };
+
     refuse_decimals(raw).map_err(refusal)?;
     let digits = dialled(raw).map_err(in_country)?;
     let plan = PLANS.get(country.code());
@@ -92,6 +93,7 @@ fn as_written(raw: &str, country: Country) -> Result<Zeroizing<String>, Identifi
             .and_then(|it| it.complete(&digits))
             .map_err(refusal)?
     };
+
     let text = super::phone(&international).map_err(in_country)?;
     let mut plans = plan
         .into_iter()

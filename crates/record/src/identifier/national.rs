@@ -65,6 +65,7 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
             other => other,
         });
     }
+
     let refusal = |fault| IdentifierError::Foreign {
         id_type,
         country,
@@ -75,6 +76,7 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
     if !country.has_distinctive_numbers() && is_date_or_amount(raw, skipped) {
         return Err(refusal(NumberFault::Impossible));
     }
+
     // Kenyan numbers are printed without punctuation, and nearly any digits are somebody's.
     let separators: &[char] = if country == Country::KENYA {
         &[' ']
@@ -88,6 +90,7 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
         }
         given.push(c.to_ascii_uppercase());
     }
+
     let number = if country.has_scheme() {
         &given
     } else {
@@ -97,6 +100,7 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
         return Err(refusal(NumberFault::Length(number.len())));
     }
     (scheme.check)(number).map_err(refusal)?;
+
     let number = number.trim_start_matches('0');
     let mut text = room_for(4 + scheme.label.len() + scheme.lengths.end());
     text.extend([country.code(), " ", scheme.label]);
@@ -166,6 +170,7 @@ fn is_date_or_amount(raw: &str, skipped: usize) -> bool {
     {
         return false;
     }
+
     let is_day = |year: &str, month: &str, day: &str| {
         let digits = Zeroizing::new(format!("{year}{month:0>2}{day:0>2}"));
         year.len() == 4 && digits.len() == 8 && is_date(&digits)
@@ -177,6 +182,7 @@ fn is_date_or_amount(raw: &str, skipped: usize) -> bool {
     {
         return true;
     }
+
     // Belgian and Swiss numbers also end in a point and two digits, but have more points before it.
     ['.', ',']
         .into_iter()
@@ -191,6 +197,7 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
     if raw.starts_with(|c: char| c.is_ascii_digit()) {
         return Ok(None);
     }
+
     let characters = || {
         typed(raw, &[])
             .map(|(_, c)| c)
@@ -202,13 +209,15 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
     let (Ok(country), Some((position, _))) = (code.parse::<Country>(), number.next()) else {
         return Ok(None);
     };
+
     let is_word = characters()
         .nth(code.len())
         .is_some_and(|c| SEPARATORS.contains(&c));
-    let named = Some((country, position - 1));
+    let named = (country, position - 1);
     if code.len() == 3 {
-        return Ok(named.filter(|_| is_word || country.has_scheme()));
+        return Ok((is_word || country.has_scheme()).then_some(named));
     }
+
     // Two letters may be a label, as in "No. 23456789" and "ID 23456789", or the number's own series.
     let length = 1 + number.count();
     let may_be_series = !home.has_scheme() && length <= MAX_AFTER_SERIES;
@@ -220,7 +229,7 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
             id_type: IdType::IdNumber,
         });
     }
-    Ok(named.filter(|_| is_word))
+    Ok(is_word.then_some(named))
 }
 
 /// Spreadsheets drop leading zeros, and some cards, such as Ghana's, print the country as part of the number.

@@ -39,6 +39,7 @@ pub(super) fn passport(raw: &str) -> Result<Zeroizing<String>, IdentifierError> 
     if given.is_empty() {
         return Err(IdentifierError::Length { id_type, length: 0 });
     }
+
     let (country, number) = first_word_apart(&given, first_word.unwrap_or(given.len()))
         .or_else(|| all_in_one(&given))
         .ok_or(IdentifierError::Country { id_type })?;
@@ -53,6 +54,7 @@ pub(super) fn passport(raw: &str) -> Result<Zeroizing<String>, IdentifierError> 
     {
         return Err(IdentifierError::Impossible { id_type });
     }
+
     let mut text = room_for(country.len() + 1 + number.len());
     text.push_str(country);
     text.push(' ');
@@ -67,7 +69,8 @@ fn first_word_apart(given: &str, first_word: usize) -> Option<(&'static str, &st
     let is_clear = country.len() == 3 || given.len() > MAX_NUMBER;
     // What is longer is an identifier, which must not be copied.
     let country = (country.len() <= 3).then(|| country.replace('0', "O"))?;
-    Some((country_of(&country)?, number)).filter(|_| is_clear && !number.is_empty())
+    let country = country_of(&country)?;
+    (is_clear && !number.is_empty()).then_some((country, number))
 }
 
 /// The same where nothing stands between them, if there is one way only to read it: INDP1234567 may be IND P1234567 or
@@ -80,9 +83,10 @@ fn all_in_one(given: &str) -> Option<(&'static str, &str)> {
     let mut readings = [3, 2].into_iter().filter_map(|letters| {
         let (country, number) = given.split_at(letters);
         let is_number = (MIN_NUMBER..=MAX_NUMBER).contains(&number.len());
-        Some((country_of(country)?, number)).filter(|_| is_number)
+        is_number.then_some((country_of(country)?, number))
     });
-    readings.next().filter(|_| readings.next().is_none())
+    let first = readings.next()?;
+    readings.next().is_none().then_some(first)
 }
 
 /// The three letters of the country that a code stands for.

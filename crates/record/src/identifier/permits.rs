@@ -58,6 +58,7 @@ pub(super) fn residence_permit(raw: &str) -> Result<Zeroizing<String>, Identifie
             length: given.len(),
         });
     }
+
     let mut text = room_for(given.len());
     let (country, digits) = given.split_at(LETTERS);
     text.extend(country.chars().map(|c| {
@@ -68,6 +69,7 @@ pub(super) fn residence_permit(raw: &str) -> Result<Zeroizing<String>, Identifie
         }
     }));
     text.extend(digits.chars().map(digit_or_capital));
+
     let birth_date = &text[7..13];
     let is_birth_date = |century| {
         let mut date = room_for(8);

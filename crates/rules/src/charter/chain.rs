@@ -124,6 +124,7 @@ impl Charters {
             recovery_key: None,
             feeds: BTreeMap::from([(FeedNumber(1), feed.clone())]),
         };
+
         let charter = Charter {
             id: super::id_of(""),
             text: String::new(),
@@ -146,6 +147,7 @@ impl Charters {
             members: members.iter().map(|id| (*id, member(id))).collect(),
             policy: policies.at(Time::MIN).clone(),
         };
+
         Self {
             policies: policies.clone(),
             ..Self::first(charter)
@@ -229,6 +231,7 @@ impl Charters {
             if self.knows(&signed.document) {
                 continue;
             }
+
             let charter = Charter::parse(file, &signed.document).map_err(|error| {
                 let known = |id: &Digest| self.known.get(id).map(AsRef::as_ref);
                 UnreadableCharter::read(signed, known)
@@ -240,6 +243,7 @@ impl Charters {
             }
             self.insert(charter)?;
         }
+
         if self.known.len() == before {
             return Ok(self);
         }
@@ -312,6 +316,7 @@ impl Charters {
                 }
             }
         };
+
         let members = chain[chain.len() - 1].member_ids();
         let digest = digest(known.keys());
         let discarded = Vec::new();

@@ -64,14 +64,14 @@ impl Charters {
                 );
             }
         }
+
         let newest = self.newest().version;
         self.known()
             .filter(|it| it.version > newest || !resolved.contains(&it.id()))
-            .filter(|it| {
-                let ancestors = ancestry(&self.known, it);
-                ancestors
+            .filter(|charter| {
+                ancestry(&self.known, charter)
                     .filter_map(|root| resolved_branches.get(&root.id()))
-                    .all(|at| *at < it.issued_at)
+                    .all(|at| *at < charter.issued_at)
             })
             .map(AsRef::as_ref)
             .collect()
@@ -91,10 +91,10 @@ impl Charters {
         let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
         for charter in self.chain() {
             ids.insert(charter.id());
-            if charter
+            let resolves_previous = charter
                 .previous
-                .is_some_and(|id| charter.resolves.contains(&id))
-            {
+                .is_some_and(|id| charter.resolves.contains(&id));
+            if resolves_previous {
                 let named = charter.resolves.iter().filter_map(|id| self.known.get(id));
                 ids.extend(
                     named
@@ -102,14 +102,15 @@ impl Charters {
                         .map(|it| it.id()),
                 );
             } else if !charter.resolves.is_empty() {
-                let begun = self.known().filter(|it| {
-                    it.effective_from <= charter.issued_at
-                        && ancestry(&self.known, it)
+                let begun = self.known().filter(|version| {
+                    version.effective_from <= charter.issued_at
+                        && ancestry(&self.known, version)
                             .any(|root| charter.resolves.contains(&root.id()))
                 });
                 ids.extend(begun.map(|it| it.id()));
             }
         }
+
         for charter in self.scheduled() {
             ids.remove(&charter.id());
         }

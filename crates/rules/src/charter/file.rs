@@ -106,6 +106,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
     if !text.trim_start().starts_with('{') {
         return Ok((Charter::parse(name, text)?, Vec::new()));
     }
+
     let file: ChainFile = serde_json::from_str(text).map_err(|error| json_error(name, &error))?;
     let mut entries = file.charters.into_iter();
     // Reading made sure that there is one.
@@ -113,6 +114,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
         .next()
         .map(|entry| entry.document)
         .unwrap_or_default();
+
     let at_first = |message| {
         // In JSON a document is on one line, so the message gives the line within it.
         let before = text.split("\"document\"").next().unwrap_or_default();
@@ -131,6 +133,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
             first.version
         )));
     }
+
     let later = entries.map(|entry| SignedCharter {
         document: entry.document,
         signatures: entry.signatures.into_iter().map(Into::into).collect(),

@@ -31,6 +31,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     let name = short_text(&table.require("name")?)?;
     let version = number(&table.require("version")?, 1, MAX_VERSION)?;
     let rules = rules(&table.require("rules")?)?;
+
     let previous = table
         .take("previous")
         .map(|item| item.parse::<Digest>())
@@ -44,6 +45,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     table.require("nonce")?.parse::<Digest>()?;
     let (issued_at, effective_from) = times(table, version)?;
     let resolves = resolves(table, version)?;
+
     let members = members(table, rules)?;
     let active: BTreeSet<&str> = members
         .values()
@@ -54,6 +56,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
         return Err(table.error("member: expected at least one active member"));
     }
     let quorum = quorum(table, u64::try_from(active.len()).unwrap_or(u64::MAX))?;
+
     let release_k = table
         .take("release_k")
         .map(|item| number(&item, 1, MAX_MEMBERS as u64))
@@ -66,6 +69,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     let limits = limits.unwrap_or_default();
     let pepper_epoch = number(&table.require("pepper_epoch")?, 1, MAX_VERSION)?;
     let pepper_check = table.require("pepper_check")?.parse()?;
+
     let policy_item = table.require("policy")?;
     let mut policy = policy(&policy_item, limits.max_clock_skew, &members)?;
     if policy.version > u64::from(rules) {
@@ -74,6 +78,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
             policy.version
         )));
     }
+
     // A program that knows no newer rules does not know the type either, and refuses the charter.
     let newer = policy
         .id_type_ceilings
@@ -85,8 +90,10 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
             id_type.since_rules()
         )));
     }
+
     policy.release_k = release_k;
     let counter = table.optional("counter", |item| CounterTerms::read(item, rules, &policy))?;
+
     Ok(Charter {
         id: id_of(text),
         text: text.to_owned(),
@@ -256,6 +263,7 @@ fn member(
     if id.as_str() == "default" {
         return Err(id_item.error("expected another id: \"default\" is reserved in [trust]"));
     }
+
     let mut text = |key| table.take(key).map(|item| short_text(&item)).transpose();
     let name = text("name")?.unwrap_or_else(|| id.to_string());
     let group = text("group")?.unwrap_or_else(|| id.to_string());
@@ -269,6 +277,7 @@ fn member(
         }
         short_text(item)
     })?;
+
     let address_item = table.require("address")?;
     let address = short_text(&address_item)?;
     if address
@@ -278,6 +287,7 @@ fn member(
     {
         return Err(address_item.error(format!("expected host:port, got {address:?}")));
     }
+
     let governance_key = table
         .take("governance_key")
         .map(|item| item.parse())
@@ -288,6 +298,7 @@ fn member(
         .transpose()?;
     let status = table.take("status").map(|item| status(&item)).transpose()?;
     let status = status.unwrap_or(Status::Active);
+
     let feed_list = table.require("feed")?;
     let mut feeds = BTreeMap::new();
     for item in feed_list.list(MAX_FEEDS)? {
@@ -310,6 +321,7 @@ fn member(
     if feeds.is_empty() {
         return Err(feed_list.error("expected at least one feed"));
     }
+
     Ok((
         id,
         Member {
@@ -340,12 +352,14 @@ fn feed(table: &mut Table<'_>) -> Read<(FeedNumber, Feed)> {
             })
         })
         .transpose()?;
+
     let allowance = table
         .take("allowance")
         .map(|item| allowance(&item))
         .transpose()?;
     let last = table.take("last").map(|item| last(&item)).transpose()?;
     let trustee = table.take("trustee").map(|item| item.parse()).transpose()?;
+
     Ok((
         feed_number,
         Feed {

@@ -101,6 +101,7 @@ pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASucces
             of: previous.version,
         });
     }
+
     let rising = [
         ("rules", previous.rules, next.rules),
         ("pepper_epoch", previous.pepper_epoch, next.pepper_epoch),
@@ -114,12 +115,14 @@ pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASucces
     if same_epoch != (next.pepper_check == previous.pepper_check) {
         return Err(NotASuccessor::Pepper);
     }
+
     if next
         .issued_at
         .is_some_and(|at| previous.counter_is_undone_by(next, at))
     {
         return Err(NotASuccessor::CounterStarted);
     }
+
     previous
         .members
         .keys()

@@ -42,6 +42,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
         .filter(|placed| !matches!(placed.statement, Statement::Flag(_)))
         .collect();
     let references = References::among(&others);
+
     evidence.flags.reserve(statements.len() - others.len());
     for placed in statements {
         if let Statement::Flag(flag) = &placed.statement {
@@ -77,6 +78,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
             });
         }
     }
+
     if !others.is_empty() {
         let mut places: BTreeMap<StatementId, Target> = (0..)
             .zip(&ids.flags)
@@ -104,6 +106,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
                 });
             }
         }
+
         for placed in &others {
             add(&mut evidence, placed, &references, &places);
         }
@@ -227,6 +230,7 @@ impl<'a> References<'a> {
                 && (placed.position.feed == at.feed
                     || !mutated(Mutant::WithdrawalOfOtherFeedIgnored))
         };
+
         let mut found = Withdrawal::default();
         for placed in self
             .withdrawals
@@ -239,6 +243,7 @@ impl<'a> References<'a> {
                 found.add(placed.position.time, Some(withdraw.cause));
             }
         }
+
         let recalled = flag.and_then(|flag| {
             let version = flag.rule_version.as_deref();
             let later = self

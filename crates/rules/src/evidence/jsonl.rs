@@ -92,6 +92,7 @@ impl EvidenceFile {
                 continue;
             }
             let line = lines::line(number, line).map_err(|message| at(number, message))?;
+
             let name = match &line.kind {
                 Kind::Flag(flag) => Some((&flag.id, Named::Flag(lines.len()))),
                 Kind::Cure { id, .. } => Some((id, Named::Cure(lines.len()))),
@@ -109,6 +110,7 @@ impl EvidenceFile {
             }
             lines.push(line);
         }
+
         let read = Self { lines, named };
         read.check_references()
             .map_err(|(number, message)| at(number, message))?;

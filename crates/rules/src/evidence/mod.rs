@@ -72,6 +72,7 @@ impl Evidence {
             hold: Hold::Free,
             ..self.flags[*it].clone()
         };
+
         Self {
             flags: own.iter().map(unheld).collect(),
             cures: self

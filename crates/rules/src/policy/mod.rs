@@ -259,12 +259,11 @@ impl Policy {
 
     /// The one that stands for the group of `member`: the same for all members of a group.
     pub fn group_of(&self, member: MemberId) -> MemberId {
-        self.groups
-            .iter()
-            .find(|group| group.contains(&member))
-            .and_then(|group| group.first().copied())
-            .filter(|_| !mutated(Mutant::GroupsIgnored))
-            .unwrap_or(member)
+        let group = self.groups.iter().find(|group| group.contains(&member));
+        match group.and_then(|group| group.first()) {
+            Some(first) if !mutated(Mutant::GroupsIgnored) => *first,
+            _ => member,
+        }
     }
 
     /// The greatest measure that a flag can support: by the ceilings of its reason and of its kind of identifier, and by

@@ -18,6 +18,7 @@ const NEEDS_CORROBORATION: Measure = Measure::Lock;
 pub fn warnings(policy: &Policy) -> Vec<Warning> {
     let mut found = Vec::new();
     whole(policy, &mut found);
+
     for (reason, weights) in &policy.reasons {
         for warning in of_reason(policy, *reason, weights) {
             found.push(Warning::Reason(*reason, warning));
@@ -33,6 +34,7 @@ pub fn warnings(policy: &Policy) -> Vec<Warning> {
             found.push(Warning::Activity(number, warning));
         }
     }
+
     for (kind, cure) in &policy.cures {
         let named = cure
             .reasons
@@ -78,9 +80,10 @@ fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<Reason
     let mut found = Vec::new();
     let has_points = reason.points.iter().any(|points| *points > 0);
     if !has_points && reason.ceiling == Measure::None {
-        // So somebody writes who wants it to have no effect.
+        // This is how a policy says that the reason has no effect.
         return found;
     }
+
     if !has_points {
         found.push(ReasonWarning::NoPoints);
     }
@@ -93,6 +96,7 @@ fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<Reason
     if reason.ceiling == Measure::None {
         found.push(ReasonWarning::CeilingNone);
     }
+
     let ruled_up_to = Measure::ALL
         .iter()
         .copied()
@@ -104,6 +108,7 @@ fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<Reason
     {
         found.push(ReasonWarning::DisputeHasNoEffect(reason.disputed_ceiling));
     }
+
     if let Some(step) = reason
         .decay
         .iter()
@@ -119,6 +124,7 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
     let Some(written) = policy.measures.get(&measure) else {
         return found;
     };
+
     if written.rules.is_empty() && !waits_with_graver(policy, measure) {
         found.push(MeasureWarning::NoRules);
     }
@@ -132,6 +138,7 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
     if measure == Measure::Close && written.confirm == Confirm::Auto && !written.rules.is_empty() {
         found.push(MeasureWarning::CloseIsAlwaysManual);
     }
+
     for (number, rule) in (1u32..).zip(&written.rules) {
         match reach(policy, measure, rule) {
             Err(why) => found.push(MeasureWarning::Unreachable { rule: number, why }),
@@ -140,6 +147,7 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
             }
             Ok(_) => {}
         }
+
         let easier = |other: &Rule| {
             other != rule
                 && other.points <= rule.points
@@ -149,6 +157,7 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
         if written.rules.iter().any(easier) {
             found.push(MeasureWarning::Redundant { rule: number });
         }
+
         if let Some((milder, points)) = harder_to_reach(policy, measure, rule) {
             found.push(MeasureWarning::EasierThanMilder {
                 rule: number,
@@ -169,6 +178,7 @@ fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<ActivityWarning> {
         lenders,
         measure,
     } = *rule;
+
     if within == Span::ZERO {
         found.push(ActivityWarning::ZeroWindow);
     }
@@ -184,6 +194,7 @@ fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<ActivityWarning> {
     if kind == ActivityKind::Applied && lenders == 2 {
         found.push(ActivityWarning::TwoApplications);
     }
+
     let as_grave = policy.activities.iter().filter(|other| {
         *other != rule && other.kind == kind && other.measure >= measure && other.within >= within
     });

@@ -120,6 +120,7 @@ impl<'a> Activities<'a> {
                 }
             }
         }
+
         let mut met: BTreeSet<(Measure, usize)> = BTreeSet::new();
         let mut steps: Vec<(Time, Measure)> = Vec::new();
         for (at, changes) in changes {
@@ -131,6 +132,7 @@ impl<'a> Activities<'a> {
                     met.remove(&rule)
                 };
             }
+
             let measure = met.last().map_or(Measure::None, |(measure, _)| *measure);
             if steps.last().map_or(Measure::None, |(_, last)| *last) != measure {
                 steps.push((at, measure));
@@ -164,6 +166,7 @@ impl<'a> Activities<'a> {
                 }
             }
         }
+
         let mut lenders = LenderCount::default();
         let mut is_met = false;
         let mut found = Vec::new();
@@ -175,6 +178,7 @@ impl<'a> Activities<'a> {
                     lenders.remove(activity, policy);
                 }
             }
+
             if is_met != (lenders.get(policy) >= rule.lenders) {
                 is_met = !is_met;
                 found.push((at, is_met));

@@ -100,6 +100,7 @@ pub fn attributes(
     for evidence in tags {
         found.add_tag(&Scales::new(setting, evidence), at);
     }
+
     let of_documents = tags
         .iter()
         .flat_map(|it| &it.activities)
@@ -117,6 +118,7 @@ pub fn attributes(
             partial: at.since(coverage.activities) < within,
         }
     };
+
     let in_arrears = found
         .history
         .iter()
@@ -134,6 +136,7 @@ pub fn attributes(
             partial: at.since(coverage.flags) < within,
         }
     };
+
     let current = || found.history.iter().filter(|it| it.is_current);
     let youngest = found.history.iter().map(|it| it.age).min();
     Attributes {

@@ -55,6 +55,7 @@ fn combine(
         };
         return flags.into_iter().map(of_flags).collect();
     }
+
     let done = steps.partition_point(|(at, _)| after.is_some_and(|after| *at <= after));
     let mut by_activities = done
         .checked_sub(1)
@@ -63,6 +64,7 @@ fn combine(
     let mut flags: BTreeMap<Time, FlagTransition> =
         flags.into_iter().map(|step| (step.at, step)).collect();
     let instants: BTreeSet<Time> = steps.keys().chain(flags.keys()).copied().collect();
+
     let mut by_flags = by_flags;
     let mut transitions = Vec::new();
     for at in instants {
@@ -71,6 +73,7 @@ fn combine(
         let step = flags.remove(&at);
         by_flags = step.as_ref().map_or(by_flags, |step| step.to);
         by_activities = steps.get(&at).copied().unwrap_or(by_activities);
+
         let from = flags_before.max(activities_before);
         let to = by_flags.max(by_activities);
         // The flags matter where they reach the greater of the two, and the activities likewise.
@@ -78,16 +81,19 @@ fn combine(
             (by_flags == to, (by_activities == to).then_some(at))
         } else {
             let before = Time::from_micros(at.micros() - 1);
-            (
-                flags_before == from,
-                before.filter(|_| activities_before == from),
-            )
+            let counted = if activities_before == from {
+                before
+            } else {
+                None
+            };
+            (flags_before == from, counted)
         };
+
         if to != from {
-            let because = step
-                .filter(|_| reached)
-                .map(|step| step.because)
-                .unwrap_or_default();
+            let because = match step {
+                Some(step) if reached => step.because,
+                _ => Vec::new(),
+            };
             let counted = counted.map(|at| activities.counted(at, to.max(from)));
             let activities = counted.unwrap_or_default().into_iter().collect();
             transitions.push(Transition {

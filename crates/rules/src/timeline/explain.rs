@@ -69,6 +69,7 @@ pub struct RuleEvaluation {
 pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -> Explanation {
     let scales = Scales::new(setting, evidence);
     let policy = setting.policies.at(at);
+
     let mut tally = Tally::default();
     let mut flags = Vec::with_capacity(evidence.flags.len());
     for (index, flag) in evidence.flags.iter().enumerate() {
@@ -86,6 +87,7 @@ pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -
                 .map(|it| (it.since(), it.deadline)),
         });
     }
+
     let peers = Peers::at(&scales, policy, at);
     let account = |measure: Measure| {
         let sum = tally.sum(policy, measure, &peers);
@@ -109,6 +111,7 @@ pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -
         .copied()
         .filter(|m| !policy.rules_of(*m).is_empty());
     let measures = ruled.map(account).collect();
+
     let activities = Activities::new(setting, evidence);
     let counts = activities.counts(at);
     let activities = activities.accounts(at);

@@ -30,6 +30,7 @@ pub fn periods(
     if all.is_empty() {
         return periods;
     }
+
     let scales = Scales::new(setting, evidence);
     // For each flag, the index of its unfinished period.
     let mut unfinished: Vec<Option<usize>> = vec![None; evidence.flags.len()];

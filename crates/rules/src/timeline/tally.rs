@@ -185,6 +185,7 @@ impl Peers {
                 measures: Vec::new(),
             };
         }
+
         let peers: BTreeSet<MemberId> = scales
             .setting
             .members
@@ -193,12 +194,14 @@ impl Peers {
             .filter(|member| policy.peers.is_empty() || policy.peers.contains(member))
             .filter(|member| scales.setting.view != Perspective::Member(*member))
             .collect();
+
         let mut latest = BTreeMap::new();
         for receipt in &scales.evidence.receipts {
             if receipt.position.time <= at && peers.contains(&receipt.position.member) {
                 latest.insert(receipt.position.member, receipt);
             }
         }
+
         let measures = latest
             .values()
             .filter(|receipt| match &receipt.ground {

@@ -50,6 +50,7 @@ pub(super) fn transitions(
         current: Measure::None,
         transitions: Vec::new(),
     };
+
     let mut points = breakpoints(&scales);
     match start {
         Start::Beginning => walk.regroup(setting.policies.at(Time::MIN)),
@@ -65,6 +66,7 @@ pub(super) fn transitions(
             points.remove(&at);
         }
     }
+
     for (at, touched) in points {
         walk.step(at, &touched);
     }
@@ -82,6 +84,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
     for at in setting.policies.switches() {
         points.entry(at).or_default().everything = true;
     }
+
     for (index, (flag, fate)) in evidence.flags.iter().zip(&fates.flags).enumerate() {
         let mut touch = |at: Option<Time>| {
             // Before its time a flag is nothing, and what happens there is settled at its time.
@@ -89,6 +92,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
                 points.entry(at).or_default().flags.push(index);
             }
         };
+
         touch(Some(flag.position.time));
         touch(fate.counts_from);
         touch(fate.end);
@@ -102,6 +106,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
                 touch(after(flag.observed_at, step.after));
             }
         }
+
         for dispute in fates.disputes.covering(flag) {
             touch(Some(dispute.since()));
             touch(Some(dispute.closes_at()));
@@ -113,6 +118,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
             }
         }
     }
+
     for receipt in &evidence.receipts {
         points.entry(receipt.position.time).or_default();
     }
@@ -141,12 +147,14 @@ impl Walk<'_> {
         let policy = self.scales.setting.policies.at(at);
         let before = self.reweigh(policy, at, touched);
         let peers = Peers::at(self.scales, policy, at);
+
         let entered =
             |measure: &Measure| self.tally.meets(policy, *measure, &peers, Threshold::Enter);
         let up = above(Measure::None)
             .rev()
             .find(entered)
             .unwrap_or(Measure::None);
+
         let next = if up >= self.current {
             up
         } else {
@@ -166,6 +174,7 @@ impl Walk<'_> {
                 .find(stands)
                 .unwrap_or(up)
         };
+
         if next != self.current {
             let because = self.because(&before, next);
             self.transitions.push(FlagTransition {

@@ -133,6 +133,7 @@ impl<'a> Scales<'a> {
                 ..Weight::NOTHING
             };
         };
+
         let factors = Factors {
             base: reason.base(flag.severity),
             confidence: u64::from(flag.confidence),
@@ -140,6 +141,7 @@ impl<'a> Scales<'a> {
             decay: reason.decay_at(at.since(flag.observed_at)),
             cured: self.cured(policy, flag, |cure| in_force(cure, at)),
         };
+
         let points = if standing == FlagStatus::Counts {
             factors.points()
         } else {
@@ -204,9 +206,11 @@ impl<'a> Scales<'a> {
     /// The smallest percentage of the cures that `counts` lets in and that touch the flag.
     fn cured(&self, policy: &Policy, flag: &Flag, counts: impl Fn(&Cure) -> bool) -> u64 {
         let cures = self.evidence.cures.iter();
-        let percentages =
-            cures.filter_map(|cure| left_by(policy, cure, flag).filter(|_| counts(cure)));
-        percentages.min().unwrap_or(100)
+        cures
+            .filter(|cure| counts(cure))
+            .filter_map(|cure| left_by(policy, cure, flag))
+            .min()
+            .unwrap_or(100)
     }
 
     /// The measures for which flag `index`, which weighed `before` until `at`, loses points at `at`
@@ -226,21 +230,21 @@ impl<'a> Scales<'a> {
         if self.fates.flags[index].annulled_at == Some(at) {
             return Some((Measure::None, before.top));
         }
+
         let policy = self.setting.policies.at(at);
         let new_cures = |cure: &Cure| cure.position.time == at && in_force(cure, at);
         let cured = before
             .factors
             .cured
             .min(self.cured(policy, flag, new_cures));
-        if (Factors {
+        let after_cures = Factors {
             cured,
             ..before.factors
-        })
-        .points()
-            < before.points
-        {
+        };
+        if after_cures.points() < before.points {
             return Some((Measure::None, before.top));
         }
+
         let dispute = self.fates.disputes.open_for(flag, at)?;
         let ceiling = policy.reasons.get(&flag.reason)?.disputed_ceiling;
         (dispute.since() == at && ceiling < before.top).then_some((ceiling, before.top))

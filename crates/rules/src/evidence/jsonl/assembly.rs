@@ -85,6 +85,7 @@ impl<'a> Assembly<'a> {
                 .iter()
                 .map(|index| (*index, &self.file.lines[*index]))
         };
+
         for (index, line) in lines() {
             match &line.kind {
                 Kind::Flag(flag) => {
@@ -102,6 +103,7 @@ impl<'a> Assembly<'a> {
                 _ => {}
             }
         }
+
         for (index, line) in lines() {
             let position = line.position();
             match &line.kind {
@@ -183,6 +185,7 @@ impl<'a> Assembly<'a> {
                 withdrawal.add(at.time, None);
             }
         }
+
         let releases = self
             .releases
             .get(&index)

@@ -94,6 +94,7 @@ pub(super) fn line(number: u32, text: &str) -> Taken<Line> {
             text.len()
         ));
     }
+
     let mut fields = Fields::parse(text)?;
     let name = fields.require("kind")?.text()?.to_owned();
     let read = match name.as_str() {
@@ -113,6 +114,7 @@ pub(super) fn line(number: u32, text: &str) -> Taken<Line> {
             ));
         }
     };
+
     let issuer = fields.require("issuer")?.parse()?;
     let time = fields.require("time")?.time()?;
     let kind = read(&mut fields, time)?;

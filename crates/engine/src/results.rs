@@ -140,7 +140,8 @@ impl LenderResults {
         else {
             return false;
         };
-        (self.loan_period.start, self.undated_loans) = (start, 0);
+        self.loan_period.start = start;
+        self.undated_loans = 0;
         self.measures.clear();
         self.unmatched.clear();
         true
@@ -186,6 +187,7 @@ impl LenderResults {
         if !contains(&self.loan_period, granted_at) {
             return Ok(());
         }
+
         // The daily scan may not have seen the loan's latest report yet.
         let candidates = [
             LoanCheckRow::of_loan(ledger, key, loan)?.filter(|it| it.fits(loan)),
@@ -195,10 +197,12 @@ impl LenderResults {
             .into_iter()
             .flatten()
             .min_by_key(LoanCheckRow::rank);
+
         let (outcome, balance) = judge(self.criteria, loan, granted_at, self.now);
         if outcome == LoanOutcome::Unknown && is_truncated(self.criteria, loan, granted_at) {
             self.last_truncated = self.last_truncated.max(Some(granted_at));
         }
+
         let performance =
             match matched.and_then(|it| it.most_severe.unwrap_or(it.check.summary).measures()) {
                 Some(pair) => &mut self.measures.entry(pair).or_default().loans,

@@ -99,9 +99,13 @@ impl PendingChanges {
     /// As [`Changes::range`].
     pub(super) fn range(&self, column: Column, from: &[u8], to: &[u8]) -> Vec<KeyChange<'_>> {
         // An empty range the wrong way round would panic.
-        let Some(rows) = self.columns.get(&column).filter(|_| from < to) else {
+        if from >= to {
+            return Vec::new();
+        }
+        let Some(rows) = self.columns.get(&column) else {
             return Vec::new();
         };
+
         let mut ordered = self.ordered.borrow_mut();
         let ordered = ordered.entry(column).or_default();
         let known = ordered.len();

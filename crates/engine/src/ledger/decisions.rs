@@ -94,7 +94,8 @@ impl ScopeRow {
         }
         transitions.append(&mut self.transitions);
         effective.append(&mut self.effective);
-        (self.transitions, self.effective) = (transitions, effective);
+        self.transitions = transitions;
+        self.effective = effective;
         Ok(())
     }
 }

@@ -83,9 +83,11 @@ impl Ledger for ForecastLedger<'_> {
             Column::Timers => Ok(Vec::new()),
             _ => self.stored.range(column, from, to, most),
         };
-        let Some(rows) = self.changed.get(&column).filter(|_| from < to) else {
-            return stored(most);
+        let rows = match self.changed.get(&column) {
+            Some(rows) if from < to => rows,
+            _ => return stored(most),
         };
+
         // Later changes cannot be among the first `most` rows, and there may be millions.
         let mut changes = Vec::new();
         let mut written = 0;

@@ -62,6 +62,7 @@ pub fn append_audit(
         subject,
         detail,
     } = entry;
+
     let context = draft.audit_context.clone();
     let facts = AuditFacts {
         import: person.import.or(detail.facts.import),
@@ -70,6 +71,7 @@ pub fn append_audit(
         effect: detail.facts.effect.or(context.effect),
         ..detail.facts
     };
+
     let row = AuditRow {
         number: head.number + 1,
         at: now.micros(),
@@ -83,6 +85,7 @@ pub fn append_audit(
         why: person.why().to_owned(),
         previous: head.hash.0.to_vec(),
     };
+
     let bytes = row.encode_to_vec();
     let sealed = SealedRow {
         hash: hash_of(&bytes),

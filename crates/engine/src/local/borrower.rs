@@ -240,10 +240,12 @@ impl<'a> Reports<'a> {
                 }
             }
         }
+
         let points = points.into_values().max()?;
         let issuers: BTreeSet<_> = flags.iter().map(|(_, flag)| flag.position.member).collect();
         let id_types = || flags.iter().map(|(_, flag)| flag.id_type);
         let has_document = id_types().any(IdType::is_document);
+
         let history = self.periods(reason);
         let current = history.iter().filter(|(.., period)| self.at < period.until);
         // A dispute changes which flags support the measure, but not when the reason was first observed.
@@ -254,6 +256,7 @@ impl<'a> Reports<'a> {
         let since = dated
             .map(|(tag, flag, _)| self.first_observed(*tag, flag, &history))
             .min()?;
+
         let past = self
             .tags
             .iter()
@@ -261,6 +264,7 @@ impl<'a> Reports<'a> {
         let past = past.filter(|it| {
             it.reason == reason && it.is_only_history() && issuers.contains(&it.position.member)
         });
+
         Some(PrincipalReason {
             reason,
             points,

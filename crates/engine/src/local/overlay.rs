@@ -59,6 +59,7 @@ impl Overlay {
         if let Some(peer_receipts) = self.peer_receipts {
             policy.peer_receipts = peer_receipts;
         }
+
         let blank = || MeasurePolicy {
             confirm: Confirm::Auto,
             rules: Vec::new(),

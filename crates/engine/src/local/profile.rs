@@ -140,6 +140,7 @@ impl Profile {
         for (index, identifier) in given.iter().enumerate() {
             profile.add_tags(get, index, &identifier.all)?;
         }
+
         let mut pending = profile.document_holders();
         pending.extend(customer.map(str::to_owned));
         let mut seen = BTreeSet::new();
@@ -150,6 +151,7 @@ impl Profile {
             let Some(row) = read::<CustomerRow, E>(get, &customer_key(&reference))? else {
                 continue;
             };
+
             if customer.is_none_or(|named| named == reference) {
                 for identifier in row.identifier_tags(epoch) {
                     let (index, added) = profile.merge(identifier);

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{IdType, Measure, SubjectTag, Time};
 
 use super::{ActKind, IdentifierTags, LocalSettings, Profile};
-use crate::ledger::rows::{CustomerRow, LocalRow};
+use crate::ledger::rows::{ActRow, CustomerRow, LocalRow};
 use crate::ledger::{Ledger, LedgerError, customer_key, row};
 
 type Tags = BTreeSet<SubjectTag>;
@@ -116,6 +116,7 @@ impl ActionMoves {
         if old.is_none() && new.row.documents().count() == 1 {
             return Ok(Self::default());
         }
+
         let is_same = |old: &CustomerRow| {
             is_update && (&old.tags, &old.identifiers) == (&new.row.tags, &new.row.identifiers)
         };
@@ -133,12 +134,14 @@ impl ActionMoves {
         if old.as_ref().map_or(documents.len() < 2, is_same) {
             return Ok(planned);
         }
+
         let old = old.unwrap_or_default();
         let profile = Profile::read(ledger, &[], Some(new.reference), old.epoch)?;
         let linked = Profile::read(ledger, &documents, None, new.row.epoch)?;
         planned.documents_replaced = is_update
             && old.documents().next().is_some()
             && !old.documents().any(|tag| new.row.has(tag));
+
         let mut planner = Planner {
             ledger,
             new,
@@ -148,29 +151,27 @@ impl ActionMoves {
             now,
             planned,
         };
+
         for kind in [ActKind::Override, ActKind::Exemption] {
             let applying = profile
                 .tags
                 .iter()
                 .filter_map(|rows| profile.action(kind, rows));
-            let displaced = profile
-                .documents()
-                .filter(|_| kind == ActKind::Override)
-                .flat_map(|rows| {
-                    rows.stored_local()
-                        .displaced
-                        .iter()
-                        .map(|act| (rows.tag, act))
-                });
+            let displaced = profile.documents().flat_map(|rows| {
+                let actions = displaced_actions(rows.stored_local(), kind);
+                actions.iter().map(|act| (rows.tag, act))
+            });
             let displaced = displaced.filter(|(_, act)| !act.is_not_for(new.reference));
             let live = applying
                 .chain(displaced)
                 .filter(|(_, act)| act.is_live(now));
             let distinct: BTreeMap<_, _> = live.map(|it| (it.1.audit, it)).collect();
+
             planner.mark_others_actions(kind, |act| distinct.contains_key(&act.audit))?;
             for (source, act) in distinct.into_values() {
                 planner.move_action(kind, source, &planner.marked_as_own(kind, act)?)?;
             }
+
             for (source, act) in linked.actions(kind) {
                 if act.is_live(now) && new.row.documents().any(|tag| tag == source.tag) {
                     planner.note_easing(kind, source.tag, act)?;
@@ -208,6 +209,15 @@ struct Planner<'a> {
     settings: &'a LocalSettings,
     now: Time,
     planned: ActionMoves,
+}
+
+/// The displaced actions of one kind. Only overrides are ever displaced.
+fn displaced_actions(local: &LocalRow, kind: ActKind) -> &[ActRow] {
+    if kind == ActKind::Override {
+        &local.displaced
+    } else {
+        &[]
+    }
 }
 
 fn tags(stored: &[Vec<u8>]) -> Tags {

@@ -41,12 +41,14 @@ impl Profile {
             });
             tag
         };
+
         let tags: Vec<_> = self.tags.iter().map(history).collect();
         let applied = |at| tags.iter().map(|tag| tag.applied(at)).max();
         let current = applied(at)?;
         if let Some(since) = self.customer_since(current, at) {
             return Some(since);
         }
+
         let changes: BTreeSet<_> = tags.iter().flat_map(TagHistory::changes).collect();
         let start = changes
             .range(..=at)

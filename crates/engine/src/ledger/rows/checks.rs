@@ -119,7 +119,10 @@ impl CheckSummary {
 
     /// Orders the checks of an application by their answers. Rebuilt and simulated ones come first.
     pub(crate) fn severity(&self) -> Option<(Measure, Measure, bool)> {
-        let sharing = measure(self.measure.filter(|_| !self.is_simulated)?);
+        if self.is_simulated {
+            return None;
+        }
+        let sharing = measure(self.measure?);
         // An unknown measure may have been a shared identifier's REVIEW.
         Some((
             sharing,

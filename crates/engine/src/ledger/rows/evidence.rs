@@ -92,8 +92,10 @@ impl StatementRow {
     /// [`LedgerError::Corrupt`].
     pub fn from_bytes(column: Column, bytes: &[u8]) -> Result<Self, LedgerError> {
         let mut from = Reader::new(bytes);
-        let row = Self::read(None, &mut from).filter(|_| from.is_empty());
-        row.ok_or_else(|| corrupt(column, &"no statement"))
+        match Self::read(None, &mut from) {
+            Some(row) if from.is_empty() => Ok(row),
+            _ => Err(corrupt(column, &"no statement")),
+        }
     }
 
     /// Writes the row. If it is stored under the subject that the statement contains, the subject
@@ -348,11 +350,11 @@ impl StoredRow for DisputeDayRow {
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         let mut from = Reader::new(bytes);
         let subject = from.bytes().map(SubjectTag::from_slice);
-        let dispute = StatementRow::read(None, &mut from).filter(|_| from.is_empty());
-        let row = subject
-            .zip(dispute)
-            .map(|(subject, dispute)| Self { dispute, subject });
-        row.ok_or_else(|| corrupt(Self::COLUMN, &"no dispute"))
+        let dispute = StatementRow::read(None, &mut from);
+        match (subject, dispute) {
+            (Some(subject), Some(dispute)) if from.is_empty() => Ok(Self { dispute, subject }),
+            _ => Err(corrupt(Self::COLUMN, &"no dispute")),
+        }
     }
 }
 

@@ -113,19 +113,21 @@ impl LoanCheckRow {
         if loan.granted_before() < Some(now.minus(MATCHED_FOR).micros()) {
             return Ok(None);
         }
+
         let mut borrower = loan.borrower();
         let tags = borrower.iter().flat_map(|it| it.all.iter().copied());
         let mut checks = CheckRow::of_person(ledger, tags, Vec::new(), now)?;
         checks.retain(|it| !it.is_drawdown());
+
         IdentifierTags::retain_personal(&mut borrower);
         // Other people can use the same phone, card or device, so only its number attributes a check under one.
-        let is_borrowers = |it: &Self| {
+        let is_borrowers = |row: &Self| {
             loan.application().is_some()
-                || it.has_loan_number()
+                || row.has_loan_number()
                 || borrower
                     .iter()
                     .flat_map(|own| &own.all)
-                    .any(|tag| it.check.subject == tag.0)
+                    .any(|tag| row.check.subject == tag.0)
         };
         let rows = checks
             .iter()
@@ -134,19 +136,21 @@ impl LoanCheckRow {
         let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank) else {
             return Ok(None);
         };
+
         let last = best.check.summary;
         let has_same_tag = |it: &Self| it.check.subject == best.check.subject;
         let severe = rows
             .filter(|it| it.check.case_ref == best.check.case_ref)
-            .filter(|it| {
-                if has_same_tag(it) {
-                    it.check.summary.at <= last.at
+            .filter(|row| {
+                if has_same_tag(row) {
+                    row.check.summary.at <= last.at
                 } else {
-                    it.fits(loan)
+                    row.fits(loan)
                 }
             })
             .filter(|it| it.check.summary.severity() > last.severity())
             .max_by_key(|it| it.check.summary.severity());
+
         Ok(Some(match severe {
             // Deleting an application finds its answers by the tag, so a row has the answers under only one.
             Some(other) if !has_same_tag(&other) => Self {

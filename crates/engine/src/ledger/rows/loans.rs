@@ -283,10 +283,10 @@ impl LoanRow {
 
     /// The state to show: the current one, or else the last of the history.
     pub fn shown(&self) -> &LoanState {
-        self.history
-            .last()
-            .filter(|_| !self.has_latest())
-            .map_or(&self.latest, |it| &it.state)
+        match self.history.last() {
+            Some(last) if !self.has_latest() => &last.state,
+            _ => &self.latest,
+        }
     }
 
     pub(crate) fn state_at(&self, as_of: i64) -> Option<&DatedState> {
@@ -351,7 +351,7 @@ impl LoanRow {
     pub fn payment(&self) -> Option<&LoanState> {
         match self.latest.status() {
             LoanStatus::Sold => self.previous.as_ref(),
-            _ => Some(&self.latest).filter(|_| self.has_latest()),
+            _ => self.has_latest().then_some(&self.latest),
         }
     }
 }

@@ -38,15 +38,15 @@ impl Planner<'_> {
         } else {
             ActionFate::Eases
         };
-        if measure >= MAX_OVERRIDE
-            || self
-                .planned
-                .moves
-                .iter()
-                .any(|it| (it.fate, it.audit) == (fate, audit))
-        {
+        let is_noted = self
+            .planned
+            .moves
+            .iter()
+            .any(|it| (it.fate, it.audit) == (fate, audit));
+        if measure >= MAX_OVERRIDE || is_noted {
             return Ok(());
         }
+
         let added = self
             .documents
             .iter()
@@ -77,14 +77,16 @@ impl Planner<'_> {
     /// Whether an action is an override that eases nothing for the new identifiers, and was not taken
     /// to spare the earlier ones.
     pub(super) fn restricts(&self, kind: ActKind, act: &ActRow) -> Result<bool, LedgerError> {
-        let earlier = self
-            .old
-            .subjects()
-            .filter(|_| act.measure() < LEAST_GUARDED);
         let mut decided = Measure::None;
-        for tag in self.new.row.subjects().chain(earlier) {
+        for tag in self.new.row.subjects() {
             decided = decided.max(self.decided(tag)?);
         }
+        if act.measure() < LEAST_GUARDED {
+            for tag in self.old.subjects() {
+                decided = decided.max(self.decided(tag)?);
+            }
+        }
+
         Ok(kind == ActKind::Override
             && act.measure() > Measure::None
             && act.measure() >= decided.min(MAX_OVERRIDE))

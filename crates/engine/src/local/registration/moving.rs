@@ -28,6 +28,7 @@ impl Planner<'_> {
             audit: act.audit,
             subject,
         };
+
         if act.is_not_for(self.new.reference) && !self.possible_owners(act, &covered)?.is_empty() {
             // Under four eyes, a copy stays on the other customer's wrong document.
             let mut still_applies = false;
@@ -45,6 +46,7 @@ impl Planner<'_> {
             }
             return Ok(());
         }
+
         if self.may_be_anothers(act, &holder)? {
             if !self.documents.is_empty() || !holder.iter().any(|tag| self.new.row.has(*tag)) {
                 self.planned
@@ -53,14 +55,15 @@ impl Planner<'_> {
             }
             return Ok(());
         }
+
         let identity = self.identity()?;
         let is_in_place = if holder.is_empty() {
             // It was taken on an identifier, or by a release that knew no holders.
             if covered.iter().any(|tag| self.new.row.has(*tag)) {
                 return Ok(());
             }
-            if self.old.documents().next().is_some() && !self.old.documents().any(|it| it == source)
-            {
+            let has_old_documents = self.old.documents().next().is_some();
+            if has_old_documents && !self.old.documents().any(|it| it == source) {
                 self.planned
                     .moves
                     .push(note(ActionFate::LeftBehind, source));
@@ -72,6 +75,7 @@ impl Planner<'_> {
                 .iter()
                 .all(|it| it.all.iter().any(|tag| holder.contains(tag)))
         };
+
         let mut applies = is_in_place;
         let mut moved = act.clone();
         if !is_in_place {
@@ -84,12 +88,14 @@ impl Planner<'_> {
             } else {
                 Tags::new()
             };
+
             if let Some(first) = targets.first() {
                 applies = true;
                 self.note_easing(kind, source, act)?;
                 moved.unreviewed = bytes(&self.unreviewed(act, &covered));
                 moved.holder = bytes(&(&self.still_identifying(&holder) | &targets));
                 moved.covers = bytes(&(&covered | &self.new.row.subjects().collect()));
+
                 // A copy without a holder stays as it is: it is for anyone with that identifier.
                 let copies = if holder.is_empty() {
                     &Tags::new()
@@ -100,6 +106,7 @@ impl Planner<'_> {
                 for tag in &targets {
                     self.store(kind, *tag, act.audit, Some(&moved))?;
                 }
+
                 if tags(&moved.holder) != holder {
                     let fate = if is_same || is_correction {
                         ActionFate::Followed
@@ -115,6 +122,7 @@ impl Planner<'_> {
                     .push(note(ActionFate::LeftBehind, source));
             }
         }
+
         if is_correction {
             let released = self.release(kind, (act, &covered), applies.then_some(moved))?;
             self.planned
@@ -145,6 +153,7 @@ impl Planner<'_> {
         let Some(subject) = holders.first().or(wrong.first()).copied() else {
             return Ok(None);
         };
+
         let without = |act: &ActRow, dropped: &Tags| ActRow {
             holder: bytes(&(&tags(&act.holder) - dropped)),
             covers: bytes(&(&tags(&act.covers) - dropped)),
@@ -152,6 +161,7 @@ impl Planner<'_> {
         };
         let own = own.map(|own| without(&own, &wrong));
         self.replace_copies(kind, act.audit, &right, own.as_ref())?;
+
         let needs_approval =
             self.settings.four_eyes && kind == ActKind::Override && act.measure() >= LEAST_GUARDED;
         // An action that covers all of another customer's identifiers may have been taken for them.
@@ -164,6 +174,7 @@ impl Planner<'_> {
         let stays = !holders.is_empty() && (needs_approval || may_be_theirs);
         let theirs = stays.then(|| without(act, &right));
         self.replace_copies(kind, act.audit, &wrong, theirs.as_ref())?;
+
         Ok(Some((
             if stays {
                 ActionFate::NotReleased

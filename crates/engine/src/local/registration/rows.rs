@@ -53,7 +53,7 @@ impl Planner<'_> {
         tag: SubjectTag,
     ) -> Result<Vec<ActRow>, LedgerError> {
         let local = self.local(tag)?;
-        let displaced = local.displaced.iter().filter(|_| kind == ActKind::Override);
+        let displaced = super::displaced_actions(&local, kind).iter();
         Ok(displaced.chain(local.slot(kind).0).cloned().collect())
     }
 

@@ -51,6 +51,7 @@ pub(crate) fn change_customers(
     let had_some = decisions.has_customers();
     let counts = decisions.customers.clone();
     let mut changed = CustomersChanged::default();
+
     match change {
         CustomersChange::Add {
             customers,
@@ -60,6 +61,7 @@ pub(crate) fn change_customers(
             work.draft.add_feature(Feature::Customers)?;
             prefetch(&customers, &mut work.draft)?;
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
+
             for (index, customer) in customers.into_iter().enumerate() {
                 let row = customer.row();
                 let new = Registration {
@@ -77,6 +79,7 @@ pub(crate) fn change_customers(
                         .warnings
                         .push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
+
                 audit_registration(new, &person, decisions, work)?;
                 store_moves(&moves, &person, work)?;
                 for id in drop_outdated_requests(&mut pending, new, &person, work)? {
@@ -84,6 +87,7 @@ pub(crate) fn change_customers(
                         .warnings
                         .push((index, RegistrationWarning::RequestDropped(id)));
                 }
+
                 add((index, customer, row), &mut changed, decisions, feeds, work)?;
                 for tag in moves.rows.keys() {
                     decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
@@ -96,6 +100,7 @@ pub(crate) fn change_customers(
             }
         }
     }
+
     if changed.added + changed.changed + changed.removed > 0 || decisions.customers != counts {
         work.draft
             .put(MetaKey::Customers.bytes().to_vec(), &decisions.customers);
@@ -147,6 +152,7 @@ fn audit_registration(
         Some(old) => old.group != *group,
         None => decisions.settings.groups.contains_key(group),
     };
+
     let old = old.unwrap_or_default();
     let act =
         if new.kind == RegistrationKind::Correction && old.subjects().any(|it| !new.row.has(it)) {
@@ -158,6 +164,7 @@ fn audit_registration(
         } else {
             return Ok(());
         };
+
     let mut detail = AuditDetail::default();
     if changes_group {
         detail.text = format!("from group {:?} to {group:?}", old.group);
@@ -184,6 +191,7 @@ fn store_moves(
             work.draft.put(tag.0.to_vec(), local);
         }
     }
+
     for &ActionMove {
         fate,
         kind,
@@ -207,6 +215,7 @@ fn store_moves(
                 "gives way to the measure on an added document",
             ),
         };
+
         let detail = AuditDetail {
             text: format!("{} of {measure} from entry {audit} {how}", kind.name()),
             facts: AuditFacts {
@@ -250,6 +259,7 @@ fn add(
         changed.unchanged.push(index);
         return Ok(());
     }
+
     if let Some(known) = &known {
         // Adding the types to a row of an older version changes nothing that the caller has sent.
         let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
@@ -264,6 +274,7 @@ fn add(
     } else {
         changed.added += 1;
     }
+
     decisions.customers.add(&row);
     work.draft.put(key, &row);
     let member = MembershipRow { reference, group };
@@ -293,6 +304,7 @@ fn remove(
     let Some(known) = work.draft.row::<CustomerRow>(&key)? else {
         return Ok(false);
     };
+
     // Removing a customer also ends the limit of their group.
     if person.is_always_audited() || decisions.settings.groups.contains_key(&known.group) {
         let subject = known.preferred();
@@ -305,6 +317,7 @@ fn remove(
         };
         append_audit(&mut work.draft, work.now, entry)?;
     }
+
     decisions.customers.remove(&known);
     work.note_affected(known.subjects());
     work.draft.remove(Column::Local, key);
@@ -340,6 +353,7 @@ fn set_membership(
         .customers
         .iter()
         .any(|known| known.reference == reference);
+
     // A tag without rows has no measure to journal.
     if before.is_some() || decided.is_some() {
         // The group limit of the person's other accounts can change too.
@@ -350,6 +364,7 @@ fn set_membership(
             .map(|it| it.reference.clone());
         decisions.touched_customers.extend(touched);
     }
+
     if !was
         && local.has_acts()
         && let Some(customer) = work.draft.row::<CustomerRow>(&customer_key(reference))?
@@ -361,6 +376,7 @@ fn set_membership(
             });
         }
     }
+
     local.customers.retain(|known| known.reference != reference);
     local.customers.extend(member.cloned());
     local
@@ -371,11 +387,13 @@ fn set_membership(
     if before.as_ref() == Some(&local) {
         return Ok(());
     }
+
     if local == LocalRow::default() {
         work.draft.remove(Column::Local, subject.0.to_vec());
     } else {
         work.draft.put(subject.0.to_vec(), &local);
     }
+
     let Some(old) = decided else { return Ok(()) };
     let applied = measure(old.applied);
     if member.is_some() {

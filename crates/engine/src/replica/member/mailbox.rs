@@ -68,6 +68,7 @@ impl StoredMailbox {
             ),
             DraftAction::Withdraw(draft) => ("DRAFT_WITHDRAWN", format!("draft {draft}")),
         };
+
         let result =
             Arc::make_mut(&mut self.0).perform(action, feeds.own, &feeds.charters, work.now);
         if matches!(result, Ok(true)) {

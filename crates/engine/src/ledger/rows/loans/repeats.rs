@@ -235,7 +235,8 @@ impl DatedState {
     ) -> Self {
         let mut new = self.single();
         let state = &mut new.state;
-        (state.as_of, state.days_overdue) = (as_of, days.try_into().unwrap_or_default());
+        state.as_of = as_of;
+        state.days_overdue = days.try_into().unwrap_or_default();
         state.balance = state.balance.and(Some(balance.cast_unsigned()));
         state.overdue_amount = state.overdue_amount.and(Some(overdue.cast_unsigned()));
         new.arrived_at = (early_by != 0).then(|| as_of.wrapping_sub(early_by));

@@ -130,6 +130,7 @@ pub(super) fn request(
     if ApprovalRow::stored(&work.draft)?.len() >= MAX_PENDING_APPROVALS {
         return Ok(ActionError::TooManyPending);
     }
+
     let Checked {
         target,
         act,
@@ -163,10 +164,12 @@ pub(super) fn request(
             .map(|request| request.stored_key().to_owned()),
         superseded_by: None,
     };
+
     let subject = Some(checked.subject());
     let mut detail = detail(act, *terms);
     detail.text = format!("{} {}", act.name(), detail.text);
-    (detail.facts.approval, detail.facts.requested) = (Some(row.id()), act.name().to_owned());
+    detail.facts.approval = Some(row.id());
+    act.name().clone_into(&mut detail.facts.requested);
     let entry = AuditEntry {
         person,
         act: "APPROVAL_REQUESTED",
@@ -174,6 +177,7 @@ pub(super) fn request(
         detail,
     };
     let id = append_audit(&mut work.draft, work.now, entry)?;
+
     work.draft.put(approval_key(id), &row);
     if let Some(request) = request {
         remember_unapproved(&request, id, false, work);
@@ -239,6 +243,7 @@ pub(super) fn approve(
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
         return Ok(Err(ActionError::NotPending(id)));
     };
+
     let requester = Actor::of_entry(read_audit(&work.draft, id)?.unwrap_or_default());
     // By name, which survives re-creating the token.
     if token == Some(row.token.as_str()) {
@@ -247,6 +252,7 @@ pub(super) fn approve(
     if let Err(refused) = check_approver(id, &requester, (approver, token), decisions) {
         return Ok(Err(refused));
     }
+
     let target = row.target();
     let act = row.act();
     let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
@@ -258,12 +264,14 @@ pub(super) fn approve(
         Ok(checked) => checked,
         Err(refused) => return Ok(Err(refused)),
     };
+
     let done = checked.apply(decisions, feeds, work)?;
     close(&row, "APPROVAL_GRANTED", approver, work)?;
     // Without a token, nothing shows that the approver is a second person.
     if token.is_none() && decisions.settings.four_eyes {
         audit_bypass(approver, Some(checked.subject()), done.audit, work)?;
     }
+
     update_request(&row, work, |unapproved| RequestRow {
         digest: unapproved.digest,
         sequence: done.audit,

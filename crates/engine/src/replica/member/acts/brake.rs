@@ -36,6 +36,7 @@ pub(crate) fn answer_brake(
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
+
     let waiting = work
         .draft
         .range(Column::Local, BRAKED, &end_of_prefix(BRAKED), limit)?;
@@ -48,6 +49,7 @@ pub(crate) fn answer_brake(
             work.revisit(subject);
         }
     }
+
     let audit = audit_after(&work.draft)?;
     decisions.brake.row.answer = Some(BrakeAnswerRow {
         lets_through,
@@ -58,6 +60,7 @@ pub(crate) fn answer_brake(
     });
     work.draft
         .put(MetaKey::Brake.bytes().to_vec(), &decisions.brake.row);
+
     let act = if lets_through {
         "BRAKE_LET_THROUGH"
     } else {
@@ -78,6 +81,7 @@ pub(crate) fn answer_brake(
             detail: detail.into(),
         },
     )?;
+
     remember_audited(request, audit, work);
     Ok(Ok(BrakeAnswered {
         audit,

@@ -50,17 +50,18 @@ impl Coverage {
             ) => Some(*current),
             _ => None,
         };
+
         let is_answer = matches!(
             act,
             ManualAction::Confirm { .. }
                 | ManualAction::Refuse { .. }
                 | ManualAction::Lift(ActKind::Confirmation | ActKind::Refusal)
         );
-        let registered = bare_tag
-            .filter(|_| !is_answer)
-            .map(|tag| registered(tag, epoch, work))
-            .transpose()?
-            .flatten();
+        let registered = match bare_tag {
+            Some(tag) if !is_answer => registered(tag, epoch, work)?,
+            _ => None,
+        };
+
         let given = registered
             .as_ref()
             .map_or(&target.identifiers[..], std::slice::from_ref);
@@ -92,6 +93,7 @@ impl Coverage {
                 holder.extend(tags(&earlier.holder));
             }
         }
+
         if covers.len() > 1 {
             act.covers = covers.iter().map(|tag| tag.0.to_vec()).collect();
         }
@@ -99,6 +101,7 @@ impl Coverage {
         if self.profile.documents().next().is_none() {
             act.customer = self.profile.customers.keys().next().cloned();
         }
+
         let mut changes = LocalUpdates::new();
         for tag in covers {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
@@ -145,6 +148,7 @@ impl Coverage {
                 ActionError::HolderNotNamed(kind)
             }));
         };
+
         let copies = lifted
             .iter()
             .flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));

@@ -71,6 +71,7 @@ pub(crate) fn perform(
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
+
     let performed = match action {
         Action::Take {
             target,
@@ -88,6 +89,7 @@ pub(crate) fn perform(
                     Ok(checked) => checked,
                     Err(refused) => return Ok(Err(refused)),
                 };
+
             let four_eyes = decisions.settings.four_eyes;
             match (four_eyes && approvals::is_needed(&checked, work)?, token) {
                 (false, _) if four_eyes => {
@@ -105,6 +107,7 @@ pub(crate) fn perform(
         }
         Action::Reject(id) => approvals::reject(id, &person, work)?,
     };
+
     if let Ok(ActionOutcome { audit, .. }) = performed {
         remember_audited(request, audit, work);
     }
@@ -201,6 +204,7 @@ impl Checked {
             detail,
         };
         let audit = append_audit(&mut work.draft, work.now, entry)?;
+
         for (tag, local) in &self.changes {
             if *local == LocalRow::default() {
                 work.draft.remove(Column::Local, tag.0.to_vec());
@@ -209,6 +213,7 @@ impl Checked {
             }
         }
         approvals::supersede(&self.subjects(), audit, work)?;
+
         let ActTerms { measure, until, .. } = self.terms;
         work.events.push(JournalEvent::Local(LocalEvent::Acted {
             act,
@@ -218,6 +223,7 @@ impl Checked {
             audit,
         }));
         work.write_events();
+
         for tag in self.changes.keys() {
             decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
         }
@@ -305,6 +311,7 @@ fn plan(
             return Ok(answer(seen_since).and_then(|_| answer(None)));
         }
     };
+
     if until <= now {
         return Ok(Err(ActionError::UntilPast { until, now }));
     }
@@ -375,9 +382,11 @@ fn check_answer(
         .scope
         .latest(now)
         .and_then(|step| Time::from_micros(step.at));
-    let Some(since) = latest.filter(|_| ground.answerable(measure, now).is_some()) else {
-        return Err(not_proposed);
+    let since = match latest {
+        Some(since) if ground.answerable(measure, now).is_some() => since,
+        _ => return Err(not_proposed),
     };
+
     // A person may confirm a milder measure than the announced one, but refuse only the announced
     // one.
     if refuses && measure != announced {

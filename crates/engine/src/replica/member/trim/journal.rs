@@ -45,6 +45,7 @@ impl JournalTrim {
             }
             self.started_at = Some(horizon);
         }
+
         let key = MetaKey::JournalFloor.bytes();
         let whole = || JournalFloorRow {
             recorded_at: Time::MIN.micros(),
@@ -55,6 +56,7 @@ impl JournalTrim {
             .row::<JournalFloorRow>(key)?
             .unwrap_or_else(whole);
         let mut floor = before.clone();
+
         let cutoff = horizon.minus(keep);
         let run = self.run.get_or_insert_with(|| Run {
             scanned: floor.through,
@@ -63,6 +65,7 @@ impl JournalTrim {
         if run.expired <= floor.through {
             run.scan(cutoff, work)?;
         }
+
         for (number, row) in rows_between(floor.through, run.expired, work)? {
             work.draft.remove(Column::Journal, number_key(number));
             floor.state.apply(number, &row);
@@ -71,12 +74,14 @@ impl JournalTrim {
                 floor.recorded_at = floor.recorded_at.max(row.recorded_at);
             }
         }
+
         if run.is_scanned && run.expired <= floor.through {
             self.run = None;
             let prefixes = covering_prefixes(floor.purged + 1, floor.through);
             purge(prefixes.map(|prefix| (Column::Journal, prefix)), work);
             floor.purged = floor.through;
         }
+
         if floor != before {
             // An older program would skip the gap without telling its clients.
             work.draft.add_feature(Feature::TrimmedJournal)?;
@@ -131,7 +136,9 @@ fn covering_prefixes(first: u64, last: u64) -> impl Iterator<Item = Vec<u8>> {
     let mut to = last;
     let mut len = size_of::<u64>();
     while to.saturating_sub(from) >= MAX_PREFIXES {
-        (from, to, len) = (from >> u8::BITS, to >> u8::BITS, len - 1);
+        from >>= u8::BITS;
+        to >>= u8::BITS;
+        len -= 1;
     }
     (from..=to).map(move |prefix| number_key(prefix).split_off(size_of::<u64>() - len))
 }

@@ -41,7 +41,9 @@ impl Trimmer {
             self.is_busy = self.journal.step(keep, work)?
                 || Leftovers { feeds, publisher }.sweep(keep, work)?;
         }
-        if let Some(keep) = settings.idempotency_keys.filter(|_| !self.is_busy) {
+        if !self.is_busy
+            && let Some(keep) = settings.idempotency_keys
+        {
             self.is_busy = requests::sweep(keep, work)?;
         }
         Ok(())

@@ -92,6 +92,7 @@ impl Leftovers<'_> {
             progress.oldest_action =
                 std::mem::replace(&mut progress.oldest_action_so_far, next_action);
         }
+
         for (key, value) in &page.rows {
             let tag = if page.column == Column::Simulated {
                 value
@@ -102,6 +103,7 @@ impl Leftovers<'_> {
             let Some(subject) = SubjectTag::from_slice(tag) else {
                 continue;
             };
+
             match page.column {
                 Column::Evidence => remove_orphans(subject, work)?,
                 Column::Local => {
@@ -137,6 +139,7 @@ impl Leftovers<'_> {
         if has_none || self.expects_own_statements(work)? {
             return Ok(());
         }
+
         let mut cases = Vec::new();
         let mut has_cure = false;
         for placed in statements_on(subject, work)? {
@@ -147,19 +150,27 @@ impl Leftovers<'_> {
                 _ => {}
             }
         }
+
         let is_unlinked = cases.is_empty() && !has_cure;
         edit_local(subject, work, |local| {
             local
                 .cases
                 .retain(|case| cases.iter().flatten().any(|it| *it == case.digest));
-            local.notices.retain(|_| !cases.is_empty());
-            local.case_links.retain(|_| !is_unlinked);
+            if cases.is_empty() {
+                local.notices.clear();
+            }
+            if is_unlinked {
+                local.case_links.clear();
+            }
         })?;
-        let links = local.case_links.iter().filter(|_| is_unlinked);
-        for other in links.filter_map(|link| SubjectTag::from_slice(&link.other)) {
-            edit_local(other, work, |it| {
-                it.case_links.retain(|link| link.other != subject.0)
-            })?;
+
+        if is_unlinked {
+            let links = local.case_links.iter();
+            for other in links.filter_map(|link| SubjectTag::from_slice(&link.other)) {
+                edit_local(other, work, |linked| {
+                    linked.case_links.retain(|link| link.other != subject.0);
+                })?;
+            }
         }
         Ok(())
     }
@@ -188,21 +199,25 @@ impl Leftovers<'_> {
         for act in local.exemption.iter().chain(&local.overriding) {
             progress.oldest_action_so_far = progress.oldest_action_so_far.min(act.audit);
         }
+
         let horizon = work.horizon();
         let was_applicant = local
             .looked_up_at
             .is_some_and(|at| at <= horizon.minus(APPLICANT_FOR).micros());
         let voids_nothing = |from: u64| (1..=progress.oldest_action).contains(&from);
         let is_simulation_over = self.is_simulation_over(local, horizon)?;
-        if was_applicant
-            || is_simulation_over
-            || [local.exemptions_from, local.overrides_from]
-                .into_iter()
-                .any(voids_nothing)
-        {
+        let has_obsolete_bound = [local.exemptions_from, local.overrides_from]
+            .into_iter()
+            .any(voids_nothing);
+
+        if was_applicant || is_simulation_over || has_obsolete_bound {
             edit_local(subject, work, |local| {
-                local.looked_up_at.take_if(|_| was_applicant);
-                local.simulated_flags.retain(|_| !is_simulation_over);
+                if was_applicant {
+                    local.looked_up_at = None;
+                }
+                if is_simulation_over {
+                    local.simulated_flags.clear();
+                }
                 for from in [&mut local.exemptions_from, &mut local.overrides_from] {
                     if voids_nothing(*from) {
                         *from = 0;
@@ -261,6 +276,7 @@ fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), Ledger
             is_changed = true;
         }
     }
+
     if is_changed {
         work.draft.drop_empty_evidence(subject)?;
         work.touched.insert(subject);

@@ -56,6 +56,7 @@ impl Sweep {
             );
             return Ok(false);
         }
+
         let is_due = stored.as_ref().is_none_or(|row| is_due(row, keep, work));
         let mut progress = stored.unwrap_or_default();
         let running = self
@@ -66,8 +67,10 @@ impl Sweep {
             if !is_due {
                 return Ok(false);
             }
-            (progress.started_at, progress.next) = (horizon.micros(), Vec::new());
+            progress.started_at = horizon.micros();
+            progress.next = Vec::new();
         }
+
         let index = running.unwrap_or(0);
         let column = self.scanned[index];
         let rows = work
@@ -79,6 +82,7 @@ impl Sweep {
             is_first: running.is_none(),
         };
         visit(&page, &mut progress, work)?;
+
         let last = page.rows.get(self.rows_per_step - 1);
         let next = self.scanned.get(index + usize::from(last.is_none()));
         progress.next = last

@@ -24,6 +24,7 @@ impl WriteExecutor<'_, '_> {
             notes.note_write(&write, self.work)?;
             notes.note_upheld_loan(&write, reader(self.feeds, self.work))?;
         }
+
         let answered = answered_by(&write, self.work)?;
         let Self {
             feeds,
@@ -78,6 +79,7 @@ impl WriteExecutor<'_, '_> {
             Write::FinishImport(id) => self.finish_import(id, author)?,
             Write::UndoImport(id) => self.start_undo(id, author)?,
         };
+
         if let (Some(notes), Ok(outcome)) = (&mut self.notes, &result) {
             notes.note_outcome(outcome);
         }

@@ -37,6 +37,7 @@ impl TrialComparison<'_> {
         let subjects: Vec<_> = self.subjects.iter().copied().collect();
         self.before.prefetch(Column::Decisions, &subjects)?;
         self.before.prefetch(Column::Local, &subjects)?;
+
         let mut moves = Vec::new();
         let mut seen = BTreeSet::new();
         let mut counted = BTreeSet::new();
@@ -48,20 +49,22 @@ impl TrialComparison<'_> {
                 interrupted.extend(documents());
                 warnings.push(EffectWarning::Interrupted);
             }
+
             let Some(moved) = self.compare(&profiles)? else {
                 return Ok(());
             };
             // A customer who is removed has documents only before.
             let person = &profiles[usize::from(!profiles[1].tags.is_empty())];
             let documents = || person.documents().map(|it| (it.tag, moved.from, moved.to));
-            moves.extend(
-                documents()
-                    .all(|it| !counted.contains(&it))
-                    .then_some(moved),
-            );
-            counted.extend(documents().filter(|_| !counts_accounts));
+            if documents().all(|it| !counted.contains(&it)) {
+                moves.push(moved);
+            }
+            if !counts_accounts {
+                counted.extend(documents());
+            }
             Ok::<_, LedgerError>(())
         };
+
         for reference in self.customers {
             count(self.profiles(&[], Some(reference), &mut seen)?)?;
         }
@@ -71,6 +74,7 @@ impl TrialComparison<'_> {
                 count(self.profiles(identifiers, None, &mut seen)?)?;
             }
         }
+
         for tag in subjects {
             if !seen.contains(&tag) {
                 let links = self
@@ -160,11 +164,12 @@ impl TrialComparison<'_> {
 
     /// What this member applies to a person once the notice delay is over.
     fn applied(&self, person: &Profile) -> Measure {
-        let tags = person
-            .tags
-            .iter()
-            .filter(|_| self.settings.mode == Mode::Real);
-        let measures = tags.map(|rows| {
+        let tags = if self.settings.mode == Mode::Real {
+            &person.tags[..]
+        } else {
+            &[]
+        };
+        let measures = tags.iter().map(|rows| {
             let local = person.local(rows, self.settings);
             let inputs = ApplyInputs {
                 scope: rows.scope(),

@@ -78,7 +78,10 @@ impl EffectNotes {
                     None => self.effective = Some(0),
                 }
             }
-            Write::UndoImport(id) => (self.undo, self.effective) = (Some(*id), Some(0)),
+            Write::UndoImport(id) => {
+                self.undo = Some(*id);
+                self.effective = Some(0);
+            }
             _ => {}
         }
         Ok(())
@@ -122,6 +125,7 @@ impl EffectNotes {
                     }
                     other => EffectWarning::Statement(*other),
                 }));
+
                 self.doubtful
                     .retain(|(index, _)| published.outcomes.get(*index) == Some(&InEffect));
                 outcomes.filter(|it| matches!(it, InEffect | Held)).count()
@@ -135,6 +139,7 @@ impl EffectNotes {
                             it.similar_cases.clone(),
                         ))),
                     }));
+
                 let outcomes = reported.outcomes.iter();
                 let further = outcomes.clone().flat_map(LoanOutcome::further_warnings);
                 self.warnings.extend(further.map(EffectWarning::Loan));
@@ -162,15 +167,12 @@ impl EffectNotes {
         use WriteWarning::{NoCureRule, NothingMatched, StillFlagged};
         let after = comparison.after;
         let mut futile = 0;
-        for (
-            _,
-            SaltedDraft {
+        for (_, draft) in &self.doubtful {
+            let SaltedDraft {
                 statement,
                 borrower,
                 ..
-            },
-        ) in &self.doubtful
-        {
+            } = draft;
             let warning = after.warning(statement, borrower, after.now)?;
             futile += usize::from(match statement {
                 Statement::Recall(recall) => {
@@ -185,6 +187,7 @@ impl EffectNotes {
             });
             self.warnings.extend(warning.map(EffectWarning::Shortfall));
         }
+
         if let Some(id) = self.undo
             && let Some(import) = ImportRow::find(after.ledger, id)?
         {
@@ -200,6 +203,7 @@ impl EffectNotes {
                 }
             }
         }
+
         let moves = comparison.moves(&self.borrowers, self.counts_accounts, &mut self.warnings)?;
         let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());
         people.is_partial |= is_partial;

@@ -58,6 +58,7 @@ impl WriteExecutor<'_, '_> {
             settings,
             work,
         };
+
         Ok(match (write, &trial.result) {
             (Write::Statements { drafts, .. }, _) => {
                 all(&with_copies(drafts, guard.reader)?, |it| {
@@ -205,6 +206,7 @@ impl Guard<'_> {
             // Each document gets the other's measures and manual actions, and one may be a stranger's.
             return Ok(false);
         }
+
         let person = self.profiles(&identifiers, Some(&customer.reference))?;
         // A group's limit decides about a lock that arrives later.
         let mut accounts = person

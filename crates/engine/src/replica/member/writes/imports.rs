@@ -34,12 +34,12 @@ impl WriteExecutor<'_, '_> {
     ) -> Outcome {
         let now = self.work.now;
         let latest = ImportRow::list(&self.work.draft, u64::MAX, MAX_SEARCHED)?;
-        let unfinished = latest.into_iter().find(|it| {
-            (it.file.kind, &it.file.items_digest) == (file.kind, &file.items_digest)
-                && it.owner == owner(author)
-                && match it.state() {
+        let unfinished = latest.into_iter().find(|import| {
+            (import.file.kind, &import.file.items_digest) == (file.kind, &file.items_digest)
+                && import.owner == owner(author)
+                && match import.state() {
                     ImportState::Pending => needs_approval,
-                    _ => it.is_open(now) && (it.approval.is_some() || !needs_approval),
+                    _ => import.is_open(now) && (import.approval.is_some() || !needs_approval),
                 }
         });
         if let Some(import) = unfinished {
@@ -50,6 +50,7 @@ impl WriteExecutor<'_, '_> {
         {
             return Ok(Err(ActionError::TooManyPending));
         }
+
         let id = audit_after(&self.work.draft)?;
         let ImportFile {
             name,
@@ -82,6 +83,7 @@ impl WriteExecutor<'_, '_> {
                 detail,
             },
         )?;
+
         let import = ImportRow {
             id,
             file: file.clone(),
@@ -186,6 +188,7 @@ impl WriteExecutor<'_, '_> {
         let Some(import) = &self.work.import else {
             return self.apply(write, author, key);
         };
+
         let total = import.effect_with(effect.map_or(&[], |it| &it.measures));
         if import.limit.as_ref().is_some_and(|it| !it.covers(&total)) {
             // The request repeats the reason that was given at the start.
@@ -194,6 +197,7 @@ impl WriteExecutor<'_, '_> {
             let request = self.hold_import(import.clone(), total, &owner)?;
             return Ok(request.and_then(|id| Err(ActionError::Pending(id))));
         }
+
         let answer = import
             .answer
             .map_or(Ok(None), |it| read_audit(&self.work.draft, it))?;
@@ -202,6 +206,7 @@ impl WriteExecutor<'_, '_> {
             approved_by: answer.map(|it| it.person.unwrap_or(it.by)),
             ..self.work.draft.audit_context.clone()
         };
+
         let sequence = self.feeds.heads.sequence(self.feeds.own);
         let salts = activity_salts(&write);
         let records = !salts.is_empty() || matches!(&write, Write::Counter(it) if !it.closes);
@@ -210,6 +215,7 @@ impl WriteExecutor<'_, '_> {
         let outer = std::mem::replace(&mut self.work.draft.audit_context, context);
         let result = self.apply(write, author, key)?;
         self.work.draft.audit_context = outer;
+
         let mut import = self.work.import.take().expect("a batch keeps its import");
         let Work {
             affected,
@@ -224,6 +230,7 @@ impl WriteExecutor<'_, '_> {
             .map(|it| it.0)
             .collect();
         self.link(import.id, tags.into_iter())?;
+
         // If only a signature is missing, the batch may still take effect.
         if result.is_ok()
             || self.feeds.heads.sequence(self.feeds.own) > sequence
@@ -331,6 +338,7 @@ impl WriteExecutor<'_, '_> {
             }
             _ => return,
         };
+
         import.applied += applied as u64;
         import.irreversible += irreversible as u64;
         if let Some(after) = after {

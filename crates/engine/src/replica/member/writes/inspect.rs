@@ -74,12 +74,9 @@ impl WriteExecutor<'_, '_> {
             }
             _ => (change.name(), None),
         };
+        let first = self.subjects(change)?.first().copied();
         // The audit log is permanent, so it never names a borrower who is erased.
-        let subject = self
-            .subjects(change)?
-            .first()
-            .copied()
-            .filter(|_| text != "ERASE");
+        let subject = if text == "ERASE" { None } else { first };
         Ok((
             subject,
             AuditDetail {
@@ -99,6 +96,7 @@ impl WriteExecutor<'_, '_> {
         let reader = reader(self.feeds, self.work);
         let mut hash = Sha256::new();
         let mut references = Vec::new();
+
         match change {
             // Restored flags are checked when they are signed. Older nodes cannot do that, so their digest must differ.
             Write::Statements { .. } if change.restores_flags() => hash.update("restore"),
@@ -117,6 +115,7 @@ impl WriteExecutor<'_, '_> {
                         ));
                         hash.update([u8::from(reader.have_arrears_ended(number, *observed_at)?)]);
                     }
+
                     let Statement::Cure(cure) = statement else {
                         continue;
                     };
@@ -131,6 +130,7 @@ impl WriteExecutor<'_, '_> {
                 for report in &batch.reports {
                     let row = reader.loan_row(&report.loan)?.unwrap_or_default();
                     hash.update(loan_basis(&row, report.state.as_of));
+
                     // Without an exact match, a correction may replace another report of its date.
                     if report.correction && row.state_at(report.state.as_of).is_none() {
                         let stored = row.history.iter().map(|it| it.state.as_of);
@@ -140,6 +140,7 @@ impl WriteExecutor<'_, '_> {
                             hash.update(loan_basis(&row, as_of));
                         }
                     }
+
                     // The report could take the loan from a document that it does not name.
                     let named = || {
                         report
@@ -174,6 +175,7 @@ impl WriteExecutor<'_, '_> {
             Write::KeepBraked => hash.update(self.decisions.brake.row.engaged_at().to_be_bytes()),
             _ => {}
         }
+
         for reference in references {
             let row = self
                 .work
@@ -193,15 +195,16 @@ impl WriteExecutor<'_, '_> {
             let row = draft.row::<CustomerRow>(&customer_key(reference))?;
             Ok::<_, LedgerError>(row.and_then(|it| it.preferred()))
         };
+
         match change {
             Write::Statements { drafts, .. } => {
-                for it in drafts {
-                    let target = it
+                for salted in drafts {
+                    let target = salted
                         .statement
                         .target()
                         .map(|id| subject_of(draft, id))
                         .transpose()?;
-                    tags.extend(target.flatten().into_iter().chain(it.tags()));
+                    tags.extend(target.flatten().into_iter().chain(salted.tags()));
                 }
             }
             Write::Loans(batch) => {
@@ -253,6 +256,7 @@ impl WriteExecutor<'_, '_> {
             }
             _ => {}
         }
+
         let mut seen = BTreeSet::new();
         tags.retain(|tag| seen.insert(*tag));
         Ok(tags)

@@ -117,9 +117,11 @@ impl WriteExecutor<'_, '_> {
                 EffectCountMode::Done(count) => trial.count = *count,
             }
         }
+
         if request.mode != WriteMode::Commit {
             return self.preview(&request, trial);
         }
+
         let effect = &mut trial.count.effect;
         let groups = self.feeds.charters.newest().release_k;
         effect
@@ -155,6 +157,7 @@ impl WriteExecutor<'_, '_> {
             }
             needs_trial = import.limit.is_some();
         }
+
         match PriorRequest::of(key.as_ref(), &self.work.draft)? {
             PriorRequest::Done(RequestRow {
                 unapproved: Some(row),
@@ -171,6 +174,7 @@ impl WriteExecutor<'_, '_> {
             PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
             PriorRequest::None | PriorRequest::Done(_) => {}
         }
+
         Ok(Ok(match write {
             Write::Action { action, .. } => !matches!(action, Action::Reject(_)),
             Write::ReleaseBrake | Write::KeepBraked => true,
@@ -209,6 +213,7 @@ impl WriteExecutor<'_, '_> {
             (Oversight::Refusal, _) => return Ok(Err(ActionError::Incomplete)),
             (Oversight::Bypass, _) => Some(self.describe(&write)?),
         };
+
         let mut context = AuditFacts {
             effect: Some(effect.clone()),
             ..AuditFacts::default()
@@ -231,6 +236,7 @@ impl WriteExecutor<'_, '_> {
             context.approval = Some(id);
             context.approved_by = Some(author.person.as_deref().unwrap_or(author.by()).to_owned());
         }
+
         self.work.draft.audit_context = context;
         let result = self.apply_for_import(write, &author, key, Some(effect))?;
         if let (Ok(_), Some((subject, detail))) = (&result, exception) {
@@ -243,6 +249,7 @@ impl WriteExecutor<'_, '_> {
             append_audit(&mut self.work.draft, self.work.now, entry)?;
         }
         self.work.draft.audit_context = AuditFacts::default();
+
         if let (Ok(_), Some(import)) = (&result, admitted) {
             self.limit_import(import, limit)?;
         }

@@ -53,9 +53,10 @@ impl WriteExecutor<'_, '_> {
         trial: &TrialWrite,
     ) -> Result<ActionError, LedgerError> {
         // A node that cannot sign may lack the records that statements refer to.
-        let behind = self
-            .signing_refusal(trial)
-            .filter(|_| matches!(write, Write::Statements { .. }));
+        let behind = match write {
+            Write::Statements { .. } => self.signing_refusal(trial),
+            _ => None,
+        };
         if let Some(refused) = behind.or_else(|| trial.refusal()) {
             return Ok(refused);
         }
@@ -103,6 +104,7 @@ impl WriteExecutor<'_, '_> {
             Ok(stored) => stored,
             Err(refused) => return Ok(refused.into()),
         };
+
         let pending = PendingChangeRow::pending(&self.work.draft, now)?;
         let basis = self.basis(change)?;
         // Loan reports and customers are retried without an idempotency key.
@@ -117,9 +119,11 @@ impl WriteExecutor<'_, '_> {
         if pending.len() >= MAX_PENDING_APPROVALS {
             return Ok(ActionError::TooManyPending);
         }
+
         let id = acts::audit_after(&self.work.draft)?;
         let (subject, mut detail) = self.describe(change)?;
-        (detail.facts.approval, detail.facts.effect) = (Some(id), Some(effect));
+        detail.facts.approval = Some(id);
+        detail.facts.effect = Some(effect);
         let entry = AuditEntry {
             person: author,
             act: "APPROVAL_REQUESTED",
@@ -127,10 +131,12 @@ impl WriteExecutor<'_, '_> {
             detail,
         };
         append_audit(&mut self.work.draft, now, entry)?;
+
         // With a key, a change whose signature was lost is not signed twice.
         let request = request
             .unwrap_or_else(|| IdempotencyKey::new(format!("\0approval/{id}"), Digest([0; 32])));
         remember_unapproved(&request, id, false, self.work);
+
         let is_dispute = matches!(change, Write::Statements { drafts, .. }
             if drafts.iter().all(|it| matches!(it.statement, Statement::Dispute(_))));
         let row = PendingChangeRow {
@@ -154,6 +160,7 @@ impl WriteExecutor<'_, '_> {
                 .map(|tag| tag.0.to_vec())
                 .collect(),
         };
+
         self.work.draft.put(PendingChangeRow::key(id), &row);
         self.timers.pending = None;
         Ok(ActionError::Pending(id))
@@ -177,6 +184,7 @@ impl WriteExecutor<'_, '_> {
         ) {
             return Ok(Err(ActionError::KeyReused));
         }
+
         let audit = match action {
             Action::Reject(_) if row.granted.is_some() => Err(ActionError::NotPending(row.id)),
             Action::Reject(_) => Ok(self.discard(row, "APPROVAL_REJECTED", &person)?),
@@ -207,6 +215,7 @@ impl WriteExecutor<'_, '_> {
         ) {
             return Ok(Err(refused));
         }
+
         let result = self.apply_pending(row)?;
         let audit = match &result {
             Ok(()) => self.close(row, GRANTED, person)?,
@@ -224,6 +233,7 @@ impl WriteExecutor<'_, '_> {
             }
             Err(refused) => return Ok(Err(refused.clone())),
         };
+
         if token.is_none() {
             let subject = read_audit(&self.work.draft, audit)?.and_then(|it| it.subject());
             acts::audit_bypass(person, subject, audit, self.work)?;
@@ -239,6 +249,7 @@ impl WriteExecutor<'_, '_> {
         if self.timers.pending.is_some_and(|next| horizon < next) {
             return Ok(());
         }
+
         let mut next = Time::MAX;
         let node = Actor::node();
         let mut may_sign = true;
@@ -264,7 +275,8 @@ impl WriteExecutor<'_, '_> {
                     Ok(()) => _ = self.close(&row, act, &node)?,
                     // Each attempt may stall the writer.
                     Err(ActionError::Publish(NotSigning(_) | SignerFailed(_))) => {
-                        (may_sign, next) = (false, next.min(horizon.plus(BACK_OFF)));
+                        may_sign = false;
+                        next = next.min(horizon.plus(BACK_OFF));
                     }
                     // Another dispute is in its way for now. The alert keeps firing meanwhile.
                     Err(ActionError::Publish(NoSuchDispute { .. })) if row.is_dispute => {
@@ -274,6 +286,7 @@ impl WriteExecutor<'_, '_> {
                 }
             }
         }
+
         self.timers.pending = Some(next);
         Ok(())
     }
@@ -290,6 +303,7 @@ impl WriteExecutor<'_, '_> {
         if stored.is_some_and(|it| it.unapproved.is_none()) {
             return Ok(Ok(()));
         }
+
         let change = self.seed().and_then(|seed| {
             row.change
                 .change(row.id, requester.clone(), seed)
@@ -299,6 +313,7 @@ impl WriteExecutor<'_, '_> {
             Ok(change) => change,
             Err(refused) => return Ok(Err(refused)),
         };
+
         // Before the signer failed, the approved batch itself may have changed some of its loans.
         let is_begun = row.granted.is_some() && row.change.reports.len() > 1;
         let is_outdated = !is_begun && self.basis(&change)? != row.basis;
@@ -313,6 +328,7 @@ impl WriteExecutor<'_, '_> {
         if let Some(refused) = trial.refusal() {
             return Ok(Err(self.signing_refusal(&trial).unwrap_or(refused)));
         }
+
         self.link_request(row.id, &change, &trial)?;
         let is_recall = change.name() == "RECALL";
         // A dispute that has timed out has no approval that would say this.
@@ -322,11 +338,13 @@ impl WriteExecutor<'_, '_> {
             effect: outer.effect.clone().or(Some(trial.count.effect.people)),
             ..outer.clone()
         };
+
         self.work
             .draft
             .remove(Column::Requests, row.request_key.clone().into());
         let result = self.apply(change, &requester, Some(request.clone()))?;
         self.work.draft.audit_context = outer;
+
         match &result {
             Ok(WriteOutcome::Statements(published)) if is_recall => {
                 self.link(row.id, published.statements.iter().map(|it| it.0))?;
@@ -370,9 +388,9 @@ impl WriteExecutor<'_, '_> {
             purge(Column::Meta, &key, self.work);
         }
         self.work.draft.remove(Column::Meta, key);
-        let audit = match row.granted.filter(|_| act == GRANTED) {
-            Some(audit) => audit,
-            None => audit_answer(row.id, act, person, self.work)?,
+        let audit = match row.granted {
+            Some(audit) if act == GRANTED => audit,
+            _ => audit_answer(row.id, act, person, self.work)?,
         };
         if let Some(import) = row.change.import {
             self.answer_import(import, audit, act == GRANTED)?;

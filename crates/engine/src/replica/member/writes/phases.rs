@@ -91,6 +91,7 @@ impl WriteExecutor<'_, '_> {
                 }
             }
         }
+
         if !packed.is_empty() {
             for (ticket, result) in tickets.into_iter().zip(self.publish(packed)?) {
                 writes.responses.push(Effect::Written {

@@ -30,6 +30,7 @@ impl ChangeRow {
                         }
                         _ => {}
                     }
+
                     row.drafts.push(DraftRow {
                         statement: statement
                             .encode()
@@ -42,7 +43,8 @@ impl ChangeRow {
                 }
             }
             Write::Loans(batch) => {
-                (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
+                row.is_backfill = batch.is_backfill;
+                row.within_quota = batch.within_quota;
                 row.reports
                     .extend(batch.reports.iter().cloned().map(report_row));
             }
@@ -75,6 +77,7 @@ impl ChangeRow {
                     lifts_refusal: *act == ManualAction::Lift(ActKind::Refusal),
                     ..AnswerRow::default()
                 });
+
                 if let ManualAction::Refuse {
                     measure,
                     seen_since,

@@ -73,14 +73,20 @@ impl WriteExecutor<'_, '_> {
         if request.oversight == Oversight::Approval {
             trial.preview.needs_approval |= !self.is_harmless(&request.write, &trial)?;
         }
+
         // An undo waits until the node can sign.
         let is_undo = matches!(&request.write, Write::Loans(batch) if batch.undo.is_some());
-        let refusal = self.signing_refusal(&trial).filter(|_| !is_undo);
+        let refusal = if is_undo {
+            None
+        } else {
+            self.signing_refusal(&trial)
+        };
         let TrialWrite {
             mut result,
             count,
             preview,
         } = trial;
+
         // The copy's records will never exist.
         if let Ok(WriteOutcome::Loans(reported)) = &mut result {
             reported.sequence = 0;
@@ -89,6 +95,7 @@ impl WriteExecutor<'_, '_> {
                 outcome.caveat = outcome.caveat.map(|it| self.without_copied_record(it));
             }
         }
+
         let result = refusal.map_or(result, Err);
         Ok(WriteResponse {
             effect: Some(count.effect),
@@ -115,11 +122,8 @@ impl WriteExecutor<'_, '_> {
             Ok(WriteOutcome::Loans(_)) | Err(ActionError::Publish(_)) => true,
             _ => false,
         };
-        let why = self
-            .publisher
-            .not_signing(self.feeds, self.work.now)
-            .filter(|_| needs_key)?;
-        Some(PublishRefused::NotSigning(why.to_string()).into())
+        let why = self.publisher.not_signing(self.feeds, self.work.now)?;
+        needs_key.then(|| PublishRefused::NotSigning(why.to_string()).into())
     }
 
     /// A trial of this request that needs nothing more from the replica.
@@ -133,6 +137,7 @@ impl WriteExecutor<'_, '_> {
         let mut feeds = self.feeds.for_preview(&self.work.draft, mode)?;
         let mut decisions = self.decisions.for_preview();
         let mut publisher = self.publisher.for_preview(&feeds, self.work)?;
+
         let Work {
             member,
             trusted,
@@ -142,6 +147,7 @@ impl WriteExecutor<'_, '_> {
             ..
         } = *self.work;
         let import = self.work.import.clone();
+
         Ok(Box::new(move |ledger, now, may_continue| {
             // The snapshot may be some steps ahead.
             (feeds.heads, _) = Heads::read(ledger)?;
@@ -153,6 +159,7 @@ impl WriteExecutor<'_, '_> {
                 false,
                 decisions.settings.mode,
             );
+
             let mut executor = WriteExecutor {
                 feeds: &mut feeds,
                 decisions: &mut decisions,
@@ -169,6 +176,7 @@ impl WriteExecutor<'_, '_> {
                 },
                 notes: None,
             };
+
             let TrialWrite { result, count, .. } =
                 executor.trial(write, &author, mode, Some(may_continue))?;
             // A refusal says nothing about the effect, and may be over when the write is submitted again.
@@ -202,18 +210,21 @@ impl WriteExecutor<'_, '_> {
             work: &mut work,
             notes: Some(&mut notes),
         };
+
         let is_action = matches!(write, Write::Action { .. });
         let mut needs_approval = false;
         let mut result = copy.apply(write, author, None)?;
         // An override or an exemption stores its own request.
-        if let (true, Err(ActionError::Pending(id))) = (is_action, &result) {
+        if is_action && let Err(ActionError::Pending(id)) = &result {
             let approval = Write::Action {
                 action: Action::Approve(*id),
                 token: None,
             };
-            (result, needs_approval) = (copy.apply(approval, author, None)?, true);
+            result = copy.apply(approval, author, None)?;
+            needs_approval = true;
         }
         let is_cut_short = copy.follow_up(may_continue)?;
+
         let affected = work.affected.take().unwrap_or_default();
         let customers = std::mem::take(&mut decisions.touched_customers);
         // Records can be dated slightly ahead of the clock.
@@ -240,6 +251,7 @@ impl WriteExecutor<'_, '_> {
                 *caveat = self.without_copied_record(*caveat);
             }
         }
+
         let preview = Preview {
             changes: work.draft.into_changes(),
             at: Some(now),
@@ -266,12 +278,14 @@ impl WriteExecutor<'_, '_> {
         let mut tasks: VecDeque<_> = queued.map(|key| (key, Vec::new())).collect();
         let mut late = self.work.draft.written_keys(Column::Meta);
         late.retain(|key| key.starts_with(LATE_RECALLS));
+
         loop {
             while let Some(task) = late.last()
                 && !self.withdraw_late_flags(task)?
             {
                 late.pop();
             }
+
             let Self {
                 feeds,
                 decisions,
@@ -291,6 +305,7 @@ impl WriteExecutor<'_, '_> {
                 }
             }
             decisions.decide_touched(&feeds.charters, &feeds.heads, work)?;
+
             let is_undoing = self.timers.undo.has_next_page();
             let has_more = is_undoing
                 || !tasks.is_empty()

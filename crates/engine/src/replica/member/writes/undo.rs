@@ -66,6 +66,7 @@ impl EvidenceReader<'_> {
         if import.file.kind() == ImportKind::Loans {
             return self.imported_loans(&mut scope, from);
         }
+
         let mut page = UndoPage::default();
         let index = number_of_key(from).unwrap_or(0);
         let Some(place) = usize::try_from(index)
@@ -75,6 +76,7 @@ impl EvidenceReader<'_> {
             return Ok(page);
         };
         page.next = Some(number_key(index + 1));
+
         let feed = FeedId {
             member: self.member,
             number: FeedNumber(place.feed),
@@ -82,6 +84,7 @@ impl EvidenceReader<'_> {
         let Some(row) = record_at(self.ledger, feed, place.sequence)? else {
             return Ok(page);
         };
+
         let record = row.verified()?;
         for (index, entry) in (0..).zip(&record.signed().body) {
             let Entry::Kept { salt, .. } = entry else {
@@ -94,6 +97,7 @@ impl EvidenceReader<'_> {
             else {
                 continue;
             };
+
             let id = statement_id(&record.id(), index);
             if self
                 .history([activity.subject])?
@@ -181,11 +185,13 @@ impl WriteExecutor<'_, '_> {
                     detail,
                 };
                 let undo = Some(append_audit(&mut self.work.draft, self.work.now, entry)?);
+
                 self.store_import(&ImportRow {
                     state: ImportState::Undoing.into(),
                     undo,
                     ..import
                 });
+
                 if import.is_at_counter {
                     enqueue(
                         QueuedWrite::Undo {
@@ -197,6 +203,7 @@ impl WriteExecutor<'_, '_> {
                     defer_undo(id, self.work)?;
                     return Ok(Ok(WriteOutcome::Import(id)));
                 }
+
                 self.work.draft.put_key(Column::Meta, queue_key(id));
                 // Earlier undos go first, but are no part of the effect of this one.
                 let first = if self.notes.is_some() { id } else { 0 };
@@ -218,15 +225,12 @@ impl WriteExecutor<'_, '_> {
 
     pub(super) fn continue_undo(&mut self) -> Result<(), LedgerError> {
         let now = self.work.now;
-        if self
-            .timers
-            .undo
-            .paused_at
-            .is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now))
-            || self.publisher.not_signing(self.feeds, now).is_some()
-        {
+        let paused_at = self.timers.undo.paused_at;
+        let is_paused = paused_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now));
+        if is_paused || self.publisher.not_signing(self.feeds, now).is_some() {
             return Ok(());
         }
+
         let UndoProgress {
             import,
             from,
@@ -247,6 +251,7 @@ impl WriteExecutor<'_, '_> {
             self.timers.undo.paused_at = Some(now);
             return Ok(());
         };
+
         self.catch_up()?;
         let mut page = reader(self.feeds, self.work).undo_page(&import, &from)?;
         let next = page.next.take();
@@ -260,6 +265,7 @@ impl WriteExecutor<'_, '_> {
             };
             return Ok(());
         }
+
         self.timers.undo.import = import.id + 1;
         if !has_left_some {
             self.work.draft.remove(Column::Meta, queue_key(import.id));
@@ -280,9 +286,11 @@ impl WriteExecutor<'_, '_> {
             loans, withdrawals, ..
         }: UndoPage,
     ) -> Result<bool, LedgerError> {
-        let (Ok(mut seed), now) = (self.seed(), self.work.now) else {
+        let Ok(mut seed) = self.seed() else {
             return Ok(false);
         };
+        let now = self.work.now;
+
         if withdrawals.is_empty() {
             let batch = LoanBatch::new(loans, seed, Actor::node());
             let change = Write::Loans(LoanBatch {
@@ -293,11 +301,13 @@ impl WriteExecutor<'_, '_> {
             return Ok(matches!(self.apply(change, &Actor::node(), None)?,
                 Ok(WriteOutcome::Loans(done)) if done.outcomes.iter().all(|it| it.result != LoanResult::Refused)));
         }
+
         // Withdrawals over the daily limit would be inert.
         let limit = self.feeds.charters.limits_at(now).statements_a_day;
         if self.feeds.statements_today(now) + withdrawals.len() as u64 > limit {
             return Ok(false);
         }
+
         let drafts = withdrawals
             .into_iter()
             .map(|it| SaltedDraft::new(seed.bytes(), it));

@@ -149,12 +149,15 @@ impl WriteExecutor<'_, '_> {
         } = std::mem::take(&mut self.timers.waiting[queue as usize]);
         let (loans, next) = queue.page(&from, self.work)?;
         let is_idle = from.is_empty() && next.is_none() && loans.is_empty();
+
         if !loans.is_empty() {
             // The lost reports may have corrected these.
             let is_outdated = LossRecovery::read(self.feeds, &self.work.draft)?.is_pending();
-            let (false, Ok(seed)) = (is_outdated, self.seed()) else {
-                return Ok(paused);
+            let seed = match self.seed() {
+                Ok(seed) if !is_outdated => seed,
+                _ => return Ok(paused),
             };
+
             let batch = LoanBatch::new(loans, seed, Actor::node());
             let write = Write::Loans(LoanBatch {
                 within_quota: true,
@@ -166,6 +169,7 @@ impl WriteExecutor<'_, '_> {
             };
             has_signed |= done.sequence > 0;
         }
+
         Ok(match next {
             Some(from) => WaitingPass {
                 from,

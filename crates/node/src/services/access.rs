@@ -88,6 +88,7 @@ impl AccessApi for AccessService {
     ) -> Reply<v1::CreateTokenResponse> {
         let origin = person::origin(&call, self.write.country)?;
         let request = call.into_inner();
+
         let mut violations = Violations::default();
         let begins = |name: &str| name.starts_with(|first: char| first.is_ascii_alphanumeric());
         let is_plain =
@@ -99,6 +100,7 @@ impl AccessApi for AccessService {
             );
             violations.add("name", expected);
         }
+
         if request.roles.is_empty() {
             violations.add("roles", "expected at least one");
         }
@@ -109,6 +111,7 @@ impl AccessApi for AccessService {
                 "expected known roles: this node may be older than its caller",
             );
         }
+
         let holder = holder(request.backend, &request.person, &mut violations);
         if self.write.settings.strict_four_eyes && matches!(holder, Holder::Unmarked) {
             violations.add(
@@ -116,6 +119,7 @@ impl AccessApi for AccessService {
                 "expected either backend or person, because strict_four_eyes is on",
             );
         }
+
         let now = self.write.clock.now();
         let expires_at = match &request.expires_at {
             None => Some(None),
@@ -132,6 +136,7 @@ impl AccessApi for AccessService {
             }
         };
         let expires_at = violations.finish(expires_at)?;
+
         let roles: Vec<_> = request.roles().map(role_name).collect();
         let detail = format!("{name}, roles {}{}", roles.join(","), mark_detail(&holder));
         let create = move |store: &TokenStore| store.create(&request, (now, expires_at));

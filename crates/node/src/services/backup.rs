@@ -94,6 +94,7 @@ impl BackupService {
                 Err(refusal(ErrorReason::BackupFailed, error))
             }
         };
+
         let last = last.map(|kind| v1::MakeBackupResponse { kind: Some(kind) });
         // The client may be gone.
         let _ = runtime.block_on(sender.send_timeout(last, MAX_STALL));

@@ -62,6 +62,7 @@ impl Customers for CustomersService {
             let why = "a correction can lift manual actions, so it also needs the role review";
             return Err(refusal(ErrorReason::MissingRole, why));
         }
+
         let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
         let changed = if customers.is_empty() {
             CustomersChanged::default()
@@ -101,6 +102,7 @@ impl Customers for CustomersService {
             pin!(self.read_customers(&mut request, remove.len(), None)),
         )
         .await?;
+
         let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
         let kind = kind(correction);
         let mut preview = CustomersPreview::new();
@@ -217,6 +219,7 @@ fn customer_draft(
     let borrower = read.as_ref().map(|(borrower, _)| borrower);
     resolver.check_reference(&reference_field, &customer.reference, borrower, violations);
     reference_format(reference_field, &customer.reference, violations);
+
     let is_plain =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-_".contains(&byte);
     if customer.group.len() > MAX_GROUP_BYTES || !customer.group.bytes().all(is_plain) {
@@ -225,6 +228,7 @@ fn customer_draft(
         );
         violations.add(format!("{field}.group"), expected);
     }
+
     let (_, identifiers) = read?;
     let epoch = identifiers
         .iter()
@@ -270,6 +274,7 @@ impl CustomersService {
             wipe_identifiers(all);
             return violations.finish(None);
         }
+
         let identifiers = request
             .customers
             .iter()
@@ -279,6 +284,7 @@ impl CustomersService {
         let charters = self.charters.now();
         let resolver = self.resolver(names).await?;
         let peppers = self.peppers.ids(charters.at(resolver.now));
+
         let mut customers = Vec::with_capacity(count);
         let mut refused = Vec::new();
         for (index, customer) in (0..).zip(&mut request.customers) {
@@ -303,6 +309,7 @@ impl CustomersService {
             }
         }
         origin.map_or(Ok(()), |origin| resolver.check_audited(origin, &[]))?;
+
         let groups = customers
             .iter()
             .map(|(_, it)| &it.group)
@@ -341,7 +348,9 @@ impl CustomersService {
                 .customers
                 .push(known(reference, CustomerRow::decode(value)?));
         }
-        if let Some((last, _)) = rows.last().filter(|_| rows.len() == size) {
+        if rows.len() == size
+            && let Some((last, _)) = rows.last()
+        {
             // The least key that is greater than the last one.
             listed.next_page_token = hex(&[&last[CUSTOMERS.len()..], &[0]].concat());
         }

@@ -73,6 +73,7 @@ impl Imports for ImportsService {
                 "admits only the items of the file with which it was started",
             ));
         }
+
         extensions.insert(ImportId(id));
         let read = self.0.read.clone();
         let write = self.0.write.clone();
@@ -113,6 +114,7 @@ impl Imports for ImportsService {
             items_root,
         } = call.into_inner();
         let caller = Caller::require()?;
+
         let mut violations = Violations::default();
         let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
         let last = if page.is_empty() {
@@ -125,6 +127,7 @@ impl Imports for ImportsService {
             last.map_err(|_| "expected `next_page` of the previous page"),
         );
         let last = violations.finish(last)?;
+
         let this = self.0.read.clone();
         let require_map = self.1.require_map;
         let listed = read_store(move || {
@@ -137,15 +140,19 @@ impl Imports for ImportsService {
                 .map(|it| it.id.to_string())
                 .unwrap_or_default();
             rows.truncate(limit);
+
             let matches =
                 |given: &[u8], stored| given.is_empty() || keyed(&this, given).contains(&stored);
             rows.retain(|it| {
                 matches(&file_digest, it.file.digest.clone())
                     && matches(&items_root, it.file.items_digest.clone())
             });
-            rows.iter_mut()
-                .filter(|_| !caller.may_look_up())
-                .for_each(|it| it.file.measures.clear());
+            if !caller.may_look_up() {
+                for row in &mut rows {
+                    row.file.measures.clear();
+                }
+            }
+
             let pending = PendingChangeRow::pending(&this.store, this.now())?;
             let imports = rows.into_iter().map(|row| {
                 let undo = pending
@@ -260,6 +267,7 @@ impl ReadContext {
                 why,
             })
         };
+
         Ok(v1::Import {
             id: row.id,
             state: row.state,
@@ -295,6 +303,7 @@ fn read_file(
         as_of,
         ..
     } = file;
+
     let mut violations = Violations::default();
     let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
         .flatten()
@@ -303,6 +312,7 @@ fn read_file(
     let stored = warnings.join(&b' ');
     let measures_unknown =
         kind != i32::from(ImportKind::Customers) && !Caller::require()?.may_look_up();
+
     let is_plain = !name.contains(char::is_control) && identifier_in(&name).is_none();
     for (is_valid, field, expected) in [
         (ImportKind::is_valid(kind), "file.kind", "a kind of import"),
@@ -329,6 +339,7 @@ fn read_file(
             violations.add(field, format!("expected {expected}"));
         }
     }
+
     // The oldest pepper, so that an import can continue when a new one arrives.
     let [digest, items_digest] =
         [digest, items_root].map(|it| keyed(context, &it).into_iter().next().unwrap_or_default());

@@ -213,7 +213,8 @@ impl Platform for PlatformService {
     }
 
     async fn lookup(&self, call: Call<v1::LookupRequest>) -> Reply<v1::LookupResponse> {
-        let (request, point) = (call.into_inner(), OnceLock::new());
+        let request = call.into_inner();
+        let point = OnceLock::new();
         let count = request.subjects.len() + request.applicants.len();
         Ok(Response::new(
             run_batch(count, pin!(answer_lookup(self, request, &point))).await?,
@@ -305,6 +306,7 @@ impl Platform for PlatformService {
         let limit = requests::page_limit(request.limit, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
         let before = violations.finish(before)?;
+
         let v1::ListFlagsRequest {
             live_only,
             all_feeds,
@@ -332,6 +334,7 @@ impl Platform for PlatformService {
             (None, None) => None,
             fields => self.resolve(fields, Usage::Write, &mut violations).await?,
         };
+
         let ids = requests::statement_ids(&request.statements, &mut violations);
         let case = (!request.case_ref.is_empty()).then_some(request.case_ref);
         let is_search = request.subject.is_some() || filtered_by_borrower || case.is_some();
@@ -345,6 +348,7 @@ impl Platform for PlatformService {
         let limit = requests::page_limit(request.page_size, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
         let (before, ids) = violations.finish(before.zip(ids))?;
+
         let this = self.clone();
         let found = read_store(move || {
             if !is_search {
@@ -354,6 +358,7 @@ impl Platform for PlatformService {
                     ..Default::default()
                 });
             }
+
             let asked = OwnFlags {
                 borrower,
                 live_only,
@@ -410,6 +415,7 @@ impl PlatformService {
             .filter_map(|draft| draft.subject.as_ref());
         let names = Names::default().subjects(subjects);
         let resolver = self.resolver(names).await?;
+
         let latest = resolver
             .now
             .plus(self.charters.now().newest().limits.max_clock_skew);
@@ -419,6 +425,7 @@ impl PlatformService {
         };
         let flags = requests::flags(&resolver, &mut request, rules)?;
         resolver.check_audited(origin, &[])?;
+
         let FlagStatements {
             statements,
             malformed,

@@ -60,6 +60,7 @@ impl Proof for ProofService {
             let why = "a proof that names lenders needs a token with the role disclose, because api.restrict_lender_names is set";
             return Err(refusal(ErrorReason::MissingRole, why));
         }
+
         let person = person::or_account(&request.by, &request.why, &origin)?;
         let resolver = self
             .resolver(Names::of(
@@ -72,6 +73,7 @@ impl Proof for ProofService {
         let borrower = resolver.either("", fields, Usage::Read, &mut violations);
         let borrower = violations.finish(borrower)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
+
         let texts = (request.purpose, request.consent);
         // Other proofs are logged like explanations, which need neither text.
         let required = if request.names_lenders {
@@ -80,6 +82,7 @@ impl Proof for ProofService {
             &[]
         };
         self.check_lookup_texts(&resolver, &texts, required)?;
+
         let this = self.clone();
         let (subject, apply) =
             read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
@@ -97,10 +100,12 @@ impl Proof for ProofService {
             }
         });
         let (names_lenders, file) = made.await?.map_err(|error| refused(&error))?;
+
         if names_lenders && !request.names_lenders {
             let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if its recipient may see them";
             return Err(refusal(ErrorReason::NamesLenders, why));
         }
+
         let detail = if names_lenders {
             "proof that names lenders"
         } else {
@@ -114,6 +119,7 @@ impl Proof for ProofService {
         };
         self.write.submit(&origin, Disclosure(entry)).await?;
         logged.answered(self.now(), once(apply));
+
         let chunks: Vec<_> = file
             .chunks(CHUNK_BYTES)
             .map(|chunk| {

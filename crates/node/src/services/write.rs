@@ -148,6 +148,7 @@ impl WriteContext {
                 "this call may not write that: see the node's log",
             ));
         }
+
         // Readers would otherwise see the queued checks of an erased application until the next batch.
         if matches!(method, Method::Erase) {
             self.checks.flush(&self.writer).await;
@@ -158,6 +159,7 @@ impl WriteContext {
         } else {
             Oversight::None
         };
+
         let queued = self.queued_for_counter();
         let closes_entries = write.closes_entries();
         let output = write
@@ -168,28 +170,22 @@ impl WriteContext {
                 now: self.now(),
             })
             .await?;
-        match self
-            .counter_context
-            .configured
-            .as_ref()
-            .filter(|_| !self.writer.is_mirror())
+
+        if let Some(counter) = &self.counter_context.configured
+            && !self.writer.is_mirror()
         {
-            Some(counter) if closes_entries => {
+            if closes_entries {
                 Box::pin(counter.flush(&self.counter_context)).await?;
-            }
-            Some(counter) if self.queued_for_counter() != queued => {
+            } else if self.queued_for_counter() != queued {
                 Box::pin(counter.flush_briefly(&self.counter_context)).await;
             }
-            _ => {}
         }
         Ok(output)
     }
 
     fn queued_for_counter(&self) -> Option<u64> {
-        self.counter_context
-            .configured
-            .as_ref()
-            .and_then(|_| Some(OutboxRow::read(&self.store).ok()?.last))
+        self.counter_context.configured.as_ref()?;
+        Some(OutboxRow::read(&self.store).ok()?.last)
     }
 
     /// Fetches the disputes at the counter ahead of the next poll. During an outage, the last list stays.

@@ -81,6 +81,7 @@ impl Resolver {
         if given.customer.is_empty() {
             return self.applicant_with(&mut given.identifiers);
         }
+
         let borrower = self
             .customer(
                 format!("{field}.customer"),
@@ -143,6 +144,7 @@ impl Resolver {
                 },
             });
         let entries: Vec<Entry> = entries.collect();
+
         // Readable identifiers have been replaced by their tags.
         let has_unreadable_document = subjects.iter().any(|subject| {
             matches!(&subject.by, Some(v1::subject::By::Identifier(raw))
@@ -166,12 +168,14 @@ pub(in crate::services) fn decide_applicant(
 ) -> (v1::ApplicantDecision, Vec<SubjectTag>) {
     let decision = context.decide_as((timing, detail), &applicant.borrower, profile, at);
     let answers = applicant.entries.iter().map(|Entry { tag, problem, .. }| {
-        let found = tag
-            .filter(|_| problem.is_none())
-            .and_then(|tag| decision.of_identifier(tag));
+        let found = match (tag, problem) {
+            (Some(tag), None) => decision.of_identifier(*tag),
+            _ => None,
+        };
         let mut answer = found.unwrap_or_else(|| {
             responses::nobody(&context.own_view(), *tag, problem.as_ref(), detail, at)
         });
+
         // Older clients know only `problem`, and may take it to mean that nothing applies.
         if matches!(applicant.borrower.gap, Some(Gap::OldPepper(_)))
             && problem.is_none()
@@ -184,6 +188,7 @@ pub(in crate::services) fn decide_applicant(
         }
         answer
     });
+
     (
         responses::applicant_decision(answers.collect()),
         decision.unqueued(),

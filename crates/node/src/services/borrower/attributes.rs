@@ -61,6 +61,7 @@ impl ReadContext {
         if evidence.is_empty() {
             return Ok(None);
         }
+
         let first = self.first_record.time(ledger, &charters)?;
         let with_activities = charters.scheduled().iter().find(|it| it.rules >= 2);
         let coverage = Coverage {
@@ -69,6 +70,7 @@ impl ReadContext {
                 it.effective_from.unwrap_or(first).max(first)
             }),
         };
+
         let setting = EvaluationContext::consortium(&charters);
         let mut all = v1::Attributes::from(attributes(
             &setting,
@@ -77,12 +79,10 @@ impl ReadContext {
             at,
         ));
         if self.uses_counter() {
-            (
-                all.running_loans,
-                all.applied,
-                all.granted,
-                all.activity_unknown,
-            ) = (0, Vec::new(), Vec::new(), true);
+            all.running_loans = 0;
+            all.applied = Vec::new();
+            all.granted = Vec::new();
+            all.activity_unknown = true;
         }
         Ok(Some(all))
     }

@@ -94,6 +94,7 @@ impl ReadContext {
                 decision,
             }
         });
+
         let gap = borrower.gap.or_else(|| customer_gap(self, profile));
         PersonDecision {
             tags: tags.collect(),
@@ -251,6 +252,7 @@ impl<'a> PersonDecision<'a> {
         if self.tags.len() == 1 {
             return answer;
         }
+
         let tags: Vec<_> = self
             .tags
             .iter()
@@ -267,16 +269,19 @@ impl<'a> PersonDecision<'a> {
                 .deciding_subject
                 .clone_from(&deciding.decision.subject);
         }
+
         answer.verify_identity = tags.iter().any(|tag| tag.decision.verify_identity);
         answer.would_apply = tags
             .iter()
             .map(|tag| tag.decision.would_apply)
             .max()
             .unwrap_or_default();
-        answer.apply_until = self
-            .next_change(&tags, self.at)
-            .filter(|_| !answer.simulated)
-            .map(|(at, _)| timestamp(at));
+        answer.apply_until = if answer.simulated {
+            None
+        } else {
+            self.next_change(&tags, self.at)
+                .map(|(at, _)| timestamp(at))
+        };
         answer
     }
 
@@ -306,10 +311,11 @@ impl<'a> PersonDecision<'a> {
     fn severity(&self, tag: &TagDecision<'_>) -> ((i32, Measure, Measure), Option<i64>) {
         let scope = tag.rows.scope();
         let announced = scope.announced(self.at);
-        let ended = scope
-            .latest(self.at)
-            .filter(|_| announced == Measure::None)
-            .map(|step| step.at);
+        let ended = if announced == Measure::None {
+            scope.latest(self.at).map(|step| step.at)
+        } else {
+            None
+        };
         (
             (tag.decision.apply, scope.in_force(self.at), announced),
             ended,

@@ -64,6 +64,7 @@ impl Resolver {
         if given.is_empty() && self.country == Country::CHINA {
             return None;
         }
+
         let mut folded = Zeroizing::new(String::with_capacity(text.len()));
         folded.extend(
             text.chars()
@@ -72,6 +73,7 @@ impl Resolver {
                 .take(MAX_WHY_BYTES),
         );
         folded.make_ascii_uppercase();
+
         let least = if borrower.is_none() && self.is_batch() {
             MIN_UNIQUE_LENGTH
         } else {
@@ -79,12 +81,17 @@ impl Resolver {
         };
         let found = given.range(least..).rev().find_map(|(length, sorted)| {
             let position = |part| sorted.binary_search_by(|it| self.digits(it).cmp(part)).ok();
-            let owner = borrower.filter(|_| *length < MIN_UNIQUE_LENGTH);
+            let owner = if *length < MIN_UNIQUE_LENGTH {
+                borrower
+            } else {
+                None
+            };
             let mut found = parts(&folded, *length)
                 .filter_map(position)
                 .map(|at| &sorted[at]);
             found.find(|value| owner.is_none_or(|owner| self.belongs_to(value, owner)))
         });
+
         found.map(Normalised::id_type).or_else(|| match borrower {
             Some(it) if it.by_tag || it.customer.is_some() => self.find_by_tags(&folded, least, it),
             Some(_) => None,

@@ -101,6 +101,7 @@ impl Resolver {
         if value.is_unborn(self.now) {
             return Err(IdentifierError::Date { id_type }.into());
         }
+
         let former = self.former_spellings(raw, &value);
         let mut all = Vec::new();
         let mut current = None;
@@ -116,6 +117,7 @@ impl Resolver {
             }
         }
         let current = current.ok_or(SubjectError::NoPepper)?;
+
         Ok(Identifier {
             tags: IdentifierTags {
                 id_type: Some(value.id_type()),
@@ -159,9 +161,11 @@ impl Resolver {
                 tags: vec![(self.epoch, current)],
             };
         };
+
         let future = (self.rules < NEWEST_RULES)
             .then(|| normalise(value.id_type(), value.reveal(), NEWEST_RULES));
         let future = future.and_then(Result::ok).filter(|it| it != value);
+
         let by_pepper = identifier.tags.all.chunks(identifier.former.len() + 1);
         let tags = self
             .peppers

@@ -74,6 +74,7 @@ impl ReadContext {
             );
             return Err(refusal(ErrorReason::NoPepper, message));
         }
+
         let mut phones = names
             .raw
             .iter()
@@ -88,6 +89,7 @@ impl ReadContext {
         if numbers.any(|(_, raw)| has_misread_label(raw, self.country)) {
             warning::note_input(Tolerated::MisreadLabel);
         }
+
         let references = std::mem::take(&mut names.customers);
         let mut customers = BTreeMap::new();
         let mut required = RequiredPeppers::default();
@@ -102,6 +104,7 @@ impl ReadContext {
             });
             customers = Box::pin(read).await?;
         }
+
         Ok(Resolver {
             epoch,
             rules,
@@ -252,6 +255,7 @@ impl Resolver {
                 violations,
             );
         }
+
         let mut read = Vec::with_capacity(count);
         for (index, identifier) in given.identifiers.drain(..).enumerate() {
             let at = |below| format!("{field}.identifiers[{index}]{below}");
@@ -266,19 +270,19 @@ impl Resolver {
         if read.len() < count {
             return None;
         }
+
         if read
             .iter()
             .any(|identifier| identifier.placeholder.is_none())
         {
             read.retain(|identifier| identifier.placeholder.is_none());
-        } else if let Some(error) = read[0]
-            .placeholder
-            .as_ref()
-            .filter(|_| usage != Usage::Read)
+        } else if usage != Usage::Read
+            && let Some(error) = &read[0].placeholder
         {
             violations.add_coded(format!("{field}.identifiers[0].value"), error);
             return None;
         }
+
         let borrower = self.of_identifiers(read);
         given
             .identifiers
@@ -304,6 +308,7 @@ impl Resolver {
             wipe_identifiers(subjects);
             return None;
         }
+
         let mut read = Vec::new();
         for (index, subject) in subjects.iter_mut().enumerate() {
             match self.read_subject(subject) {
@@ -322,6 +327,7 @@ impl Resolver {
             violations.add(format!("{field}.identifiers"), why);
             return None;
         }
+
         sort(&mut read);
         let stored = read
             .iter()
@@ -341,12 +347,14 @@ impl Resolver {
             violations.add_coded(field, &SubjectError::UnknownCustomer);
             return None;
         };
+
         let identifiers = row.identifier_tags(self.epoch);
         let outdated = self
             .required
             .is_outdated(row)
             .then_some(Gap::OutdatedCustomer);
         let preferred: Option<IdType> = identifiers.first().and_then(|first| first.id_type);
+
         match (usage, outdated, preferred) {
             (Usage::Record, Some(gap), _) if self.required.lacks_current(row) => {
                 violations.add_coded(field, &gap);
@@ -370,9 +378,10 @@ impl Resolver {
         let has_raw = identifiers
             .iter()
             .any(|identifier| identifier.value.is_some());
+        let missing_pepper = if has_raw { self.missing_pepper } else { None };
         sort(&mut identifiers);
         Borrower {
-            gap: warning::note(self.missing_pepper.filter(|_| has_raw).map(Gap::OldPepper)),
+            gap: warning::note(missing_pepper.map(Gap::OldPepper)),
             by_tag: identifiers
                 .iter()
                 .any(|identifier| identifier.value.is_none()),

@@ -167,6 +167,7 @@ impl ReadContext {
                         let caveat = why_not_opened(&this, dispute, id)?;
                         outcome.ground = ground_number(dispute.ground);
                         outcome.not_opened = caveat.is_some();
+
                         let subject = subject_of(&this.store, dispute.flag)?;
                         let is_unverified =
                             !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
@@ -189,6 +190,7 @@ impl ReadContext {
                     }
                     _ => None,
                 };
+
                 if outcome.why.is_empty() {
                     (outcome.why, outcome.why_diagnostic) = sentence_and_code(caveat.as_ref());
                 }
@@ -269,15 +271,17 @@ pub(in crate::services) fn listed_dispute(
         describe_entry(context, &row.entry, &mut listed);
         return Ok(listed);
     }
+
     let Some(id) = StatementId::from_slice(&listed.flag) else {
         return Ok(listed);
     };
     let known = context.evidence_with(id)?;
     let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
         // The dispute is about this member's application or loan.
-        listed.case_ref = own_case_number(&context.store, id)?
-            .filter(|_| listed.own)
-            .unwrap_or_default();
+        let number = own_case_number(&context.store, id)?;
+        if listed.own {
+            listed.case_ref = number.unwrap_or_default();
+        }
         listed.ground =
             ground_number(
                 known
@@ -288,6 +292,7 @@ pub(in crate::services) fn listed_dispute(
                         _ => None,
                     }),
             );
+
         listed.disputed = id.0.to_vec();
         let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);
         if let Some((_, activity)) = activities.find(|(it, _)| listed.own && **it == id) {
@@ -297,6 +302,7 @@ pub(in crate::services) fn listed_dispute(
         }
         return Ok(listed);
     };
+
     // Another member's clock may be slightly ahead.
     let at = known
         .statements
@@ -330,9 +336,12 @@ fn name_forwarder(
     listed: &mut v1::OpenDispute,
     opened_by: Option<Position>,
 ) {
-    if let Some(opened_by) = opened_by.filter(|_| listed.own) {
+    if listed.own
+        && let Some(opened_by) = opened_by
+    {
         let v1::Reporter { name, contact } = context.reporter(opened_by.member);
-        (listed.forwarder_name, listed.forwarder_contact) = (name, contact);
+        listed.forwarder_name = name;
+        listed.forwarder_contact = contact;
     }
 }
 
@@ -348,6 +357,7 @@ fn why_not_opened(
             limit: charters.limits_at(context.now()).disputes_a_day,
         }));
     };
+
     if let Some(index) = known
         .ids
         .activities
@@ -359,6 +369,7 @@ fn why_not_opened(
             .is_none_or(|first| first.since != position.time)
             .then_some(Caveat::NotOpened));
     }
+
     let disputes = Disputes::new(charters.policies(), &known.evidence);
     Ok(
         match disputes
@@ -386,9 +397,10 @@ fn moot_caveat(
     let role = context
         .evidence_reader(&context.charters.now())
         .open_dispute_role(subject, flag)?;
-    Ok(Time::from_micros(row.deadline)
-        .filter(|_| role.is_moot)
-        .map(|deadline| Caveat::Moot { deadline }))
+    if !role.is_moot {
+        return Ok(None);
+    }
+    Ok(Time::from_micros(row.deadline).map(|deadline| Caveat::Moot { deadline }))
 }
 
 /// Whether the answer `id` found the disputed flag counting as it was, if only as history. A renewal
@@ -409,6 +421,7 @@ fn is_uncorrected(
     let Some(dispute) = disputes.all().find(is_answered) else {
         return Ok(false);
     };
+
     let at = dispute.closes_at();
     let index = dispute.latest_flag(evidence, at);
     let named = &evidence.flags[dispute.opened_by.flag];
@@ -417,6 +430,7 @@ fn is_uncorrected(
     let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
     let is_replaced = !named.is_only_history()
         && (facts(named) != facts(latest) || latest.observed_at < named.observed_at);
+
     // The disputes of a loan's flags and of its history are answered together.
     let is_in_scope = |flag: &evidence::Flag| {
         flag.position.member == named.position.member
@@ -431,6 +445,7 @@ fn is_uncorrected(
     if is_replaced || has_any(|it| it.retracted_at) {
         return Ok(false);
     }
+
     let account = &explain(&setting, evidence, at).flags[index];
     if !account.standing.has_ended()
         && account.factors.cured == 100
@@ -438,6 +453,7 @@ fn is_uncorrected(
     {
         return Ok(true);
     }
+
     let history = scored_arrears(&setting, evidence, at);
     Ok(history.iter().any(|it| it.position == named.position)
         && !is_repaid_as_claimed(&known, dispute))
@@ -478,6 +494,7 @@ fn other_cases(
     if dispute.scope != DisputeScope::Identity {
         return Ok(Vec::new());
     }
+
     let charters = context.charters.now();
     let setting = EvaluationContext::member(context.me, charters.policies(), &charters);
     let accounts = explain(&setting, &known.evidence, at).flags;
@@ -493,6 +510,7 @@ fn other_cases(
                 && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
                 && account.factors.cured > 0
         });
+
     let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {
         Ok(v1::FlaggedCase {
             flag: known.ids.flags[index].0.to_vec(),

@@ -19,7 +19,9 @@ impl ReadContext {
             measures_hidden,
             ..to_wire(&effect.people)
         };
-        summary.measures.retain(|_| !measures_hidden);
+        if measures_hidden {
+            summary.measures.clear();
+        }
         // The stored warnings lack case numbers. An import's plan has only those.
         if !effect.warnings.is_empty() {
             summary.warnings = warnings(&effect.warnings, self.charters.now().newest().release_k);

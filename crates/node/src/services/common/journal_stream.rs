@@ -159,12 +159,14 @@ where
     let mut last_message = Instant::now();
     let mut verdicts = context.readiness.published.subscribe();
     let mut told = heartbeat.verdict.reasons;
+
     loop {
         // Read first, so that "ready" follows the entries that made it true.
         let mut verdict = context.readiness.verdict();
         if verdict.cluster.is_some_and(|health| health.is_cut_off) {
             return Some(not_current());
         }
+
         let end = *journal.borrow_and_update();
         while sent < end {
             let page = match next_page(context, sent + 1, entries).await {
@@ -174,16 +176,19 @@ where
             if page.through <= sent {
                 break;
             }
+
             let through = page.through;
             let messages = match messages(page).await {
                 Ok(messages) => messages,
                 Err(status) => return Some(status),
             };
+
             // Read again, because the node may have degraded while these messages were made.
             match verdict_after_read(context).await {
                 Ok(later) => verdict.add_reasons(&later.reasons),
                 Err(status) => return Some(status),
             }
+
             let mut warning = None;
             if heartbeat.early_warnings && verdict.reasons.iter().any(|it| !told.contains(it)) {
                 let mut degraded = verdict.clone();
@@ -191,6 +196,7 @@ where
                 told.clone_from(&degraded.reasons);
                 warning = (heartbeat.message)(sent, degraded, true);
             }
+
             for message in warning.into_iter().chain(messages) {
                 if sender.send(Ok(message)).await.is_err() {
                     return None;
@@ -199,9 +205,11 @@ where
             }
             sent = through;
         }
+
         if last.is_some_and(|last| sent >= last) {
             return None;
         }
+
         if last_message.elapsed() >= HEARTBEAT || verdict.reasons != told {
             told.clone_from(&verdict.reasons);
             last_message = Instant::now();
@@ -211,6 +219,7 @@ where
                 return None;
             }
         }
+
         tokio::select! {
             changed = journal.changed() => {
                 if changed.is_err() {
@@ -324,11 +333,13 @@ async fn next_page(
     if let Some(page) = recent() {
         return Ok(page);
     }
+
     let turn = turn(&STREAMS).await;
     // Another client may have read it meanwhile.
     if let Some(page) = recent() {
         return Ok(page);
     }
+
     let store = context.store.clone();
     let charters = context.charters.now();
     let read = read_store_in(turn, move || {
@@ -349,6 +360,7 @@ async fn next_page(
         Ok(Ok(page))
     });
     let page = Arc::new(read.await??);
+
     if let Some(pages) = shared
         && page.through >= from
     {

@@ -53,6 +53,7 @@ impl ReadContext {
         if !self.lookup_log.is_on() {
             return Ok(());
         }
+
         let mut violations = Violations::default();
         for (field, text, kind, most) in [
             (
@@ -81,6 +82,7 @@ impl ReadContext {
                 );
             }
         }
+
         requests::free_text(resolver.country, "purpose", purpose, &mut violations);
         resolver.check_foreign("purpose", purpose, None, &mut violations);
         resolver.check_text("consent", consent, &mut violations);
@@ -99,6 +101,7 @@ impl ReadContext {
         let mut violations = Violations::default();
         let from = requests::optional_time("from", request.from.as_ref(), &mut violations);
         let to = requests::optional_time("to", request.to.as_ref(), &mut violations);
+
         let filtered_by_borrower = request.borrower.is_some();
         let mut borrower = None;
         if filtered_by_borrower || !request.subject.is_empty() {
@@ -111,6 +114,7 @@ impl ReadContext {
                 &mut violations,
             );
         }
+
         let filter = request.filter.take();
         if filter
             .as_ref()
@@ -122,6 +126,7 @@ impl ReadContext {
             );
         }
         let (from, to) = violations.finish(from.zip(to))?;
+
         let subjects = match borrower {
             Some(borrower) => self
                 .with_customer(borrower)
@@ -143,6 +148,7 @@ impl ReadContext {
             .merged_lookups(request)
             .await?
             .ok_or_else(no_lookup_log)?;
+
         let this = self.clone();
         Ok(stream(MAX_WAITING, async move |sender| {
             if filtered_by_borrower {
@@ -207,6 +213,7 @@ async fn send(
     while more {
         let lookups = logs.next().await?;
         more = lookups.is_some();
+
         // Missing nodes are named at once, because a client may read only the first page.
         let missing_nodes = std::mem::take(&mut logs.coverage.missing_nodes);
         let mut lookups = lookups.unwrap_or_default();
@@ -216,6 +223,7 @@ async fn send(
             let context = context.clone();
             lookups = read_for_stream(move || select(&context, lookups, &filter)).await?;
         }
+
         let part = v1::ListLookupsResponse {
             lookups,
             filtered_by_borrower,
@@ -225,6 +233,7 @@ async fn send(
             return Ok(());
         }
     }
+
     let Some(first) = logs.damaged else {
         return Ok(());
     };

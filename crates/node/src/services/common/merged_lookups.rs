@@ -76,6 +76,7 @@ impl ReadContext {
             })
         };
         let query = parse().ok_or_else(|| Status::invalid_argument("invalid time or tag"))?;
+
         let log = self.lookup_log.clone();
         Ok(stream(MAX_QUEUED, async move |sender| {
             let send_all = async {
@@ -87,6 +88,7 @@ impl ReadContext {
                     None
                 };
                 let damaged = send_entries(directory, query, &sender).await?;
+
                 let coverage = Some(v1::LookupCoverage {
                     since: since.map(timestamp),
                     incomplete: damaged.is_some() || log.state().missing > 0,
@@ -293,6 +295,7 @@ async fn send_entries(
             Ok((reader, lookups, more))
         })
         .await?;
+
         if !lookups.is_empty() || sent_at.elapsed() >= KEEP_ALIVE {
             send(
                 sender,
@@ -305,6 +308,7 @@ async fn send_entries(
             sent_at = Instant::now();
         }
     }
+
     if !reader.damaged().is_empty() {
         tracing::error!(
             target: LOG_TARGET,

@@ -38,6 +38,7 @@ pub(in crate::services) async fn draft_outcomes(
                     _ => change(row, &published, drafts.len()),
                 };
                 let (tags, shortfall) = aftermath(context, draft, published.time, source)?;
+
                 let mut changed = None;
                 for tag in tags {
                     let next = decision_after(context, &last_commit, tag, source)?
@@ -48,9 +49,12 @@ pub(in crate::services) async fn draft_outcomes(
                         .reduce(MeasureStep::most_severe);
                 }
                 let changed = changed.unwrap_or_else(|| of_row(None));
+
                 let mut told =
                     outcome_of(*outcome, changed, &draft.statement, &published, &charters);
-                if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
+                if told.why.is_empty()
+                    && let Some(shortfall) = shortfall
+                {
                     add_shortfall(&mut told, shortfall);
                 }
                 Ok(told)
@@ -102,13 +106,15 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
     match &shortfall {
         WriteWarning::NoCureRule => outcome.nothing_matched = true,
         WriteWarning::NothingMatched(cases) => {
-            (outcome.nothing_matched, outcome.open_cases) = (true, cases.clone());
+            outcome.nothing_matched = true;
+            outcome.open_cases.clone_from(cases);
         }
         WriteWarning::SharedIdentifier {
             cases,
             nothing_matched,
         } => {
-            (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
+            outcome.nothing_matched = *nothing_matched;
+            outcome.open_cases.clone_from(cases);
         }
         WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
         WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
@@ -191,6 +197,7 @@ fn outcome_of(
         StatementOutcome::NoEffect { .. } => v1::StatementEffect::NoEffect,
         StatementOutcome::OverQuota { .. } => v1::StatementEffect::Refused,
     };
+
     let why = NotCounted::of(outcome, charters.newest().release_k, published.sequence);
     let (why, why_diagnostic) = sentence_and_code(why.as_ref());
     let mut told = v1::StatementOutcome {
@@ -210,6 +217,7 @@ fn outcome_of(
         StatementOutcome::OverQuota { room_at } => told.room_at = room_at.map(timestamp),
         _ => {}
     }
+
     if let Statement::Flag(flag) = statement {
         let is_over = is_over(flag, charters, published.time);
         let supports = if is_over {

@@ -133,6 +133,7 @@ impl WriteContext {
                 seed,
             }
         };
+
         Ok(Write::Statements {
             drafts: statements.iter().map(drafted).collect(),
             is_audited: false,
@@ -170,13 +171,17 @@ impl ReadContext {
         published.statements.truncate(statements.len());
         published.outcomes.truncate(statements.len());
         let mut outcomes = draft_outcomes(self, statements, &published, last_commit).await?;
+
         let is_at_counter = published.statements.iter().any(|it| it.is_of_counter());
         let measures_hidden = is_at_counter || !Caller::require()?.may_look_up();
         if measures_hidden {
             for outcome in &mut outcomes {
-                (outcome.before, outcome.after, outcome.in_force_at) = Default::default();
+                outcome.before = 0;
+                outcome.after = 0;
+                outcome.in_force_at = None;
             }
         }
+
         let is_held = published.outcomes.contains(&StatementOutcome::Held);
         let quota = if is_held { self.quota().await? } else { None };
         let named = published.statements.iter().zip(&published.outcomes);

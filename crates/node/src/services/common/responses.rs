@@ -169,6 +169,7 @@ pub(in crate::services) fn decision_as(
         .unwrap_or(nothing);
     let own = row.and_then(|row| row.own.as_ref()).unwrap_or(consortium);
     let local = local.unwrap_or(nobody);
+
     let ground = ApplyInputs {
         scope: own,
         policies: &view.policies,
@@ -183,6 +184,7 @@ pub(in crate::services) fn decision_as(
         Some(scope) => apply(&ApplyInputs { scope, ..ground }).measure,
         None => real.measure,
     };
+
     let simulated = view.mode == Mode::Simulated;
     let applied = if simulated {
         Applied {
@@ -192,6 +194,7 @@ pub(in crate::services) fn decision_as(
     } else {
         real
     };
+
     v1::SubjectDecision {
         subject: subject.0.to_vec(),
         consortium: (detail == Detail::Full).then(|| decision(consortium, at)),
@@ -201,7 +204,11 @@ pub(in crate::services) fn decision_as(
         verify_identity: !simulated && row.is_some_and(|row| row.is_protected(at)),
         would_apply: measure_number(would),
         applied_because: because(applied.because).into(),
-        apply_until: ground.until(at).filter(|_| !simulated).map(timestamp),
+        apply_until: if simulated {
+            None
+        } else {
+            ground.until(at).map(timestamp)
+        },
         ..Default::default()
     }
 }

@@ -46,6 +46,7 @@ impl CustomersPreview {
         if named.is_empty() {
             return Ok(CustomersChanged::default());
         }
+
         let WritePreview {
             result,
             effect,
@@ -54,6 +55,7 @@ impl CustomersPreview {
             .write
             .preview(Write::Customers(change), WriteMode::Preview)
             .await?;
+
         let people = &mut self.effect.people;
         let sum = people
             .measures
@@ -65,6 +67,7 @@ impl CustomersPreview {
             ..sum
         };
         self.effect.warnings.extend(effect.warnings);
+
         named.retain(|it| state.customers.remove(it));
         let before = node.read.clone();
         let after = node.with_store(node.store.with_changes(state.changes));

@@ -29,9 +29,12 @@ pub(super) async fn preview(
     let mut place = Some(Vec::new());
     let mut restored_flags = 0;
     let mut items = 0;
+
     // History flags have an expiry, and change no measure.
     let is_current = |it: &&Statement| matches!(it, Statement::Flag(flag) if flag.expires_at != Some(flag.observed_at));
-    while let Some(from) = place.take_if(|_| Instant::now() < deadline) {
+    while Instant::now() < deadline
+        && let Some(from) = place.take()
+    {
         let this = node.clone();
         let import = import.clone();
         let page = read_store(move || {
@@ -43,7 +46,9 @@ pub(super) async fn preview(
             withdrawals,
             next,
         } = page.await?;
-        (place, items) = (next, items + (loans.len() + withdrawals.len()) as u64);
+        place = next;
+        items += (loans.len() + withdrawals.len()) as u64;
+
         if !loans.is_empty() {
             let batch = LoanBatch {
                 undo,
@@ -57,6 +62,7 @@ pub(super) async fn preview(
             restored_flags += statements.filter(is_current).count() as u64;
         }
     }
+
     let (at_counter, is_complete) = undone_entries(node, &import, deadline).await?;
     let measures_hidden = measures_hidden || import.is_at_counter;
     let preview = node
@@ -67,13 +73,16 @@ pub(super) async fn preview(
     {
         return Err(act_refused(refused, node.now()));
     }
+
     let mut effect = node.effect(&preview.effect, measures_hidden);
     let items = items + at_counter;
     let partial = place.is_some() || !is_complete;
     if import.is_at_counter {
         // The engine only queues such an undo.
-        (effect.partial, effect.no_effect) = (partial, items == 0 && !partial);
+        effect.partial = partial;
+        effect.no_effect = items == 0 && !partial;
     }
+
     let measures = effect.measures.iter().map(|it| v1::MeasureChange {
         from: it.from,
         to: it.to,

@@ -42,6 +42,7 @@ impl ReadContext {
         for (tag, known) in person.tags.iter().zip(&known) {
             reports.add(tag.rows.identifier, &known.evidence, tag.applied());
         }
+
         let mut disputes = flag_disputes(
             self,
             &reports,
@@ -52,6 +53,7 @@ impl ReadContext {
         disputes.extend(activity_disputes(&setting, &reports, at));
         disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
         disputes.truncate(MAX_DISPUTES);
+
         let disputable_flags = reports.tags.iter().zip(&known).flat_map(|(tag, known)| {
             let flags = tag
                 .counting()
@@ -65,6 +67,7 @@ impl ReadContext {
             .filter(|(_, it)| it.position.time <= at)
             .collect();
         let kinds: BTreeSet<_> = activities.iter().map(|(_, it)| it.kind).collect();
+
         let v1::Reporter { name, contact } = self.reporter(self.me);
         let days = view.policies.at(at).dispute_deadline.micros() / MICROS_PER_DAY;
         let is_overridden = person.tags.iter().any(|tag| {
@@ -76,6 +79,7 @@ impl ReadContext {
             .max(own_receipt(person, &reports))
             .filter(|it| it.0 > reports.applied());
         let own = own.map(|(measure, _)| measure);
+
         let mut part = v1::BorrowerPart {
             own_measure: own
                 .filter(|it| *it > Measure::Observe)
@@ -134,7 +138,11 @@ impl ReadContext {
     pub(in crate::services) fn reporter(&self, id: MemberId) -> v1::Reporter {
         let charters = self.charters.now();
         let member = charters.newest().members.get(&id);
-        let configured = self.borrower_contact.as_deref().filter(|_| id == self.me);
+        let configured = if id == self.me {
+            self.borrower_contact.as_deref()
+        } else {
+            None
+        };
         let contact = configured.or_else(|| member?.borrower_contact.as_deref());
         v1::Reporter {
             name: member.map_or_else(|| id.to_string(), |it| it.name.clone()),
@@ -164,6 +172,7 @@ pub(super) fn last_ending(
     let Some(then) = Time::from_micros(last.at) else {
         return Ok(None);
     };
+
     let from = measure(last.from);
     let ended = ending(
         &context.store,
@@ -194,6 +203,7 @@ fn scored_history(
         .flat_map(|it| scored_arrears(&setting, it, at))
         .collect();
     let issuers: BTreeSet<_> = arrears.iter().map(|flag| flag.position.member).collect();
+
     // Coverage only marks windows as partial.
     let scored = attributes(
         &setting,
@@ -288,6 +298,7 @@ fn flag_disputes(
             if is_old || role.is_copy {
                 continue;
             }
+
             let flags = [
                 dispute.opened_by.flag,
                 dispute.latest_flag(tag.evidence, at),
@@ -417,6 +428,7 @@ fn activity_disputes(
             .answer
             .or(withdrawn.map(|end| (end, Outcome::Corrected)));
         let end = answer.map_or(dispute.deadline, |(end, _)| end);
+
         if dispute.since <= at && at < end.plus(RESULT_SHOWN_FOR) {
             let result = (end <= at).then_some(answer.map(|(_, outcome)| outcome));
             let (count, last) = groups
@@ -426,6 +438,7 @@ fn activity_disputes(
             *last = end.max(*last);
         }
     }
+
     let entries = groups
         .into_iter()
         .map(

@@ -31,6 +31,7 @@ impl ReadContext {
         let known = &all[&subject];
         let (flags, next_page_token) = flags_page(self, &all, at, (after, size))?;
         let (_, explanation) = self.flag_accounts(known, at);
+
         let row = decision_of(&self.store, subject)?;
         let mut borrower = self.borrower_part(&person, &all, &decision, at)?;
         let ended = last_ending(self, subject, row.as_ref(), borrower.measure, at)?;
@@ -39,6 +40,7 @@ impl ReadContext {
             .as_ref()
             .zip(borrower.ended.as_ref())
             .is_some_and(|(row, it)| ends_protection(row, it));
+
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
         let split_evidence = all
             .iter()
@@ -56,6 +58,7 @@ impl ReadContext {
             .iter()
             .filter(|it| counter.is_none() || it.until.is_some());
         let counts = || self.activity_counts(&all, &profile, asked.preferred().current, at);
+
         Ok(v1::ExplainResponse {
             split_evidence,
             decision: Some(decision),
@@ -126,6 +129,7 @@ impl ReadContext {
                 known.insert(flag.case_ref.clone(), case);
             }
         }
+
         for flag in flags {
             if let Some(case) = known.get(&flag.case_ref) {
                 flag.case_ref.clone_from(case);
@@ -152,7 +156,12 @@ fn flags_page(
         context.show_cases(*tag, &mut flags)?;
         merged.extend(positions.into_iter().zip(flags));
     }
-    let last = merged.keys().nth(size - 1).filter(|_| merged.len() > size);
+
+    let last = if merged.len() > size {
+        merged.keys().nth(size - 1)
+    } else {
+        None
+    };
     let next = last.copied().map(token).unwrap_or_default();
     Ok((merged.into_values().take(size).collect(), next))
 }

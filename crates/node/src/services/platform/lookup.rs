@@ -101,6 +101,7 @@ fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validate
         );
         return violations.finish(None);
     }
+
     let mut people = Vec::with_capacity(count);
     for (index, subject) in request.subjects.chunks_mut(1).enumerate() {
         let person = resolver.applicant_with(subject);
@@ -109,8 +110,13 @@ fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validate
         }
         people.push(person);
     }
+
     for (index, given) in request.applicants.iter_mut().enumerate() {
-        let unknown = resolver.unknown_customer(given).filter(|_| request.partial);
+        let unknown = if request.partial {
+            resolver.unknown_customer(given)
+        } else {
+            None
+        };
         let person = unknown.unwrap_or_else(|| {
             resolver.applicant(
                 format_args!("applicants[{index}]"),
@@ -172,12 +178,14 @@ pub(super) async fn answer_lookup(
         .applicants(&request.applicants);
     let resolver = context.resolver(names).await?;
     let mut people = read_people(&resolver, &mut request)?;
+
     let point = point.get_or_init(|| ReadPoint::now(context));
     if context.sandbox.disturbs_lookups() {
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         Box::pin(context.sandbox.disturb(&tags)).await?;
     }
     let logged = context.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
+
     // Released clients would read unknown activity as none.
     let attributes =
         request.attributes && (request.allow_unknown_activity || !context.uses_counter());
@@ -188,6 +196,7 @@ pub(super) async fn answer_lookup(
     } else {
         Detail::Full
     };
+
     // Attributes come from evidence, which the filter does not cover.
     let mut indexes = Vec::new();
     let mut others = Vec::new();
@@ -202,6 +211,7 @@ pub(super) async fn answer_lookup(
     } else {
         read_answers(context, others, attributes, detail, epoch, at).await?
     };
+
     let mut answers = indexes.into_iter().zip(answers).peekable();
     let mut decisions = Vec::with_capacity(request.subjects.len());
     let mut applicants = Vec::with_capacity(request.applicants.len());
@@ -219,6 +229,7 @@ pub(super) async fn answer_lookup(
             }
         }
     }
+
     let all = decisions
         .iter()
         .chain(applicants.iter().flat_map(|it| &it.identifiers));

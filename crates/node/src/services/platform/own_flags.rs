@@ -101,6 +101,7 @@ impl PlatformService {
                 );
             }
         }
+
         for (place, account) in merged.iter().rev() {
             if !listed.add(asked, *place, account) {
                 break;
@@ -125,6 +126,7 @@ impl PlatformService {
                 return Ok(());
             }
             read += u64::from(record.header().statements);
+
             let mut flags: Vec<_> = record
                 .statements(charters.rules_at(record.header().time))
                 .filter_map(|(index, id, statement)| match statement {
@@ -142,6 +144,7 @@ impl PlatformService {
                     return Ok(());
                 }
             }
+
             listed.next_page_token = token(record.position(0));
         }
         Ok(())

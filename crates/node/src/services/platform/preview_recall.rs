@@ -49,6 +49,7 @@ pub(in crate::services) async fn drafts(
     let mut drafts: Vec<_> = statements
         .map(|(index, it)| Draft::new(index, it, Vec::new()))
         .collect();
+
     if restores {
         let flags = first_replaced(context, recall, MAX_RESTORED + 1).await?;
         if flags.len() > MAX_RESTORED {
@@ -91,7 +92,9 @@ pub(super) async fn first_attempt(
                 first.outcomes.get(index),
                 Some(NoEffect { .. } | OverQuota { .. })
             );
-            restored.extend((flag.is_some() || is_skipped).then_some(index));
+            if flag.is_some() || is_skipped {
+                restored.push(index);
+            }
             // The recall also stands in for a flag that was not written, because it names nobody.
             drafts.push(Draft::new(
                 index,
@@ -99,6 +102,7 @@ pub(super) async fn first_attempt(
                 Vec::new(),
             ));
         }
+
         // The statements that the engine has added come last.
         drafts.truncate(restored.last().map_or(usize::MAX, |last| last + 1));
         let recalls = restored.first().copied().unwrap_or(drafts.len());
@@ -209,6 +213,7 @@ async fn send(
     let mut from = Vec::new();
     let mut seen = BTreeSet::new();
     let mut has_simulated = false;
+
     loop {
         let this = context.clone();
         let recall = recall.clone();
@@ -225,6 +230,7 @@ async fn send(
             Ok(((found, replaced), seen))
         })
         .await?;
+
         has_simulated |= part
             .0
             .replaced
@@ -248,6 +254,7 @@ async fn send(
         for (change, subjects) in more {
             *changes.entry(change).or_insert(0) += subjects;
         }
+
         if !replaced.is_empty()
             && sender
                 .send(Ok(Message {
@@ -262,6 +269,7 @@ async fn send(
         let Some(next) = next else { break };
         from = next;
     }
+
     let change = |((from, to), subjects): ((Measure, Measure), u64)| v1::MeasureChange {
         from: responses::measure_number(from),
         to: responses::measure_number(to),

@@ -32,6 +32,7 @@ impl PlatformService {
         let (resolver, _, drafts) = protection(self, &mut request).await?;
         resolver.check_audited(origin, &[&request.why, &request.by])?;
         let person = Some(person::or_account(&request.by, &request.why, origin)?);
+
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         if !drafts.is_empty() {
@@ -40,6 +41,7 @@ impl PlatformService {
                 .publish_drafts(origin, request, drafts, person)
                 .await;
         }
+
         // A retry finds nothing left to withdraw, and gets the statements of the first call.
         let earlier = self
             .write
@@ -73,6 +75,7 @@ pub(in crate::services) async fn protection(
     if request.end {
         require_role_of(Method::Withdraw, &Caller::require()?)?;
     }
+
     let resolver = context
         .resolver(Names::of(None, request.borrower.as_ref()))
         .await?;
@@ -90,6 +93,7 @@ pub(in crate::services) async fn protection(
         &mut violations,
     );
     let borrower = context.with_customer(violations.finish(borrower)?).await?;
+
     let drafts = if request.end {
         let reader = context.clone();
         let borrower = borrower.clone();
@@ -133,6 +137,7 @@ fn marker_withdrawals(
         if !seen.insert(tag) {
             continue;
         }
+
         let known = subject_evidence(&context.store, &charters, tag)?;
         let over = over_at(&setting, &known.evidence, context.now()).flags;
         let own = known
@@ -145,6 +150,7 @@ fn marker_withdrawals(
         for marker in own.take_while(|flag| flag.withdrawn_at.is_none()) {
             pending.extend(marked_with(context, marker.position)?);
         }
+
         for ((flag, statement), is_over) in
             known.evidence.flags.iter().zip(known.ids.flags).zip(over)
         {

@@ -67,14 +67,15 @@ impl LookupAnswers {
         let point = self.point.clone();
         Box::pin(caller.clone().scope(async move {
             let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
-            let _overdue = match context.cluster.as_ref().filter(|_| admitted.is_ok()) {
-                Some(cluster) => Some(cluster.before_read().await),
-                None => None,
+            let _overdue = match &context.cluster {
+                Some(cluster) if admitted.is_ok() => Some(cluster.before_read().await),
+                _ => None,
             };
             let answer = match admitted.and_then(|()| Caller::check_revoked()) {
                 Ok(()) => answer_lookup(&context, lookup.unwrap_or_default(), &point).await,
                 Err(refused) => Err(refused),
             };
+
             match answer {
                 Ok(answer) => v1::StreamLookupResponse {
                     id,
@@ -138,6 +139,7 @@ impl Stream for LookupAnswers {
             if this.group.is_empty() && this.shutdown.as_mut().poll(cx).is_ready() {
                 return Poll::Ready(Some(Err(shutting_down())));
             }
+
             let is_over = this.questions.is_none() && this.group.is_empty();
             match this.in_flight.poll_join_next(cx) {
                 Poll::Ready(Some(Ok(answer))) => return Poll::Ready(Some(Ok(answer))),
@@ -146,6 +148,7 @@ impl Stream for LookupAnswers {
                 Poll::Ready(None) if is_over => return Poll::Ready(None),
                 Poll::Ready(None) | Poll::Pending => {}
             }
+
             // A client that always has a next question leaves the thread to others now and then.
             let turn = ready!(coop::poll_proceed(cx));
             let question = match this.group.pop_front() {
@@ -158,6 +161,7 @@ impl Stream for LookupAnswers {
                 }
             };
             turn.made_progress();
+
             let mut answering = this.answer(question);
             match answering.as_mut().poll(cx) {
                 Poll::Ready(answer) => return Poll::Ready(Some(Ok(answer))),

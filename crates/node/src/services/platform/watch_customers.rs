@@ -95,6 +95,7 @@ pub(super) fn customers_events(
             _ => (decision_event(entry, filter), None),
         };
         let Some(event) = event else { continue };
+
         let subject = SubjectTag::from_slice(&event.subject);
         let local = subject
             .map(|subject| context.row::<LocalRow>(subject))
@@ -112,6 +113,7 @@ pub(super) fn customers_events(
         if references.is_empty() {
             continue;
         }
+
         let at = evaluation_time(context.now(), entry.recorded_at);
         let customers = references.iter().map(|reference| {
             context

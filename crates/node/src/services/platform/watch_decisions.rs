@@ -73,6 +73,7 @@ pub(super) async fn watch_decisions(
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin))?;
+
     let changes = request.changes.clone();
     let customers = request.customers;
     let early_warnings = request.early_warnings;
@@ -92,6 +93,7 @@ pub(super) async fn watch_decisions(
         people,
         early_warnings,
     };
+
     let end = *context.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
@@ -100,6 +102,7 @@ pub(super) async fn watch_decisions(
         check_resumable(floor(context).await?, after)?;
         (after, false)
     };
+
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         send_decisions(&context, Arc::new(filter), start, with_state, &sender).await
@@ -122,6 +125,7 @@ async fn send_decisions(
         }
         start = *context.writer.watch_journal().borrow();
     }
+
     let mut verdict = context.readiness.verdict();
     if with_state {
         // The state may include changes after `start`. The client gets them once more as events.
@@ -134,6 +138,7 @@ async fn send_decisions(
             Err(status) => return Some(status),
         }
     }
+
     let cursor = |number| Cursor::new(&context.store, number).to_string();
     let caught_up = |number, subjects, verdict, is_early| {
         let end = state_end(context, &filter, subjects, verdict, is_early);
@@ -150,6 +155,7 @@ async fn send_decisions(
     {
         return None;
     }
+
     let message = |(number, event)| {
         let kind = Some(v1::watch_decisions_response::Kind::Event(event));
         Message {
@@ -162,6 +168,7 @@ async fn send_decisions(
         early_warnings: filter.early_warnings,
         message: |number, verdict, is_early| Some(caught_up(number, 0, verdict, is_early)),
     };
+
     let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
@@ -251,6 +258,7 @@ async fn send_state(
         let decisions = read_for_stream(move || people.state(&this, &filter)).await?;
         return Ok(send_part(decisions, sender).await);
     }
+
     let mut scan = if filter.customers {
         SubjectScan::from(&context.store, Column::Local, CUSTOMERS, SUBJECTS_AT_ONCE)
     } else {
@@ -272,9 +280,13 @@ async fn send_state(
             Ok((scan, decisions))
         })
         .await?;
-        let Some(decisions) = decisions.filter(|_| !sender.is_closed()) else {
+
+        let Some(decisions) = decisions else {
             return Ok(count);
         };
+        if sender.is_closed() {
+            return Ok(count);
+        }
         count += send_part(decisions, sender).await;
     }
 }
@@ -309,10 +321,13 @@ fn wanted_decisions(
     let mut decisions = Vec::new();
     for (key, value) in rows {
         let row = decode_row::<DecisionRow>(value)?;
-        let (Some(subject), Some(consortium)) = (SubjectTag::from_slice(key), &row.consortium)
-        else {
+        let Some(subject) = SubjectTag::from_slice(key) else {
             continue;
         };
+        let Some(consortium) = &row.consortium else {
+            continue;
+        };
+
         let local = context.row::<LocalRow>(subject)?;
         let decision = responses::subject_decision(&view, subject, Some(&row), local.as_ref(), at);
         let apply = measure(u32::try_from(decision.apply).unwrap_or(0));
@@ -454,6 +469,7 @@ fn local_event(local: &LocalEvent) -> Option<EventParts> {
         }
         _ => return None,
     };
+
     let (subject, measures, event) = applied_event(*subject, [*from, *to], *at);
     Some((
         subject,

@@ -71,6 +71,7 @@ impl WatchedPeople {
                 continue;
             };
             *sent = Some((subject, measure_of(decision.apply)));
+
             let consortium = person
                 .tags
                 .iter()
@@ -168,6 +169,7 @@ impl Watched {
         let own = person.tags.iter().find(|it| it.rows.tag == tag);
         let differs_from_tag =
             own.is_some_and(|it| it.adjusted.is_some() && it.rows.local.is_some());
+
         // While only this tag matters, the journal has the person's exact history.
         let is_alone = self.borrower.preferred().all.contains(&tag)
             && !differs_from_tag
@@ -178,6 +180,7 @@ impl Watched {
                         && it.local().overriding.is_none()
                         && it.local().exemption.is_none())
             });
+
         let mut events = Vec::new();
         let (before, at) = match &entry.event {
             JournalEvent::Local(LocalEvent::Applied { to, .. })
@@ -219,13 +222,10 @@ impl Watched {
                 events.extend(decision_event(entry, filter));
                 (decided.from, decided.at)
             }
-            _ => {
-                return own
-                    .and_then(|_| decision_event(entry, filter))
-                    .into_iter()
-                    .collect();
-            }
+            _ if own.is_some() => return decision_event(entry, filter).into_iter().collect(),
+            _ => return events,
         };
+
         let Some(decision) = person.of_identifier(self.borrower.preferred().current) else {
             return events;
         };
@@ -238,7 +238,7 @@ impl Watched {
             let event = entry_event(entry, filter, applied_event(subject, [from, to], at));
             events.extend(event.map(|event| v1::DecisionEvent {
                 applied_because: decision.applied_because,
-                ended: event.ended.filter(|_| to < from),
+                ended: if to < from { event.ended } else { None },
                 ..event
             }));
         }

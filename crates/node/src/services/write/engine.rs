@@ -109,6 +109,7 @@ impl Submission {
             | Write::Customers(CustomersChange::Remove(..)) => {}
             _ => node.context.handles.disk.check()?,
         }
+
         let needs_entry = person.is_some() || node.origin.is_always_audited();
         let is_error = |it: &Statement| matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::Error);
         match &mut write {
@@ -118,6 +119,7 @@ impl Submission {
             Write::Counter(write) => write.is_audited |= needs_entry,
             _ => {}
         }
+
         let author = person.unwrap_or_else(|| node.origin.account());
         let oversight = node.oversight;
         let mode = WriteMode::Commit;

@@ -143,6 +143,7 @@ impl ArrearsReader {
         let Some(loan) = own_case_number(&self.context.store, id)? else {
             return Ok(None);
         };
+
         // A flag from `RaiseFlags`, or one that peers returned after a restore, has no stored report.
         let stored = self.context.evidence_reader(&self.charters).loan(&loan)?;
         let mut as_of = flag.observed_at;
@@ -165,6 +166,7 @@ impl ArrearsReader {
                 return Ok(None);
             }
         }
+
         Ok(Some(v1::StaleLoan {
             loan,
             as_of: Some(timestamp(as_of)),

@@ -62,12 +62,14 @@ impl Summary {
         let Some(known) = self.reader.flagged_evidence(row)? else {
             return Ok(());
         };
+
         self.reader.count_held(&known, &mut self.sharing);
         for flag in &known.evidence.flags {
             if let Some(bucket) = self.bucket_of(flag) {
                 bucket.flags += 1;
             }
         }
+
         let mut previous = BTreeMap::new();
         for (_, flag) in arrears_flags(&known) {
             let last = self
@@ -82,12 +84,14 @@ impl Summary {
                 bucket.repeats += 1;
             }
         }
+
         for (id, flag) in self.reader.old_unpaid_flags(&known) {
             let (count, last) = self
                 .unpaid
                 .entry(flag.position.member)
                 .or_insert((0, Time::MIN));
-            (*count, *last) = (*count + 1, flag.position.time.max(*last));
+            *count += 1;
+            *last = flag.position.time.max(*last);
             if self.stale.len() < MAX_STALE_COUNTED
                 && let Some(stale) = self.reader.stale_loan(id, flag)?
             {
@@ -126,6 +130,7 @@ impl Summary {
             });
         let (mut own, silent_members): (Vec<_>, Vec<_>) =
             silent.partition(|it| it.member == context.me.as_str());
+
         // `renew_every` does nothing for a member that only raises flags itself.
         let loans = context
             .store

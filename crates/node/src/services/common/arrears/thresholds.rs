@@ -24,10 +24,10 @@ pub(super) struct FlagAgeThresholds {
 impl FlagAgeThresholds {
     /// `None` if the policy does not support loan reports.
     pub(super) fn of(policy: &Policy) -> Option<Self> {
-        let overdue = policy
-            .reasons
-            .get(&Reason::Overdue)
-            .filter(|_| policy.has_cases())?;
+        if !policy.has_cases() {
+            return None;
+        }
+        let overdue = policy.reasons.get(&Reason::Overdue)?;
         let decay = overdue.first_decay();
         let max_life = overdue.max_life;
         Some(Self {

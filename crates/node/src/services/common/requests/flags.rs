@@ -65,9 +65,10 @@ pub(in crate::services) fn flags(
         );
         return violations.finish(None);
     }
+
     let mut statements = Vec::with_capacity(count);
     let mut malformed = Vec::new();
-    let mut first = None;
+    let mut first_error = None;
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");
         let terms = PublishOptions {
@@ -82,6 +83,7 @@ pub(in crate::services) fn flags(
             notice,
             borrower,
         };
+
         if !request.partial {
             let flag = flag(resolver, &field, draft, rules, &mut violations);
             statements.extend(flag.map(drafted));
@@ -93,11 +95,14 @@ pub(in crate::services) fn flags(
             Ok(flag) => statements.push(drafted(flag)),
             Err(status) => {
                 malformed.push((index, InvalidItem(status.clone())));
-                first.get_or_insert(status);
+                first_error.get_or_insert(status);
             }
         }
     }
-    if let Some(status) = first.filter(|_| statements.is_empty()) {
+
+    if statements.is_empty()
+        && let Some(status) = first_error
+    {
         return Err(status);
     }
     violations.finish(Some(FlagStatements {
@@ -131,6 +136,7 @@ fn flag(
         Usage::Record,
         violations,
     );
+
     let known = borrower
         .as_ref()
         .map(|borrower| borrower.preferred().id_type);
@@ -152,6 +158,7 @@ fn flag(
             .map_err(|error| violations.add_coded(at("id_type"), &error))
             .ok(),
     };
+
     let reason = violations.check(at("reason"), draft.reason().try_into());
     let severity = violations.check(at("severity"), draft.severity().try_into());
     let confidence = u8::try_from(draft.confidence)
@@ -160,6 +167,7 @@ fn flag(
         .ok_or("expected a whole number from 1 to 100");
     let confidence = violations.check(at("confidence"), confidence);
     let applied_measure = measure(at("applied_measure"), draft.applied_measure, violations);
+
     let observed_at = observation_time(
         resolver,
         at("observed_at"),
@@ -175,6 +183,7 @@ fn flag(
         );
     }
     let expires_at = optional_time(at("expires_at"), draft.expires_at.as_ref(), violations);
+
     let evidence_digest = match draft.evidence_digest.as_slice() {
         [] => Some(None),
         bytes => {
@@ -188,6 +197,7 @@ fn flag(
         .enumerate()
         .map(|(index, id)| statement_id(format!("{field}.derived_from[{index}]"), id, violations))
         .collect();
+
     free_text(
         resolver.country,
         at("rule_version"),
@@ -219,6 +229,7 @@ fn flag(
             "required by this node's configuration, but not given",
         );
     }
+
     let identifier = IdentifierTags {
         id_type,
         ..borrower?.identifiers.pop()?

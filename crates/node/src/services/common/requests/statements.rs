@@ -42,12 +42,14 @@ pub(in crate::services) fn recall(
         &mut violations,
     );
     let version = (!request.rule_version.is_empty()).then(|| request.rule_version.clone());
+
     if from == Some(None) && to == Some(None) && reason == Some(None) && version.is_none() {
         violations.add(
             "from",
             "expected at least one of from, to, rule_version and reason",
         );
     }
+
     let recall = (|| {
         let recall = Recall {
             from: from?,
@@ -160,6 +162,7 @@ pub(in crate::services) fn receipt(
         .enumerate()
         .map(|(index, id)| statement_id(format!("caused_by[{index}]"), id, &mut violations))
         .collect();
+
     let receipt = (|| {
         let borrower = borrower?;
         let subject = borrower.preferred().current;

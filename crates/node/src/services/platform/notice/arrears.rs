@@ -64,6 +64,7 @@ pub(super) fn reported_arrears(
         .values()
         .map(|known| arrears_of_tag(context, known, at))
         .collect::<Result<_, _>>()?;
+
     // Equal reports are different loans under one tag, but copies under several.
     let mut loans: BTreeMap<&Report, &Vec<Option<Peak>>> = BTreeMap::new();
     for (report, peaks) in tags.iter().flatten() {
@@ -72,6 +73,7 @@ pub(super) fn reported_arrears(
             *fullest = peaks;
         }
     }
+
     let mut listed = Vec::new();
     for (&report, &peaks) in loans.iter().rev() {
         for &peak in peaks {
@@ -113,6 +115,7 @@ fn arrears_of_tag(
             .policy_at(it.position.time)
             .overdue_range(it.severity)
     };
+
     let mut loans = Loans::new();
     let mut own_loans = BTreeMap::<String, LoanRow>::new();
     for index in flags_on_file(&setting, &known.evidence, at, counts) {
@@ -121,6 +124,7 @@ fn arrears_of_tag(
         if flag.reason != Reason::Overdue || !flag.id_type.is_document() {
             continue;
         }
+
         let number = context.own_case(known, index)?;
         if !number.is_empty()
             && !own_loans.contains_key(&number)
@@ -129,6 +133,7 @@ fn arrears_of_tag(
             own_loans.insert(number.clone(), loan.row);
         }
         let exact_days = |it: &Flag| reported_days(own_loans.get(&number)?, it, days(it));
+
         let worse = history.iter().filter(|it| {
             (it.position.member, &it.case) == (flag.position.member, &flag.case)
                 && it.observed_at < flag.observed_at
@@ -141,6 +146,7 @@ fn arrears_of_tag(
                 exact_days: exact_days(it),
             })
             .max();
+
         let repaid_at = known.evidence.repayment(flag, at);
         let report = Report {
             is_current: counts(index) && repaid_at.is_none(),

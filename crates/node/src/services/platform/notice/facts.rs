@@ -31,6 +31,7 @@ impl ReadContext {
         counted.explain(&mut explained, past);
         let mut borrower = explained.borrower.unwrap_or_default();
         add_notice_facts(self, &mut borrower, asked, past, at)?;
+
         let v1::SubjectDecision {
             mut warning,
             warning_diagnostic,
@@ -51,6 +52,7 @@ impl ReadContext {
                 warning = format!("the notice omits {omitted}, because {}", error.message());
             }
         }
+
         Ok(v1::GetNoticeResponse {
             warning,
             warning_diagnostic,
@@ -93,6 +95,7 @@ fn add_pending_disputes(
         all.values()
             .find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))
     };
+
     let mut covered = BTreeSet::new();
     for row in PendingChangeRow::pending(&context.store, at)?
         .iter()
@@ -115,6 +118,7 @@ fn add_pending_disputes(
             }
         }
     }
+
     part.disputable_flags
         .retain(|id| covered.iter().all(|it| it.0 != id.as_slice()));
     for principal in &mut part.reasons {

@@ -92,6 +92,7 @@ impl Notice<'_> {
         } else {
             measure(part.measure())
         };
+
         let mut lines = match reported {
             None if part.last_check.as_ref().is_some_and(|it| it.drawdown)
                 && !self.is_restricted() =>
@@ -107,6 +108,7 @@ impl Notice<'_> {
             }
             Some(own) => vec![own, msg!(notice_nothing_else, because = self.because())],
         };
+
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
             let cause = ending
                 .because()
@@ -176,6 +178,7 @@ impl Notice<'_> {
         } else {
             msg!(notice_arrears_item, lender, date, from, to, repayment)
         };
+
         let Some(at) = arrears.peak_at else {
             return item;
         };
@@ -265,6 +268,7 @@ impl Notice<'_> {
         {
             return lines;
         }
+
         match (change.at.map(|at| self.day(&at)), change.measure()) {
             (Some(_), v1::Measure::None) if self.is_only_protected() => {}
             (Some(date), v1::Measure::None) => lines.push(msg!(notice_next_lifted, date)),
@@ -279,6 +283,7 @@ impl Notice<'_> {
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
+
         let is_disputed = part
             .disputes
             .iter()
@@ -391,13 +396,14 @@ impl Notice<'_> {
     }
 
     fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
-        if let Some(identifier) =
-            identifier(dispute.shared_id_type()).filter(|_| dispute.activities > 0)
+        if dispute.activities > 0
+            && let Some(identifier) = identifier(dispute.shared_id_type())
         {
             let [since, deadline] =
                 [dispute.since, dispute.deadline].map(|at| self.day(&at.unwrap_or_default()));
             return msg!(notice_identifier_disputed, identifier, since, deadline);
         }
+
         let about = self.disputed(dispute);
         let since = self.day(&dispute.since.unwrap_or_default());
         let shared = identifier(dispute.shared_id_type());
@@ -419,6 +425,7 @@ impl Notice<'_> {
                 None => msg!(notice_dispute_open, about, since, deadline),
             };
         };
+
         let outcome = match dispute.outcome() {
             v1::Outcome::Rejected if dispute.retracted => "RETRACTED",
             outcome => outcome.as_str_name().trim_start_matches("OUTCOME_"),
@@ -450,6 +457,7 @@ impl Notice<'_> {
             let time = self.local(at).strftime("%Y-%m-%d %H:%M").to_string();
             lines.push(msg!(notice_disputes_resume, time));
         }
+
         let disputable = (1u32..)
             .zip(self.adverse())
             .filter(|(_, reason)| reason.disputable);
@@ -477,6 +485,7 @@ impl Notice<'_> {
         } else if self.adverse().next().is_some() {
             lines.push(msg!(notice_ask_reporter));
         }
+
         if part
             .activities
             .iter()
@@ -537,6 +546,7 @@ fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &Time
         .iter()
         .partition(|it| notice.is_current(it, now));
     current.sort_by_key(|it| Reverse(instant(it.closed_at.or(it.since))));
+
     let mut lines: Vec<_> = part
         .pending_disputes
         .iter()
@@ -574,6 +584,7 @@ fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &Time
         notice_questions,
         contact = contact(&part.member_name, &part.contact)
     ));
+
     lines
         .iter()
         .map(|line| line.text(language))

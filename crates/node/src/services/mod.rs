@@ -32,7 +32,9 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::{Response, Status};
 
 use crate::access::Caller;
-use crate::storage::reads::{CALLS, STREAMS, read_for_stream, read_store_in, shutting_down, turn};
+use crate::storage::reads::{
+    BoxedRead, BoxedValue, CALLS, STREAMS, read_for_stream, read_store_in, shutting_down, turn,
+};
 use crate::system::clock::random;
 
 pub(crate) use access::AccessService;
@@ -120,9 +122,15 @@ impl SubjectScan {
 async fn read_store<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
+    let value = read_boxed(BoxedRead::new(work)).await?;
+    Ok(value.unbox())
+}
+
+/// The part of [`read_store`] that is compiled only once.
+async fn read_boxed(work: BoxedRead) -> Result<BoxedValue, Status> {
     Caller::require()?;
     let read = move || {
-        let (value, gap) = warning::collect_blocking(work);
+        let (value, gap) = warning::collect_blocking(|| work.run());
         Ok((value?, gap))
     };
     let (value, gap) = read_store_in(turn(&CALLS).await, read).await?;

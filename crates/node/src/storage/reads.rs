@@ -1,5 +1,7 @@
 //! Reads the store on blocking threads, and limits how many do so at once.
 
+use std::any::Any;
+
 use interlock_engine::ledger::LedgerError;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -14,11 +16,44 @@ pub(crate) static CALLS: Semaphore = Semaphore::const_new(32);
 /// The same for streams, of which there may be hundreds that all wait for the next journal entry.
 pub(crate) static STREAMS: Semaphore = Semaphore::const_new(4);
 
+/// A read of the store with its types hidden. Tokio's task code is compiled once for each type of closure
+/// and result, and there are about 150 different reads.
+pub(crate) struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue, LedgerError> + Send>);
+
+/// The result of a [`BoxedRead`].
+pub(crate) struct BoxedValue(Box<dyn Any + Send>);
+
+impl BoxedRead {
+    pub(crate) fn new<T: Send + 'static>(
+        work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+    ) -> Self {
+        Self(Box::new(move || Ok(BoxedValue(Box::new(work()?)))))
+    }
+
+    /// Blocks.
+    pub(crate) fn run(self) -> Result<BoxedValue, LedgerError> {
+        (self.0)()
+    }
+}
+
+impl BoxedValue {
+    /// # Panics
+    /// If `T` is not the type that the read has returned.
+    pub(crate) fn unbox<T: 'static>(self) -> T {
+        *self.0.downcast().expect("the value has its read's type")
+    }
+}
+
 /// Reads the store for a stream or a background task. Calls do not wait for these reads.
 pub(crate) async fn read_for_stream<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
-    read_store_in(turn(&STREAMS).await, work).await
+    let value = read_boxed_for_stream(BoxedRead::new(work)).await?;
+    Ok(value.unbox())
+}
+
+async fn read_boxed_for_stream(read: BoxedRead) -> Result<BoxedValue, Status> {
+    read_store_in(turn(&STREAMS).await, move || read.run()).await
 }
 
 pub(crate) async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
@@ -26,6 +61,7 @@ pub(crate) async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static
 }
 
 /// Reads the store, in the turn of a caller who may go away before the thread is done.
+/// It is compiled again for each `work`, so a generic caller should pass a [`BoxedRead`] through it.
 pub(crate) async fn read_store_in<T: Send + 'static>(
     turn: SemaphorePermit<'static>,
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,

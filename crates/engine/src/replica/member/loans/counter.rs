@@ -16,7 +16,7 @@ use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::recheck::DefaultPass;
-use crate::replica::member::loans::repeats::NewsFilter;
+use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
@@ -195,7 +195,7 @@ pub(super) fn queue(
     number: &str,
     loan: &MergedLoan,
     row: &mut LoanRow,
-    news: Option<&NewsFilter>,
+    repeat_filter: Option<&RepeatFilter>,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
@@ -214,7 +214,10 @@ pub(super) fn queue(
         || !loan.undone.is_empty()
         || row.voided_at != stored.voided_at
         || (stored.grant.is_some() && row.grant.is_none());
-    if !overrules && loan.retracted.is_empty() && news.is_some_and(|it| it.is_repeat(stored, row)) {
+    if !overrules
+        && loan.retracted.is_empty()
+        && repeat_filter.is_some_and(|it| it.is_repeat(stored, row))
+    {
         return Ok(false);
     }
     let had_run = stored.counted.is_some() && stored.counted().has_run;
@@ -229,7 +232,7 @@ pub(super) fn queue(
     }
     counted.sent = None;
     // Another call can record a sold loan again, and the next report must then end it.
-    if news.is_some() && has_run && matches!(end, None | Some(WithdrawCause::Repaid)) {
+    if repeat_filter.is_some() && has_run && matches!(end, None | Some(WithdrawCause::Repaid)) {
         counted.sent = Some(SentReportRow {
             item: OutboxRow::read(&work.draft)?.last + 1,
             as_of,

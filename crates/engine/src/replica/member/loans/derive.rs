@@ -88,7 +88,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
         if loan.row.latest.status() == LoanStatus::Sold {
             this.follow_sale();
         } else {
-            this.derived.caveat = this.follow(&loan.row.latest).err();
+            this.derived.caveat = this.follow_state(&loan.row.latest).err();
         }
         this.follow_activity();
         this.note_outdated_flags();
@@ -174,7 +174,7 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    pub(super) fn follow(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
+    pub(super) fn follow_state(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
         match self.severity(state) {
             Some(severity) => self.flag(state, severity),
             None if state.status().is_paid() => self.cure(state),
@@ -291,7 +291,9 @@ impl<'a> Derivation<'a> {
             let latest = flags
                 .iter()
                 .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
-            latest.copied().filter(|it| self.states(it, &flag, state))
+            latest
+                .copied()
+                .filter(|it| self.is_equal_flag(it, &flag, state))
         };
         let same = latest(&flags).or_else(|| latest(&copies));
         // After a correction, an ended flag belongs to the report that was corrected.
@@ -346,7 +348,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// Whether a known flag says what `flag`, derived from `state`, would say.
-    pub(super) fn states(&self, it: &KnownFlag<'_>, flag: &Flag, state: &LoanState) -> bool {
+    pub(super) fn is_equal_flag(&self, it: &KnownFlag<'_>, flag: &Flag, state: &LoanState) -> bool {
         let facts = |it: &Flag| (it.severity, it.applied_measure);
         self.is_flag_of(it, state) && facts(it.flag) == facts(flag)
     }

@@ -72,7 +72,7 @@ impl<'a> Derivation<'a> {
             && dated.is_some_and(|it| is_listed(&it.flagged, document))
             && !self.all_flags().iter().any(is_backfilled);
         if earlier.iter().any(|it| {
-            self.states(it, flag, state) && (self.is_open(it) || (!is_new && it.is_valid()))
+            self.is_equal_flag(it, flag, state) && (self.is_open(it) || (!is_new && it.is_valid()))
         }) || was_flagged
         {
             return;

@@ -100,7 +100,11 @@ impl<'a> Budget<'a> {
     }
 
     /// Keeps only the statements that must not wait for a refused flag: cures, and withdrawals of mistakes.
-    pub(super) fn admit_relief(&mut self, derived: &mut Derived, history: &History<'_>) {
+    pub(super) fn admit_cures_and_retractions(
+        &mut self,
+        derived: &mut Derived,
+        history: &History<'_>,
+    ) {
         derived.history.clear();
         derived.statements.retain(|it| match it {
             Statement::Withdraw(withdraw) => withdraw.cause == WithdrawCause::Error,

@@ -80,7 +80,7 @@ pub(super) struct Merged {
     /// Whether the report concerns only the loan's history.
     pub is_past: bool,
     /// How the report was understood, if its sender may have meant something else.
-    pub reading: Option<LoanCaveat>,
+    pub interpretation: Option<LoanCaveat>,
 }
 
 impl Merged {
@@ -89,7 +89,7 @@ impl Merged {
             result,
             caveat: None,
             is_past: true,
-            reading: None,
+            interpretation: None,
         }
     }
 
@@ -104,7 +104,7 @@ impl Merged {
 impl MergedLoan {
     pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
         let mut stored = stored.unwrap_or(LoanRow {
-            latest: never(),
+            latest: no_state(),
             ..LoanRow::default()
         });
         let is_upgraded = stored.history.is_empty();
@@ -173,7 +173,7 @@ impl MergedLoan {
                 result,
                 caveat: self.kept_document(report),
                 is_past: false,
-                reading: None,
+                interpretation: None,
             }
         };
         if merged.dropped().is_none() {
@@ -220,7 +220,7 @@ impl MergedLoan {
                     && report.borrower.iter().all(|new| new.id_type != it.id_type)
                     && self.named_at(it).is_none_or(|at| at >= latest.as_of)
             });
-        let is_other = self.is_other(report) || removes_preferred;
+        let is_other = self.names_other_borrower(report) || removes_preferred;
         let changes_borrower = is_other || self.restores_document(report);
         if is_other && !self.is_comparable(report) && !report.correction {
             return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
@@ -388,7 +388,7 @@ pub(super) fn time(micros: i64) -> Time {
 }
 
 /// The current state of a loan that has none.
-fn never() -> LoanState {
+fn no_state() -> LoanState {
     LoanState {
         as_of: i64::MIN,
         ..LoanState::default()

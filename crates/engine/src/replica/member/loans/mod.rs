@@ -50,7 +50,7 @@ use crate::replica::member::loans::activity::{grants, is_disproved};
 use crate::replica::member::loans::limits::is_activity;
 use crate::replica::member::loans::merge::upgrade;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
-use crate::replica::member::loans::repeats::NewsFilter;
+use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::publish::{
     Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
 };
@@ -155,7 +155,8 @@ pub(crate) fn report_loans(
     }
     let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
     prefetch(batch, &keys, work)?;
-    let news = NewsFilter::read(settings.loans.renewal(reader(feeds, work).policy()), work)?;
+    let repeat_filter =
+        RepeatFilter::read(settings.loans.renewal(reader(feeds, work).policy()), work)?;
     let Plan {
         outcomes,
         mut writes,
@@ -237,7 +238,7 @@ pub(crate) fn report_loans(
                 number,
                 write,
                 &mut answer.outcomes,
-                news.as_ref(),
+                repeat_filter.as_ref(),
                 &mut seed,
                 feeds,
                 work,
@@ -315,7 +316,7 @@ fn store(
         ..
     }: &mut LoanWrite,
     outcomes: &mut [LoanOutcome],
-    news: Option<&NewsFilter>,
+    repeat_filter: Option<&RepeatFilter>,
     seed: &mut Seed,
     feeds: &mut Feeds,
     work: &mut Work<'_>,
@@ -364,7 +365,7 @@ fn store(
     }
     if work.uses_counter
         && work.mode != Mode::Simulated
-        && !counter::queue(number, loan, &mut row, news, feeds, work)?
+        && !counter::queue(number, loan, &mut row, repeat_filter, feeds, work)?
     {
         // The node need not find out whether the counter refuses these reports.
         for report in &*reports {

@@ -13,7 +13,7 @@ use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 use crate::timeline::moot_dispute;
 
 /// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
-pub(super) fn judge(
+pub(super) fn report_outcome(
     report: &LoanReport,
     merged: Merged,
     loan: &MergedLoan,
@@ -22,7 +22,7 @@ pub(super) fn judge(
     use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport};
     let past = derived.past_caveats.get(&report.state.as_of).copied();
     let waits = |it: &LoanCaveat| is_waiting_history(*it);
-    let reading = reading(merged, derived);
+    let interpretation = interpretation(merged, derived);
     let caveat = match merged.result {
         LoanResult::Superseded => {
             let unflagged = past.filter(|it| waits(it) || matches!(it, Held(_) | BeforeRestore));
@@ -45,13 +45,14 @@ pub(super) fn judge(
         // An importer paces a back-fill by this result.
         Some(it) if waits(&it) && !loan.is_backfill => merged.result,
         Some(BeforeRestore) if merged.result == LoanResult::Superseded => merged.result,
-        Some(it) => qualified(merged.result, it, is_repeat),
+        Some(it) => result_with_caveat(merged.result, it, is_repeat),
         None => merged.result,
     };
     // A possible misunderstanding matters more than any remark on a report that has succeeded.
     let is_remark =
         result == merged.result && merged.caveat.is_none() && caveat != Some(LoanCaveat::Simulated);
-    let doubt = reading.filter(|it| is_remark && !matches!(it, LoanCaveat::CorrectionMatched(_)));
+    let doubt =
+        interpretation.filter(|it| is_remark && !matches!(it, LoanCaveat::CorrectionMatched(_)));
     let caveat = doubt.or(caveat);
     let id_numbers = report
         .borrower
@@ -80,7 +81,7 @@ pub(super) fn judge(
             .or(derived.advice)
             .or(derived.erased)
             .or(warning)
-            .or(reading)
+            .or(interpretation)
             .or(waiting),
     )
 }
@@ -96,16 +97,20 @@ pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) ->
         }
         _ => false,
     };
-    [reading(merged, derived), derived.advice, derived.erased]
-        .into_iter()
-        .flatten()
-        .filter(is_warning)
-        .collect()
+    [
+        interpretation(merged, derived),
+        derived.advice,
+        derived.erased,
+    ]
+    .into_iter()
+    .flatten()
+    .filter(is_warning)
+    .collect()
 }
 
 /// How the report was understood. A correction without a stored report may still overrule a flag from another call.
-fn reading(merged: Merged, derived: &Derived) -> Option<LoanCaveat> {
-    merged.reading.filter(|it| {
+fn interpretation(merged: Merged, derived: &Derived) -> Option<LoanCaveat> {
+    merged.interpretation.filter(|it| {
         !(matches!(it, LoanCaveat::NothingCorrected(_)) && derived.statements.iter().any(is_error))
     })
 }
@@ -130,7 +135,7 @@ fn later_flag_ended(
 }
 
 /// The caveat of a loan whose open disputes cover nothing that counts once its errors are withdrawn.
-pub(super) fn left_moot(
+pub(super) fn moot_dispute_caveat(
     number: &str,
     derived: &Derived,
     history: &History<'_>,
@@ -169,7 +174,7 @@ fn is_error(statement: &Statement) -> bool {
     matches!(statement, Statement::Withdraw(it) if it.cause == WithdrawCause::Error)
 }
 
-const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
+const fn result_with_caveat(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
     use LoanCaveat as It;
     match caveat {
         It::Held(_) => LoanResult::Held,

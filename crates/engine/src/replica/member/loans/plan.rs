@@ -14,8 +14,10 @@ use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Budget, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::member::loans::outcome::{judge, left_moot, similar_cases, warnings};
-use crate::replica::member::loans::read_history::adopt;
+use crate::replica::member::loans::outcome::{
+    moot_dispute_caveat, report_outcome, similar_cases, warnings,
+};
+use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
@@ -149,7 +151,7 @@ impl Planner<'_> {
             .iter()
             .max_by_key(|(_, it)| rank(*it))
             .map_or(reports[0], |it| it.0);
-        let history = adopt(number, &mut loan, self.reader)?;
+        let history = read_history_and_add_tags(number, &mut loan, self.reader)?;
         // After an error report, the loan has no borrower left.
         let mut named: Vec<_> = loan.tags().collect();
         named.extend(self.reports[report].borrower.iter().flat_map(|it| &it.all));
@@ -188,7 +190,7 @@ impl Planner<'_> {
         }
         derived.advice = derived
             .advice
-            .or_else(|| left_moot(number, &derived, &history));
+            .or_else(|| moot_dispute_caveat(number, &derived, &history));
         simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
         let statements = self.attribute(&derived, report, &accepted);
         let after = if derived.statements.is_empty() {
@@ -226,7 +228,7 @@ impl Planner<'_> {
                 merged.result = LoanResult::Stored;
             }
             (outcome.result, outcome.caveat) = match admitted {
-                Ok(_) => judge(&self.reports[*index], *merged, &loan, &derived),
+                Ok(_) => report_outcome(&self.reports[*index], *merged, &loan, &derived),
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);

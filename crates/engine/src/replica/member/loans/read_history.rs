@@ -10,7 +10,7 @@ use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::merge::MergedLoan;
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
-pub(super) fn adopt<'a>(
+pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
     reader: EvidenceReader<'a>,

@@ -14,7 +14,7 @@ use crate::replica::member::loans::merge::MergedLoan;
 use crate::timeline::FlagStatus;
 
 /// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`.
-pub(super) fn derive_news(
+pub(super) fn derive_with_renewals(
     number: &str,
     loan: &mut MergedLoan,
     history: &History<'_>,

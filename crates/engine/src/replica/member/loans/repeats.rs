@@ -14,14 +14,14 @@ use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
 
 /// Decides which reports of a batch the counter does not need.
-pub(super) struct NewsFilter {
+pub(super) struct RepeatFilter {
     interval: Span,
     /// The items of the outbox that the counter has.
     delivered: RangeInclusive<u64>,
     loss_acknowledged_at: Option<i64>,
 }
 
-impl NewsFilter {
+impl RepeatFilter {
     /// `None` if every report must be sent. `interval` is `renew_every`.
     pub(super) fn read(
         interval: Option<Span>,

@@ -27,7 +27,7 @@ impl Derivation<'_> {
             .filter(|it| !is_member || self.severity(it).is_none());
         // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
         let caveat = payment
-            .and_then(|state| self.follow(state).err())
+            .and_then(|state| self.follow_state(state).err())
             .filter(|it| {
                 use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
                 !matches!(

@@ -13,7 +13,7 @@ impl MergedLoan {
             .filter(|_| report.state.status() != LoanStatus::ReportedInError)
     }
 
-    pub(super) fn is_other(&self, report: &LoanReport) -> bool {
+    pub(super) fn names_other_borrower(&self, report: &LoanReport) -> bool {
         self.is_unmatched(report) && !self.omits_borrower(report)
     }
 

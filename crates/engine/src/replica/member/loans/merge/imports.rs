@@ -2,7 +2,7 @@
 
 use interlock_record::StatementId;
 
-use super::{Merged, MergedLoan, is_listed, never};
+use super::{Merged, MergedLoan, is_listed, no_state};
 use crate::ledger::rows::{DatedState, GrantRow, ImportMark, ImportRow, LoanRow, LoanStatus};
 use crate::replica::step::interface::LoanResult;
 
@@ -164,7 +164,7 @@ impl MergedLoan {
         };
         let was_latest = row.latest.as_of == as_of;
         if was_latest {
-            row.latest = current().last().cloned().unwrap_or_else(never);
+            row.latest = current().last().cloned().unwrap_or_else(no_state);
             row.corrections.clear();
         }
         if was_latest || row.previous.as_ref().is_some_and(|it| it.as_of == as_of) {

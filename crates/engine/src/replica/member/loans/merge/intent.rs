@@ -31,7 +31,7 @@ impl MergedLoan {
         {
             self.check_strictly(report, reader)?;
         }
-        let is_assumed = self.is_unmatched(report) && !self.is_other(report);
+        let is_assumed = self.is_unmatched(report) && !self.names_other_borrower(report);
         let former = self.former.len();
         let merged = match self.merge(report) {
             // Programs written for 0.2.0 rely on a late report never failing.
@@ -50,14 +50,17 @@ impl MergedLoan {
         {
             self.row.past_corrections.extend(as_sent);
         }
-        let reading = if self.former.len() > former && !self.borrower.is_empty() {
+        let interpretation = if self.former.len() > former && !self.borrower.is_empty() {
             let is_explicit =
                 report.correction && report.borrower.iter().any(IdentifierTags::is_document);
             (!is_explicit).then_some(LoanCaveat::BorrowerChanged)
         } else {
             matched.or(is_assumed.then_some(LoanCaveat::BorrowerAssumed))
         };
-        Ok(Merged { reading, ..merged })
+        Ok(Merged {
+            interpretation,
+            ..merged
+        })
     }
 
     /// A correction matches the report with its exact time, or else the only report of its date.
@@ -103,7 +106,7 @@ impl MergedLoan {
             // If it changes nothing in that report, it can only be meant to overrule other calls.
             if only.state == row.latest
                 && as_of > row.latest.as_of
-                && !self.is_other(&only)
+                && !self.names_other_borrower(&only)
                 && !self.documents().any(|it| omits(&only, it))
             {
                 return None;
@@ -140,7 +143,7 @@ impl MergedLoan {
     ) -> Result<(), LoanCaveat> {
         let row = &self.row;
         let state = &report.state;
-        if self.is_other(report) && self.is_comparable(report) {
+        if self.names_other_borrower(report) && self.is_comparable(report) {
             return Err(LoanCaveat::UnconfirmedBorrower);
         }
         if !state.status().is_in_arrears() || row.state_at(state.as_of).is_some() {

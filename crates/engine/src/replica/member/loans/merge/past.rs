@@ -1,6 +1,6 @@
 //! Merges late reports, corrections of past reports, and back-fills.
 
-use super::{Merged, MergedLoan, contradicts, fingerprint, never, time};
+use super::{Merged, MergedLoan, contradicts, fingerprint, no_state, time};
 use crate::ledger::rows::{DatedState, LoanStatus};
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
@@ -11,7 +11,7 @@ impl MergedLoan {
         let is_error = state.status() == LoanStatus::ReportedInError;
         // A retry of the report that a correction has replaced.
         let is_overruled = |it: &DatedState| {
-            it.is_corrected && (contradicts(&it.state, state) || self.is_other(report))
+            it.is_corrected && (contradicts(&it.state, state) || self.names_other_borrower(report))
         };
         if !report.correction
             && !self.is_backfill
@@ -20,7 +20,7 @@ impl MergedLoan {
         {
             return Ok(Merged::past(LoanResult::Superseded));
         }
-        if self.is_other(report) {
+        if self.names_other_borrower(report) {
             return self.merge_other_borrower(report);
         }
         let known = self.row.state_at(as_of);
@@ -165,7 +165,7 @@ impl MergedLoan {
         let row = &mut self.row;
         row.past_corrections.append(&mut row.corrections);
         row.corrections.push(fingerprint(report));
-        row.latest = if is_unpaid { state.clone() } else { never() };
+        row.latest = if is_unpaid { state.clone() } else { no_state() };
         row.corrected_until = Some(until);
         self.merge_history(report);
         let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
@@ -173,7 +173,7 @@ impl MergedLoan {
             result: LoanResult::Stored,
             caveat,
             is_past: !is_unpaid,
-            reading: None,
+            interpretation: None,
         }
     }
 }

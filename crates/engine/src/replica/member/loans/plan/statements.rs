@@ -11,7 +11,7 @@ use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::limits::{is_activity, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::member::loans::outcome::{has_statements, similar_cases};
-use crate::replica::member::loans::renewal::derive_news;
+use crate::replica::member::loans::renewal::derive_with_renewals;
 use crate::replica::member::loans::undo::respect_claims;
 use crate::replica::member::loans::waiting::WaitingQueue;
 use crate::replica::step::interface::LoanCaveat;
@@ -44,7 +44,7 @@ impl Planner<'_> {
             .extend(loan.row.payment().filter(|_| is_waiting).map(|it| it.as_of));
         let interval = self.settings.loans.renewal(self.reader.policy());
         let interval = interval.filter(|_| !self.settings.simulates(Reason::Overdue));
-        let mut derived = derive_news(number, loan, history, interval);
+        let mut derived = derive_with_renewals(number, loan, history, interval);
         if let Some(scope) = &mut self.undo {
             respect_claims(number, loan, history, scope, &mut derived)?;
         }
@@ -129,7 +129,7 @@ impl Planner<'_> {
         let admitted = self.budget.admit(&derived.statements, history);
         match admitted {
             Ok(_) => self.budget.admit_history(derived, history),
-            Err(_) => self.budget.admit_relief(derived, history),
+            Err(_) => self.budget.admit_cures_and_retractions(derived, history),
         }
         let is_held = admitted == Ok(true);
         if is_held {

@@ -1,5 +1,8 @@
-//! Merges reports into a loan's row. The row keeps every dated state, and each other field keeps the
-//! value with the latest `as_of`, so the result does not depend on the order of delivery.
+//! Merges reports into a loan's row, without looking at what was signed.
+//!
+//! The row keeps every dated state, and each other field keeps the value with the latest `as_of`,
+//! so the result does not depend on the order of delivery. This file merges a report that is the
+//! loan's newest, and `past` merges late reports and back-fills. The entry point is in `batch`.
 
 mod batch;
 mod borrower;
@@ -25,8 +28,8 @@ pub(super) use self::states::upgrade;
 /// The most identifiers kept for a loan; the least preferred are dropped.
 const MAX_IDENTIFIERS: usize = 64;
 
-/// A loan while the reports of one batch are merged into it. Its rows stay packed while reports only add
-/// to the end of its history.
+/// A loan while the reports of one batch are merged into it. Runs of similar states stay packed as
+/// long as the reports only add to the end of its history.
 #[derive(Debug)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -37,20 +40,23 @@ pub(super) struct MergedLoan {
     pub stored: LoanRow,
     /// The merged row, except for its identifiers.
     pub row: LoanRow,
+    /// The borrower's identifiers after the merge, the preferred one first.
     pub borrower: Vec<IdentifierTags>,
     /// The identifiers under which the loan was reported by mistake.
     pub former: Vec<IdentifierTags>,
     /// The documents that a correction has removed from the same borrower.
     pub removed: Vec<IdentifierTags>,
-    /// All tags that belong with these two lists, once the loan is adopted.
+    /// All tags of `former` and `removed`. Set when the evidence is read.
     pub retracted: Vec<SubjectTag>,
     /// Whether the report that is now the latest is a correction.
     pub is_correction: bool,
+    /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
     pub has_new_identifier: bool,
     /// The `as_of` of each accepted report.
     pub reported: Vec<i64>,
-    /// The `as_of` of further states that lack a flag, because it has waited or no longer covers them.
+    /// The `as_of` of further states to flag: their flag was waiting, or the flag that covered them
+    /// is retracted.
     pub due: Vec<i64>,
     /// Whether a report may have been sent before the store was lost.
     pub is_resent: bool,
@@ -60,14 +66,14 @@ pub(super) struct MergedLoan {
     pub corrected: Vec<i64>,
     /// The states that an undo has removed.
     pub undone: Vec<DatedState>,
-    /// When their import was started.
+    /// When the undone import was started.
     pub imported_at: i64,
     pub is_backfill: bool,
-    /// When the loan was repaid according to erased statements, once it is adopted.
+    /// When the loan was repaid according to erased statements. Set when the evidence is read.
     pub erased_repayment: Option<Time>,
-    /// The last upheld dispute of its entry at the counter, once it is adopted.
+    /// The last upheld dispute of its entry at the counter. Set when the evidence is read.
     pub upheld_entry: Option<UpheldActivity>,
-    /// Whether 0.2.0 wrote the stored row.
+    /// Whether the stored row has no list of states, like those that release 0.2.0 wrote.
     is_upgraded: bool,
     now: Time,
 }
@@ -84,6 +90,7 @@ pub(super) struct Merged {
 }
 
 impl Merged {
+    /// A report that concerns only the loan's history.
     pub(super) const fn past(result: LoanResult) -> Self {
         Self {
             result,
@@ -101,6 +108,17 @@ impl Merged {
     }
 }
 
+/// How a report that is not late relates to the loan's row.
+#[derive(Clone, Copy)]
+struct LatestReport {
+    /// Whether it is a correction that was not stored before.
+    is_new_correction: bool,
+    /// Whether it moves the loan to another borrower.
+    changes_borrower: bool,
+    /// Whether it follows or corrects the latest state, as opposed to repeating it.
+    replaces_latest: bool,
+}
+
 impl MergedLoan {
     pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
         let mut stored = stored.unwrap_or(LoanRow {
@@ -109,6 +127,7 @@ impl MergedLoan {
         });
         let is_upgraded = stored.history.is_empty();
         upgrade(&mut stored);
+
         Self {
             borrower: stored.borrower(),
             row: stored.clone(),
@@ -134,6 +153,7 @@ impl MergedLoan {
         }
     }
 
+    /// Whether the batch has changed the row or the borrower.
     pub(super) fn is_changed(&self) -> bool {
         self.row != self.stored || self.has_new_identifier || self.borrower_corrected
     }
@@ -145,6 +165,7 @@ impl MergedLoan {
             || (report.correction && self.stored.state_at(report.state.as_of).is_some())
     }
 
+    /// All tags of the borrower.
     pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
         self.borrower.iter().flat_map(|it| it.all.iter().copied())
     }
@@ -154,7 +175,8 @@ impl MergedLoan {
         self.reported.contains(&as_of) || self.due.contains(&as_of)
     }
 
-    /// Whether to derive the current flag and the activity. They wait while a back-fill knows a later state.
+    /// Whether to derive the current flag and the activity. A back-fill does not, and neither does
+    /// a report that is older than a back-filled state.
     pub(super) fn is_current(&self) -> bool {
         let last = self.row.history.last();
         !self.is_backfill
@@ -176,6 +198,7 @@ impl MergedLoan {
                 interpretation: None,
             }
         };
+
         if merged.dropped().is_none() {
             self.reported.push(report.state.as_of);
             if self.note_grant(report, is_new) && merged.result == LoanResult::Unchanged {
@@ -193,10 +216,10 @@ impl MergedLoan {
             .map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
     }
 
-    /// Whether this correction was stored before.
+    /// Whether this correction was stored before, so that the report is a retry.
     fn has_seen(&self, report: &LoanReport) -> bool {
         let hash = fingerprint(report);
-        // 0.2.0 hashed only the preferred identifier.
+        // Release 0.2.0 hashed only the preferred identifier.
         let as_released = || {
             let borrower = report.borrower.iter().take(1).cloned().collect();
             fingerprint(&LoanReport {
@@ -209,70 +232,25 @@ impl MergedLoan {
             || (self.is_upgraded && self.stored.corrections.contains(&as_released()))
     }
 
+    /// Merges a report whose `as_of` is not before that of any stored state.
     fn merge_latest(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
+        let latest = self.classify_latest(report)?;
         let state = &report.state;
-        let latest = &self.row.latest;
         let is_error = state.status() == LoanStatus::ReportedInError;
-        let is_new_correction = report.correction && !self.has_seen(report);
-        let removes_preferred = is_new_correction
-            && self.known_to(report).is_some_and(|it| {
-                it.is_document()
-                    && report.borrower.iter().all(|new| new.id_type != it.id_type)
-                    && self.named_at(it).is_none_or(|at| at >= latest.as_of)
-            });
-        let is_other = self.names_other_borrower(report) || removes_preferred;
-        let changes_borrower = is_other || self.restores_document(report);
-        if is_other && !self.is_comparable(report) && !report.correction {
-            return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
-        }
-        let is_later = state.as_of > latest.as_of;
         let previous_as_of = self.newest_as_of();
-        let known = self.row.state_at(state.as_of).map(|it| &it.state);
-        let is_conflict = (changes_borrower && state.as_of == previous_as_of)
-            || known.is_some_and(|known| contradicts(known, state))
-            || (!is_later && terms(state) != terms(latest));
-        if is_conflict && !report.correction {
-            return Err(LoanCaveat::Conflict);
-        }
-        let is_replaced = report.correction && (is_conflict || (!is_later && state != latest));
-        if is_replaced && !is_new_correction {
-            return Err(LoanCaveat::AlreadyCorrected);
-        }
+        // A later report always changes the row, so it needs no copy to compare with.
+        let is_later = state.as_of > self.row.latest.as_of;
         let before = (!is_later).then(|| (self.row.clone(), self.borrower.len()));
-        if is_new_correction && !is_other && !is_error {
+
+        if latest.is_new_correction && !latest.changes_borrower && !is_error {
             self.remove_omitted_documents(report);
         }
-        if is_later || is_replaced {
-            if is_later {
-                self.row.previous = self
-                    .row
-                    .payment()
-                    .filter(|_| !self.borrower.is_empty())
-                    .cloned();
-                self.row.past_corrections.append(&mut self.row.corrections);
-            }
-            self.row
-                .corrections
-                .extend(report.correction.then(|| fingerprint(report)));
-            self.row.grant.take_if(|grant| grant.as_of == state.as_of);
-            self.row
-                .flagged_as_of
-                .take_if(|as_of| *as_of == state.as_of);
-            self.row.latest = state.clone();
-            // A later sale says nothing about the flag, so it cannot correct it.
-            self.is_correction =
-                report.correction && !(is_later && state.status() == LoanStatus::Sold);
+        if latest.replaces_latest {
+            self.replace_latest(report);
             if is_error {
-                self.borrower_corrected |= !self.borrower.is_empty()
-                    && report.borrower.iter().any(IdentifierTags::is_document)
-                    && self.is_comparable(report)
-                    && !is_same_person(&self.borrower, &report.borrower);
-                self.add_identifiers(&report.borrower);
-            }
-            if is_error || is_other {
+                self.retract_as_error(report);
+            } else if latest.changes_borrower {
                 self.retract();
-            }
-            if is_other {
                 self.void_before(previous_as_of);
                 self.borrower_corrected = true;
             }
@@ -280,7 +258,8 @@ impl MergedLoan {
         if Some(state.as_of) >= self.row.voided_at {
             self.merge_history(report);
         }
-        let is_same = !is_other
+
+        let is_same = !latest.changes_borrower
             && before.is_some_and(|(row, count)| row == self.row && count == self.borrower.len());
         Ok(if is_same {
             LoanResult::Unchanged
@@ -289,18 +268,110 @@ impl MergedLoan {
         })
     }
 
-    /// Forgets the borrower and everything that was reported about them.
+    /// Compares a report that is not late with the row, and refuses it if they conflict.
+    fn classify_latest(&self, report: &LoanReport) -> Result<LatestReport, LoanCaveat> {
+        let state = &report.state;
+        let latest = &self.row.latest;
+        let is_later = state.as_of > latest.as_of;
+        let is_new_correction = report.correction && !self.has_seen(report);
+
+        let removes_preferred = is_new_correction && self.omits_preferred_document(report);
+        let changes_borrower = self.names_other_borrower(report) || removes_preferred;
+        if changes_borrower && !self.is_comparable(report) && !report.correction {
+            return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
+        }
+
+        // Only a correction may say something else about a time that was already reported.
+        let known = self.row.state_at(state.as_of);
+        let borrower_conflicts = (changes_borrower || self.restores_document(report))
+            && state.as_of == self.newest_as_of();
+        let state_conflicts = known.is_some_and(|known| contradicts(&known.state, state));
+        let terms_conflict = !is_later && terms(state) != terms(latest);
+        let is_conflict = borrower_conflicts || state_conflicts || terms_conflict;
+        if is_conflict && !report.correction {
+            return Err(LoanCaveat::Conflict);
+        }
+
+        // Each correction applies once, so that its retry cannot undo a later one.
+        let corrects_state = report.correction && (is_conflict || (!is_later && state != latest));
+        if corrects_state && !is_new_correction {
+            return Err(LoanCaveat::AlreadyCorrected);
+        }
+
+        Ok(LatestReport {
+            is_new_correction,
+            changes_borrower,
+            replaces_latest: is_later || corrects_state,
+        })
+    }
+
+    /// Whether a report lacks the type of the preferred document, which the latest report had.
+    fn omits_preferred_document(&self, report: &LoanReport) -> bool {
+        self.known_to(report).is_some_and(|preferred| {
+            preferred.is_document()
+                && report
+                    .borrower
+                    .iter()
+                    .all(|new| new.id_type != preferred.id_type)
+                && self
+                    .named_at(preferred)
+                    .is_none_or(|at| at >= self.row.latest.as_of)
+        })
+    }
+
+    /// Makes a report's state the latest one.
+    fn replace_latest(&mut self, report: &LoanReport) {
+        let state = &report.state;
+        let row = &mut self.row;
+        let is_later = state.as_of > row.latest.as_of;
+
+        if is_later {
+            row.previous = if self.borrower.is_empty() {
+                None
+            } else {
+                row.payment().cloned()
+            };
+            row.past_corrections.append(&mut row.corrections);
+        }
+        if report.correction {
+            row.corrections.push(fingerprint(report));
+        }
+        row.grant.take_if(|grant| grant.as_of == state.as_of);
+        row.flagged_as_of.take_if(|as_of| *as_of == state.as_of);
+        row.latest = state.clone();
+
+        // A later sale says nothing about the flag, so it cannot correct it.
+        self.is_correction = report.correction && !(is_later && state.status() == LoanStatus::Sold);
+    }
+
+    /// For a loan that was reported in error: retracts both its stored borrower and the report's.
+    fn retract_as_error(&mut self, report: &LoanReport) {
+        self.borrower_corrected |= !self.borrower.is_empty()
+            && report.borrower.iter().any(IdentifierTags::is_document)
+            && self.is_comparable(report)
+            && !is_same_person(&self.borrower, &report.borrower);
+        self.add_identifiers(&report.borrower);
+        self.retract();
+    }
+
+    /// Forgets the borrower and everything that was reported about them. Their identifiers move to
+    /// `former`, so that the statements about them are retracted later.
     fn retract(&mut self) {
         self.former.append(&mut self.borrower);
         self.note_dropped(self.row.latest.as_of);
+
         let row = &mut self.row;
-        (row.flagged_as_of, row.cleared_until) = (None, None);
+        row.flagged_as_of = None;
+        row.cleared_until = None;
         row.leading_types.clear();
         row.documents.clear();
         row.history.clear();
         row.grant_dates.clear();
         row.applications.clear();
-        (row.previous, row.grant, row.new_facts_at, row.upheld_at) = (None, None, None, None);
+        row.previous = None;
+        row.grant = None;
+        row.new_facts_at = None;
+        row.upheld_at = None;
     }
 
     /// Voids the reports that precede an error or a change of borrower, whenever they arrive.
@@ -308,6 +379,7 @@ impl MergedLoan {
         if self.row.voided_at >= Some(as_of) {
             return;
         }
+
         self.note_dropped(as_of);
         let row = &mut self.row;
         row.voided_at = Some(as_of);
@@ -320,7 +392,8 @@ impl MergedLoan {
         self.remove_documents(|_, named_at| named_at <= as_of);
     }
 
-    /// Merges what remains true of a report after later ones.
+    /// Merges the parts of a report that later reports do not replace: its entry in the history,
+    /// its grant date and its identifiers.
     fn merge_history(&mut self, report: &LoanReport) {
         let state = &report.state;
         let as_of = report.state.as_of;
@@ -328,9 +401,11 @@ impl MergedLoan {
         if state.status() == LoanStatus::ReportedInError {
             return self.void_before(as_of);
         }
+
         let row = &mut self.row;
         let wins = |stored| Some(as_of) > stored || (report.correction && Some(as_of) == stored);
-        // Any latest report can still be corrected to a sale.
+        // A sold loan's flag follows `previous`. Every loan keeps it, because its latest report can
+        // still be corrected to a sale.
         if !self.is_backfill
             && (Some(as_of) >= row.voided_at || report.correction)
             && (as_of < row.latest.as_of || row.latest.status() == LoanStatus::Sold)
@@ -345,12 +420,16 @@ impl MergedLoan {
             row.grant = Some(GrantRow { as_of, granted_at });
         }
         row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
+
         let mut identifiers = report.borrower.clone();
+        // A correction has overruled the identifiers up to this time, so only another one may add
+        // any.
         if Some(as_of) <= row.corrected_until && !self.borrower.is_empty() {
             let is_new_correction = report.correction && self.corrected.contains(&as_of);
             identifiers
                 .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
         }
+
         let leading = identifiers
             .iter()
             .min_by_key(|it| it.rank())
@@ -361,10 +440,12 @@ impl MergedLoan {
         {
             row.leading_types.insert(place, id_type.number().into());
         }
+
         self.add_identifiers(&identifiers);
         self.note_documents(&identifiers, as_of);
     }
 
+    /// Adds new identifiers to the borrower, and new tags to the known ones.
     fn add_identifiers(&mut self, identifiers: &[IdentifierTags]) {
         for new in identifiers.iter().rev() {
             if let Some(known) = self.borrower.iter_mut().find(|known| overlap(known, new)) {
@@ -383,11 +464,12 @@ impl MergedLoan {
     }
 }
 
+/// Converts a stored time in µs.
 pub(super) fn time(micros: i64) -> Time {
     Time::from_micros(micros).unwrap_or(Time::MIN)
 }
 
-/// The current state of a loan that has none.
+/// The value of `LoanRow::latest` for a loan that has no current state.
 fn no_state() -> LoanState {
     LoanState {
         as_of: i64::MIN,
@@ -418,6 +500,7 @@ const fn terms(state: &LoanState) -> (u32, Option<i64>) {
     (state.applied_measure, state.granted_at)
 }
 
+/// The hash by which the retry of a correction is recognised.
 fn fingerprint(report: &LoanReport) -> u64 {
     let mut hash = Sha256::new();
     let identifiers = report.borrower.iter().enumerate();
@@ -428,6 +511,7 @@ fn fingerprint(report: &LoanReport) -> u64 {
     u64::from_be_bytes(*hash.first_chunk().expect("a hash has 32 bytes"))
 }
 
+/// Whether two identifiers have a tag in common, and are therefore the same.
 fn overlap(one: &IdentifierTags, other: &IdentifierTags) -> bool {
     one.all.iter().any(|tag| other.all.contains(tag))
 }

@@ -29,6 +29,7 @@ impl MergedLoan {
                 // A trustee cannot record activity.
                 reports[index].to_mut().state.granted_at = None;
             }
+
             let mut merged = match self.merge_checked(&mut reports[index], &settings.loans, reader)
             {
                 Ok(merged) => merged,
@@ -37,24 +38,29 @@ impl MergedLoan {
                     continue;
                 }
             };
+
             let row = &mut self.row;
-            // What was only simulated is published when it is reported again.
+            // If the loan's flag was only simulated so far, even a repeated report counts as new,
+            // so that the flag is signed.
             if !merged.is_past
                 && (merged.result == LoanResult::Stored || (row.simulated && !simulated))
             {
-                (merged.result, row.simulated) = (LoanResult::Stored, simulated);
-                for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
+                merged.result = LoanResult::Stored;
+                row.simulated = simulated;
+
+                // This report supersedes the earlier ones of the batch.
+                for (earlier, outcome) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
                     let LoanReport {
                         state, correction, ..
                     } = &*reports[*earlier];
                     // A correction keeps its effect on the history.
-                    it.is_past = *correction
+                    outcome.is_past = *correction
                         && row
                             .state_at(state.as_of)
                             .is_some_and(|it| it.state == *state)
                         && state.as_of < row.latest.as_of;
-                    if !it.is_past {
-                        it.result = LoanResult::Superseded;
+                    if !outcome.is_past {
+                        outcome.result = LoanResult::Superseded;
                     }
                 }
             }

@@ -15,7 +15,8 @@ impl MergedLoan {
             .filter(|it| self.named_at(it).is_some())
     }
 
-    /// Whether the batch has given today's tags for what identifies the borrower: a document, if there is one.
+    /// Whether the batch has given the borrower's tags under the current pepper. If the loan has
+    /// documents, it must have named one.
     pub(in crate::replica::member::loans) fn has_current_tags(&self) -> bool {
         !self.reported.is_empty() && (self.row.documents.is_empty() || !self.named.is_empty())
     }
@@ -29,6 +30,7 @@ impl MergedLoan {
             .map(|it| it.as_of)
     }
 
+    /// Notes that the report with this `as_of` names these documents.
     pub(super) fn note_documents(&mut self, named: &[IdentifierTags], as_of: i64) {
         let is_named = |known: &&IdentifierTags| named.iter().any(|new| overlap(known, new));
         for known in self
@@ -44,7 +46,10 @@ impl MergedLoan {
                 .iter_mut()
                 .find(|it| is_listed(&[it.tag], known))
             {
-                Some(document) => (tag, document.as_of) = (document.tag, document.as_of.max(as_of)),
+                Some(document) => {
+                    tag = document.tag;
+                    document.as_of = document.as_of.max(as_of);
+                }
                 None => self.row.documents.push(DocumentRow { tag, as_of }),
             }
             self.named.push((tag, as_of));
@@ -68,7 +73,8 @@ impl MergedLoan {
             .map(|at| LoanCaveat::DocumentKept(time(at)))
     }
 
-    /// Removes documents, given each with the time that it was last named. Returns whether there were any.
+    /// Removes the documents that match `is_wrong`, which also gets the `as_of` of the last report
+    /// that named each. Returns whether there were any.
     pub(super) fn remove_documents(
         &mut self,
         is_wrong: impl Fn(&IdentifierTags, i64) -> bool,
@@ -78,22 +84,25 @@ impl MergedLoan {
             .iter()
             .filter(|it| self.named_at(it).is_some_and(|at| is_wrong(it, at)));
         let wrong: Vec<_> = wrong.cloned().collect();
+
         let is_kept = |tag: u32| !wrong.iter().any(|it| is_listed(&[tag], it));
         self.borrower.retain(|it| !wrong.contains(it));
         self.row.documents.retain(|it| is_kept(it.tag));
         for state in &mut self.row.history {
             state.flagged.retain(|tag| is_kept(*tag));
         }
-        // The current flag was on these documents alone, so another identifier has to take it.
-        self.row
-            .flagged_as_of
-            .take_if(|_| !wrong.is_empty() && self.row.documents.is_empty());
+
+        // The current flag was on these documents alone, so another identifier must now be flagged.
+        if !wrong.is_empty() && self.row.documents.is_empty() {
+            self.row.flagged_as_of = None;
+        }
         self.removed.extend_from_slice(&wrong);
         !wrong.is_empty()
     }
 }
 
-/// A report that names no document says nothing about them.
+/// Whether a report names documents, but not this one. A report without any says nothing about
+/// them.
 pub(super) fn omits(report: &LoanReport, document: &IdentifierTags) -> bool {
     report.borrower.iter().any(IdentifierTags::is_document)
         && !report.borrower.iter().any(|it| overlap(document, it))

@@ -33,6 +33,7 @@ impl MergedLoan {
         {
             return false;
         }
+
         let date = row.granted_at();
         let application = row.application();
         let counts = |differs: bool| is_new || (report.correction && differs);
@@ -47,6 +48,7 @@ impl MergedLoan {
             let entry = NamedApplicationRow { as_of, digest };
             insert_entry(&mut row.applications, entry, |it| (it.as_of, it.digest));
         }
+
         (row.granted_at(), row.application()) != (date, application)
     }
 }

@@ -31,7 +31,8 @@ impl MergedLoan {
         }
     }
 
-    /// Notes where the reported states came from.
+    /// Notes whether the reported states, and their documents, came from an import or a back-fill.
+    /// A state loses its import mark when anything else reports it too.
     pub(in crate::replica::member::loans) fn mark_states(
         &mut self,
         number: &str,
@@ -56,6 +57,8 @@ impl MergedLoan {
                 dated.imported = None;
             }
         }
+
+        // An undo may remove a document only if nothing but imports has named it.
         for &(tag, as_of) in &self.named {
             let is_imported = row.state_at(as_of).is_some_and(|it| it.imported.is_some())
                 && (stored.documents.iter().all(|it| it.tag != tag)
@@ -74,6 +77,7 @@ impl MergedLoan {
                 }
             }
         }
+
         let needs_number =
             row.counted.is_some() || row.history.iter().any(|it| it.imported.is_some());
         row.number = needs_number.then(|| number.to_owned());
@@ -121,17 +125,20 @@ impl MergedLoan {
             .history
             .extract_if(.., |it| states.contains(&it.state.as_of))
             .collect();
-        // Without any state, the row is emptied instead, which spares the flags from other calls.
+        // If no state is left, `mark_states` empties the row instead. Removing its documents here
+        // would also retract the flags from other calls.
         if !self.row.history.is_empty() {
             let added = imported_documents(&undone);
             let kept = imported_documents(&self.row.history);
             self.remove_documents(|it, _| is_listed(&added, it) && !is_listed(&kept, it));
         }
+
         for DatedState {
             state, imported, ..
         } in undone.iter_mut().rev()
         {
-            let (Some(mark), as_of) = (imported, state.as_of) else {
+            let as_of = state.as_of;
+            let Some(mark) = imported else {
                 continue;
             };
             let mut later = self
@@ -139,7 +146,8 @@ impl MergedLoan {
                 .history
                 .iter_mut()
                 .filter(|it| it.state.as_of > as_of);
-            // A later repayment needed no cure of its own, so it takes this one over.
+            // A later repayment signed no cure, because this state's cure existed. The cure now
+            // belongs to that repayment, and must stay.
             if let Some(paid) = later.find(|it| it.state.is_caught_up()) {
                 let ends = std::mem::take(&mut mark.ends);
                 paid.imported
@@ -148,11 +156,13 @@ impl MergedLoan {
             }
             self.forget(as_of);
         }
+
         self.undone = undone;
         Merged::past(LoanResult::Stored)
     }
 
-    /// Takes from the remaining states what the one with this `as_of` had supplied.
+    /// Recomputes from the remaining states the fields that came from the removed one with this
+    /// `as_of`.
     fn forget(&mut self, as_of: i64) {
         let row = &mut self.row;
         let states = || row.history.iter().map(|it| &it.state);
@@ -162,6 +172,7 @@ impl MergedLoan {
                 .skip_while(|it| it.is_backfilled)
                 .map(|it| &it.state)
         };
+
         let was_latest = row.latest.as_of == as_of;
         if was_latest {
             row.latest = current().last().cloned().unwrap_or_else(no_state);
@@ -174,6 +185,7 @@ impl MergedLoan {
                 .last()
                 .cloned();
         }
+
         if row.grant.is_some_and(|it| it.as_of == as_of) {
             row.grant = states().rev().find_map(|it| {
                 Some(GrantRow {
@@ -182,6 +194,7 @@ impl MergedLoan {
                 })
             });
         }
+
         row.grant_dates.retain(|it| it.as_of != as_of);
         row.applications.retain(|it| it.as_of != as_of);
         row.flagged_as_of.take_if(|it| *it == as_of);

@@ -16,7 +16,8 @@ use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 const IMPORT_OFFSET: Offset = Offset::constant(8);
 
 impl MergedLoan {
-    /// Merges a report, or refuses it and changes nothing. A correction takes the `as_of` of the report that it corrects.
+    /// Merges a report, or refuses it and changes nothing. A correction takes the `as_of` of the
+    /// report that it corrects.
     pub(super) fn merge_checked(
         &mut self,
         report: &mut Cow<'_, LoanReport>,
@@ -26,11 +27,13 @@ impl MergedLoan {
         let as_sent = report.correction.then(|| fingerprint(report));
         let matched = self.match_correction(report, settings);
         let is_late = report.state.as_of < self.newest_as_of();
+
         if settings.is_strict
             && !(report.correction || report.new_facts || self.is_backfill || is_late)
         {
             self.check_strictly(report, reader)?;
         }
+
         let is_assumed = self.is_unmatched(report) && !self.names_other_borrower(report);
         let former = self.former.len();
         let merged = match self.merge(report) {
@@ -45,6 +48,8 @@ impl MergedLoan {
             }
             merged => merged?,
         };
+
+        // The merge stored the hash with the matched `as_of`, but a retry has the `as_of` as sent.
         if matches!(matched, Some(LoanCaveat::CorrectionMatched(_)))
             && merged.result == LoanResult::Stored
         {
@@ -63,7 +68,8 @@ impl MergedLoan {
         })
     }
 
-    /// A correction matches the report with its exact time, or else the only report of its date.
+    /// Gives a correction the `as_of` of the report that it corrects: the one with its exact time,
+    /// or else the only one of its date. Returns a caveat if the match was not exact.
     fn match_correction(
         &mut self,
         report: &mut Cow<'_, LoanReport>,
@@ -78,18 +84,21 @@ impl MergedLoan {
         {
             return None;
         }
+
         let zone = settings.time_zone.clone().unwrap_or(TimeZone::UTC);
         let stored = || row.history.iter().map(|it| it.state.as_of);
         let is_voided = Some(as_of) < row.voided_at;
-        // Voided reports are brought back as corrections, which have nothing to match.
+        // A voided report is brought back by sending it as a correction, which has nothing to
+        // match.
         if is_voided && (self.is_backfill || !stored().any(|it| is_same_date(it, as_of, &zone))) {
             return None;
         }
-        // It may be meant for a voided report of that date.
+        // The correction may be meant for a voided report of that date, and not for the stored one.
         let is_ambiguous = is_voided
             && row
                 .last_dropped
                 .is_none_or(|at| at >= as_of || is_same_date(at, as_of, &zone));
+
         let mut candidates = stored()
             .filter(|it| is_same_date(*it, as_of, &zone))
             .map(|as_of| {
@@ -103,7 +112,8 @@ impl MergedLoan {
         } else if let (Some(only), None) = (candidates.next(), candidates.next())
             && !is_ambiguous
         {
-            // If it changes nothing in that report, it can only be meant to overrule other calls.
+            // If it changes nothing in that report, it can only be meant to overrule the statements
+            // of other calls, so it keeps its later time.
             if only.state == row.latest
                 && as_of > row.latest.as_of
                 && !self.names_other_borrower(&only)
@@ -111,7 +121,8 @@ impl MergedLoan {
             {
                 return None;
             }
-            // With its own time it is no retry, even if an earlier correction said the same.
+            // As sent, it was not seen before. So it is no retry, even if an earlier correction
+            // said the same.
             let hash = fingerprint(&only);
             self.row.corrections.retain(|it| *it != hash);
             self.row.past_corrections.retain(|it| *it != hash);
@@ -120,6 +131,7 @@ impl MergedLoan {
             let nearest = stored().min_by_key(|it| it.abs_diff(as_of));
             return Some(LoanCaveat::NothingCorrected(nearest.map(time)));
         };
+
         *report = Cow::Owned(matched);
         Some(LoanCaveat::CorrectionMatched(time(report.state.as_of)))
     }
@@ -135,7 +147,8 @@ impl MergedLoan {
         self.row.last_dropped = self.row.last_dropped.max(last).or(Some(i64::MIN));
     }
 
-    /// Refuses a change of borrower, and arrears of a loan that a member has bought.
+    /// In strict mode, refuses a change of borrower, and arrears of a loan that a member has
+    /// bought.
     fn check_strictly(
         &self,
         report: &LoanReport,
@@ -149,7 +162,9 @@ impl MergedLoan {
         if !state.status().is_in_arrears() || row.state_at(state.as_of).is_some() {
             return Ok(());
         }
-        // A correction that has the loan running confirms a buy-back, as new facts do.
+
+        // The lender confirms a buy-back with new facts, or with a correction in which the loan
+        // runs.
         let unconfirmed = row
             .history
             .iter()

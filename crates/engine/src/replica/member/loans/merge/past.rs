@@ -1,106 +1,175 @@
 //! Merges late reports, corrections of past reports, and back-fills.
 
 use super::{Merged, MergedLoan, contradicts, fingerprint, no_state, time};
-use crate::ledger::rows::{DatedState, LoanStatus};
+use crate::ledger::rows::LoanStatus;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
+/// How a late or back-filled report relates to the loan's row.
+#[derive(Clone, Copy)]
+struct PastReport {
+    /// Whether it says that the loan was reported in error.
+    is_error: bool,
+    /// Whether it is a correction that was not stored before.
+    is_new_correction: bool,
+    /// Whether it overrules whatever was reported for its `as_of`.
+    replaces_state: bool,
+    /// The `as_of` of the loan's current state, if it has one.
+    latest_as_of: Option<i64>,
+}
+
 impl MergedLoan {
+    /// Merges a report that is older than a stored state, or is part of a back-fill.
     pub(super) fn merge_past(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
-        let state = &report.state;
-        let as_of = report.state.as_of;
-        let is_error = state.status() == LoanStatus::ReportedInError;
-        // A retry of the report that a correction has replaced.
-        let is_overruled = |it: &DatedState| {
-            it.is_corrected && (contradicts(&it.state, state) || self.names_other_borrower(report))
-        };
-        if !report.correction
-            && !self.is_backfill
-            && !is_error
-            && self.row.state_at(as_of).is_some_and(is_overruled)
-        {
+        if self.repeats_corrected_report(report) {
             return Ok(Merged::past(LoanResult::Superseded));
         }
         if self.names_other_borrower(report) {
             return self.merge_other_borrower(report);
         }
-        let known = self.row.state_at(as_of);
-        let is_new_correction = report.correction && !self.has_seen(report);
-        let differs = known.is_some_and(|it| contradicts(&it.state, state));
-        // Declaring a report an error needs no `correction`, unless a correction has had the last word.
-        let is_replaced = is_new_correction && known.is_none_or(|it| it.state != *state)
-            || (is_error && differs && known.is_some_and(|it| !it.is_corrected));
-        if differs && !is_replaced {
-            return Err(if report.correction {
-                LoanCaveat::AlreadyCorrected
-            } else {
-                LoanCaveat::Conflict
-            });
+
+        let past = self.classify_past(report)?;
+        if self.is_backfill {
+            self.check_backfill(report, past)?;
         }
-        let latest = Some(self.row.latest.as_of).filter(|_| self.row.has_latest());
-        let deciding = self.row.payment().map(|it| it.as_of);
-        let covering = self.row.dated_payment().and_then(|it| it.covered_by);
-        let changes_current = latest.is_some_and(|it| as_of > it)
-            || covering.is_some_and(|at| {
-                if is_error {
-                    as_of >= at
-                } else {
-                    is_replaced && known.is_some_and(|it| it.observed_at() == at)
-                }
-            })
-            || (is_replaced && [latest, deciding].contains(&Some(as_of)))
-            || (is_error && known.is_none() && Some(as_of) > deciding);
-        if let Some(at) = latest.filter(|_| self.is_backfill && changes_current) {
-            return Err(LoanCaveat::NotPast(time(at)));
+        if self.is_void(report, past) {
+            return match self.row.voided_at.map(|at| LoanCaveat::Voided(time(at))) {
+                Some(why) if self.is_backfill => Err(why),
+                why => Ok(dropped(report, why)),
+            };
         }
-        // A correction may name the right borrower for a time that an error or another borrower has voided.
-        let is_void = known.is_none()
-            && (Some(as_of) < self.row.voided_at || self.restores_document(report))
-            && !(is_replaced && (self.is_backfill || !self.borrower.is_empty()));
-        if is_void {
-            let why = self.row.voided_at.map(|at| LoanCaveat::Voided(time(at)));
-            return why
-                .filter(|_| self.is_backfill)
-                .map_or(Ok(dropped(report, why)), Err);
-        }
-        let is_current = self.is_backfill && latest.is_some_and(|it| as_of >= it);
-        let is_restated = known.is_some() && !is_replaced;
-        let before = (self.row.clone(), self.borrower.len());
-        if is_replaced {
-            self.forget_state(report);
-        }
-        if is_new_correction && !is_error && !is_current {
-            self.remove_omitted_documents(report);
-        }
-        if is_error && latest.is_none() && as_of >= self.newest_as_of() {
-            self.add_identifiers(&report.borrower);
-            self.retract();
-        }
-        if !is_restated || !self.restores_document(report) {
-            self.merge_history(&LoanReport {
-                correction: is_replaced,
-                ..report.clone()
-            });
-        }
-        let is_same = (&self.row, self.borrower.len()) == (&before.0, before.1);
-        let result = match (
-            self.is_backfill || report.correction || is_replaced,
-            is_same,
-        ) {
+
+        let row_before = self.row.clone();
+        let identifiers_before = self.borrower.len();
+        self.apply_past(report, past);
+        let is_same = self.row == row_before && self.borrower.len() == identifiers_before;
+
+        let is_meant_as_past = self.is_backfill || report.correction || past.replaces_state;
+        let result = match (is_meant_as_past, is_same) {
             (false, _) => LoanResult::Superseded,
             (true, true) => LoanResult::Unchanged,
             (true, false) => LoanResult::Stored,
         };
-        let caveat = if is_error && result != LoanResult::Superseded {
-            latest
-                .filter(|it| *it > as_of)
-                .map(|it| LoanCaveat::LaterFlagStands(time(it)))
-        } else {
-            self.kept_document(report)
-        };
         Ok(Merged {
-            caveat,
+            caveat: self.past_caveat(report, past, result),
             ..Merged::past(result)
         })
+    }
+
+    /// Whether this is a retry of a report that a correction has since replaced.
+    fn repeats_corrected_report(&self, report: &LoanReport) -> bool {
+        let state = &report.state;
+        if report.correction || self.is_backfill || state.status() == LoanStatus::ReportedInError {
+            return false;
+        }
+        self.row.state_at(state.as_of).is_some_and(|known| {
+            known.is_corrected
+                && (contradicts(&known.state, state) || self.names_other_borrower(report))
+        })
+    }
+
+    /// Compares a report with the stored state of its `as_of`, and refuses it if they conflict.
+    fn classify_past(&self, report: &LoanReport) -> Result<PastReport, LoanCaveat> {
+        let state = &report.state;
+        let known = self.row.state_at(state.as_of);
+        let is_error = state.status() == LoanStatus::ReportedInError;
+        let is_new_correction = report.correction && !self.has_seen(report);
+        let differs = known.is_some_and(|it| contradicts(&it.state, state));
+
+        let corrects_state = is_new_correction && known.is_none_or(|it| it.state != *state);
+        // Declaring a report an error needs no `correction`, unless the stored state comes
+        // from one.
+        let voids_state = is_error && differs && known.is_some_and(|it| !it.is_corrected);
+        let replaces_state = corrects_state || voids_state;
+        if differs && !replaces_state {
+            return Err(conflict(report));
+        }
+
+        Ok(PastReport {
+            is_error,
+            is_new_correction,
+            replaces_state,
+            latest_as_of: self.row.has_latest().then_some(self.row.latest.as_of),
+        })
+    }
+
+    /// Refuses a back-fill that would change the loan's current state. It may only add history.
+    fn check_backfill(&self, report: &LoanReport, past: PastReport) -> Result<(), LoanCaveat> {
+        let Some(latest_as_of) = past.latest_as_of else {
+            return Ok(());
+        };
+        let as_of = report.state.as_of;
+        let known = self.row.state_at(as_of);
+        // A sale says nothing about arrears, so the report before it still decides.
+        let deciding_as_of = self.row.payment().map(|state| state.as_of);
+        let covering_flag_at = self.row.dated_payment().and_then(|state| state.covered_by);
+
+        let is_newer = as_of > latest_as_of;
+        let changes_covering_flag = match covering_flag_at {
+            None => false,
+            Some(at) if past.is_error => as_of >= at,
+            Some(at) => past.replaces_state && known.is_some_and(|state| state.observed_at() == at),
+        };
+        let is_current_report = as_of == latest_as_of || Some(as_of) == deciding_as_of;
+        let replaces_current = past.replaces_state && is_current_report;
+        let voids_current = past.is_error && known.is_none() && Some(as_of) > deciding_as_of;
+
+        if is_newer || changes_covering_flag || replaces_current || voids_current {
+            return Err(LoanCaveat::NotPast(time(latest_as_of)));
+        }
+        Ok(())
+    }
+
+    /// Whether an error or a change of borrower has voided the time of a report.
+    fn is_void(&self, report: &LoanReport, past: PastReport) -> bool {
+        let as_of = report.state.as_of;
+        let is_voided = self.row.state_at(as_of).is_none()
+            && (Some(as_of) < self.row.voided_at || self.restores_document(report));
+        // A correction may still report that time for the right borrower.
+        let is_brought_back =
+            past.replaces_state && (self.is_backfill || !self.borrower.is_empty());
+        is_voided && !is_brought_back
+    }
+
+    /// Writes an accepted past report into the row.
+    fn apply_past(&mut self, report: &LoanReport, past: PastReport) {
+        let as_of = report.state.as_of;
+        let backfills_current = self.is_backfill && past.latest_as_of.is_some_and(|it| as_of >= it);
+        let is_repeat = self.row.state_at(as_of).is_some() && !past.replaces_state;
+
+        if past.replaces_state {
+            self.forget_state(report);
+        }
+        if past.is_new_correction && !past.is_error && !backfills_current {
+            self.remove_omitted_documents(report);
+        }
+        // The loan has only back-filled states, and this error voids all of them.
+        if past.is_error && past.latest_as_of.is_none() && as_of >= self.newest_as_of() {
+            self.add_identifiers(&report.borrower);
+            self.retract();
+        }
+
+        // A repeat must not bring back a document that a correction has removed.
+        if !(is_repeat && self.restores_document(report)) {
+            self.merge_history(&LoanReport {
+                correction: past.replaces_state,
+                ..report.clone()
+            });
+        }
+    }
+
+    /// The warning that a merged past report leaves a later flag, or a document that it omits.
+    fn past_caveat(
+        &self,
+        report: &LoanReport,
+        past: PastReport,
+        result: LoanResult,
+    ) -> Option<LoanCaveat> {
+        if past.is_error && result != LoanResult::Superseded {
+            let later = past.latest_as_of.filter(|it| *it > report.state.as_of);
+            later.map(|it| LoanCaveat::LaterFlagStands(time(it)))
+        } else {
+            self.kept_document(report)
+        }
     }
 
     /// Removes what the row had taken from the state that this report replaces.
@@ -114,20 +183,23 @@ impl MergedLoan {
         row.flagged_as_of.take_if(|it| *it == as_of);
     }
 
+    /// Handles a past report about someone other than the loan's borrower. Only a correction is
+    /// merged.
     fn merge_other_borrower(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
         let as_of = report.state.as_of;
         let is_comparable = self.is_comparable(report);
         let is_known = self.row.state_at(as_of).is_some();
         let is_new_correction = report.correction && !self.has_seen(report);
-        if is_new_correction
-            && (if self.is_backfill {
-                !self.row.has_latest()
-            } else {
-                is_known
-            })
-        {
+
+        let may_correct = if self.is_backfill {
+            !self.row.has_latest()
+        } else {
+            is_known
+        };
+        if is_new_correction && may_correct {
             return Ok(self.correct_borrower(report));
         }
+
         if self.is_backfill && !is_comparable {
             return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
         }
@@ -135,11 +207,7 @@ impl MergedLoan {
             return Err(LoanCaveat::OtherBorrower);
         }
         if is_known && is_comparable {
-            return Err(if report.correction {
-                LoanCaveat::AlreadyCorrected
-            } else {
-                LoanCaveat::Conflict
-            });
+            return Err(conflict(report));
         }
         Ok(Merged {
             caveat: Some(LoanCaveat::OtherBorrower),
@@ -147,8 +215,11 @@ impl MergedLoan {
         })
     }
 
-    /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged only
-    /// for the report that names them, and currently only if the loan has been unpaid ever since.
+    /// Moves the loan to the borrower that a correction of a past report names.
+    ///
+    /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged
+    /// only for the corrected state. That flag is current only if the loan has been unpaid ever
+    /// since, and otherwise history.
     fn correct_borrower(&mut self, report: &LoanReport) -> Merged {
         let state = &report.state;
         let until = self.newest_as_of();
@@ -160,14 +231,17 @@ impl MergedLoan {
             .filter(|it| it.as_of > state.as_of);
         let is_unpaid =
             self.is_current() && later.all(|it| it.status().is_in_arrears() && !it.is_trivial);
+
         self.retract();
-        (self.borrower_corrected, self.is_correction) = (true, true);
+        self.borrower_corrected = true;
+        self.is_correction = true;
         let row = &mut self.row;
         row.past_corrections.append(&mut row.corrections);
         row.corrections.push(fingerprint(report));
         row.latest = if is_unpaid { state.clone() } else { no_state() };
         row.corrected_until = Some(until);
         self.merge_history(report);
+
         let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
         Merged {
             result: LoanResult::Stored,
@@ -178,9 +252,19 @@ impl MergedLoan {
     }
 }
 
+/// Why a report that contradicts a stored one is refused.
+const fn conflict(report: &LoanReport) -> LoanCaveat {
+    if report.correction {
+        LoanCaveat::AlreadyCorrected
+    } else {
+        LoanCaveat::Conflict
+    }
+}
+
 /// A late report that does not join the history. If it reports arrears, the outcome says why.
 fn dropped(report: &LoanReport, why: Option<LoanCaveat>) -> Merged {
-    let caveat = why.filter(|_| report.state.status().is_in_arrears());
+    let is_in_arrears = report.state.status().is_in_arrears();
+    let caveat = if is_in_arrears { why } else { None };
     Merged {
         caveat,
         ..Merged::past(LoanResult::Superseded)

@@ -7,14 +7,15 @@ use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
 use crate::replica::step::interface::LoanReport;
 
 impl MergedLoan {
-    /// Adds a report's state to the history. An existing state yields only to a correction, or to a
-    /// report that makes it the current one.
+    /// Adds a report's state to the history. A stored state with the same `as_of` is replaced only
+    /// by a correction, or by a report that has become the latest.
     pub(super) fn keep_state(&mut self, report: &LoanReport) {
         let state = &report.state;
         let row = &mut self.row;
         let place = row
             .history
             .binary_search_by_key(&state.as_of, |it| it.state.as_of);
+
         let is_correction = match place {
             Ok(place) => {
                 let known = &mut row.history[place];
@@ -22,7 +23,8 @@ impl MergedLoan {
                     || (report.correction && known.state != *state);
                 if is_correction {
                     known.flagged.clear();
-                    (known.is_corrected, known.covered_by) = (true, None);
+                    known.is_corrected = true;
+                    known.covered_by = None;
                 }
                 if is_correction || row.latest == *state {
                     known.state = state.clone();
@@ -46,7 +48,8 @@ impl MergedLoan {
         self.corrected.extend(is_correction.then_some(state.as_of));
     }
 
-    /// Unpacks the runs whose first state matches. The two rows stay comparable.
+    /// Unpacks the runs of similar states whose first state matches. It does so in the stored row
+    /// too, so that the two rows can still be compared.
     pub(in crate::replica::member::loans) fn unpack(
         &mut self,
         filter: impl Fn(&DatedState) -> bool,
@@ -86,27 +89,35 @@ impl MergedLoan {
     }
 }
 
-/// Gives a row that 0.2.0 wrote the history and the documents that it implies.
+/// Gives a row that release 0.2.0 wrote the history and the documents that it implies.
 pub(in crate::replica::member::loans) fn upgrade(row: &mut LoanRow) {
     if !row.history.is_empty() || !row.has_latest() {
         return;
     }
+
     let borrower = row.borrower();
     let prefix = borrower.first().map(|it| LoanRow::tag_prefix(it.current));
-    // Without a flag, the previous report arrived late or its flag was erased. The row cannot tell which.
+    // The previous state counts as flagged. If it has no flag, its report arrived late or the flag
+    // was erased, and the row cannot tell which.
     let previous = row.previous.iter().filter(|it| it.as_of < row.latest.as_of);
     row.history.extend(previous.map(|state| DatedState {
         state: state.clone(),
         flagged: Vec::from_iter(prefix),
         ..DatedState::default()
     }));
+    let is_flagged = row.flagged_as_of == Some(row.latest.as_of);
     row.history.push(DatedState {
         state: row.latest.clone(),
         arrived_at: Some(row.reported_at).filter(|at| *at < row.latest.as_of),
-        flagged: Vec::from_iter(prefix.filter(|_| row.flagged_as_of == Some(row.latest.as_of))),
+        flagged: if is_flagged {
+            Vec::from_iter(prefix)
+        } else {
+            Vec::new()
+        },
         is_corrected: !row.corrections.is_empty(),
         ..DatedState::default()
     });
+
     let number = |index: usize| borrower[index].id_type.map(|it| u32::from(it.number()));
     let leading = row
         .leading_types

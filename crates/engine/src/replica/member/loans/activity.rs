@@ -1,4 +1,6 @@
-//! Derives the statements that record and end a loan's activity.
+//! Derives the statements that record and end a loan's activity, which tells other members that the
+//! borrower has a running loan. With a counter, the planner drops new activity, and `counter` sends
+//! the loan there instead.
 
 use interlock_record::{
     Activity, ActivityKind, DisputeGround, Outcome, Statement, StatementId, Time, WithdrawCause,
@@ -22,6 +24,23 @@ pub(super) struct UpheldActivity {
     pub is_repaid: bool,
 }
 
+/// The signed activities of a loan that are not being retracted.
+struct LoanActivities<'a> {
+    /// The oldest first.
+    known: Vec<(StatementId, &'a evidence::Activity)>,
+    /// Whether a dispute has ended any activity of the loan, including a retracted one.
+    is_disproved: bool,
+}
+
+impl<'a> LoanActivities<'a> {
+    /// Those that are not withdrawn.
+    fn running(&self) -> impl Iterator<Item = &(StatementId, &'a evidence::Activity)> {
+        self.known
+            .iter()
+            .filter(|(_, it)| it.withdrawn_at.is_none())
+    }
+}
+
 /// This member's GRANTED activities with a loan number on one tag.
 pub(super) fn grants<'a>(
     history: &History<'_>,
@@ -31,6 +50,7 @@ pub(super) fn grants<'a>(
     own_activities(history, on, ActivityKind::Granted, number)
 }
 
+/// This member's activities of one kind with a case number on one tag.
 pub(super) fn own_activities<'a>(
     history: &History<'_>,
     on: &'a TagHistory<'_>,
@@ -70,71 +90,115 @@ fn was_already_too_old(row: &LoanRow) -> bool {
             .is_some_and(|at| time(at).plus(kept) <= time(previous.as_of))
 }
 
+/// The grant date in the latest report that asks to share the loan.
+fn requested_grant(row: &LoanRow) -> Option<Time> {
+    row.grant.map(|grant| time(grant.granted_at))
+}
+
+/// Whether the loan was running in any state since a report first asked to share it.
+fn has_run(row: &LoanRow) -> bool {
+    let states = row.history.iter().map(|it| &it.state);
+    let valid = states.filter(|it| it.status() != LoanStatus::ReportedInError);
+    let mut shared = valid.skip_while(|it| it.granted_at.is_none());
+    shared.any(|it| !it.status().has_ended())
+}
+
 impl<'a> Derivation<'a> {
+    /// Brings the loan's activity in line with its latest state.
     pub(super) fn follow_activity(&mut self) {
-        let history = self.history;
-        let row = &self.loan.row;
+        let activities = self.retract_mistaken_activities();
+
+        let Some(cause) = self.end_or_replace_activity(&activities) else {
+            return;
+        };
+        let ends = activities.running().map(|(id, _)| withdrawal(*id, cause));
+        self.derived.statements.extend(ends);
+
+        self.record_ended_loan(&activities, cause);
+    }
+
+    /// Retracts the activities whose reports had a wrong grant date or are void, and returns the others.
+    fn retract_mistaken_activities(&mut self) -> LoanActivities<'a> {
+        let loan = self.loan;
         let mut known = self.grants();
-        let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
-        let requested = row.grant.map(|grant| time(grant.granted_at));
-        let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
-        let valid = row
-            .history
-            .iter()
-            .filter(|it| it.state.status() != LoanStatus::ReportedInError);
-        let mut shared = valid.skip_while(|it| it.state.granted_at.is_none());
-        let has_run = shared.any(|it| !it.state.status().has_ended());
-        let is_void = !has_run && row.voided_at != self.loan.stored.voided_at;
-        for (id, it) in &known {
-            let is_misdated = previous != requested && requested != Some(it.observed_at);
-            if (is_misdated || is_void) && row.has_derived(*id) {
+        let is_disproved = known.iter().any(|(_, it)| is_disproved(self.history, it));
+
+        let requested = requested_grant(&loan.row);
+        let is_date_changed = requested != requested_grant(&loan.stored);
+        let is_void = !has_run(&loan.row) && loan.row.voided_at != loan.stored.voided_at;
+        for (id, activity) in &known {
+            let is_misdated = is_date_changed && requested != Some(activity.observed_at);
+            if (is_misdated || is_void) && loan.row.has_derived(*id) {
                 self.withdraw_as_error(*id);
             }
         }
+
         known.retain(|(id, _)| !self.is_retracted(*id));
         known.sort_by_key(|(_, it)| it.position);
-        let running = || known.iter().filter(|(_, it)| it.withdrawn_at.is_none());
-        // An activity moves to a more preferred identifier, unless that would shake off a dispute.
+        LoanActivities {
+            known,
+            is_disproved,
+        }
+    }
+
+    /// Records a running loan's activity if that is missing or has to move. Returns the cause with which
+    /// to withdraw the earlier activities, or `None` if they stay.
+    fn end_or_replace_activity(
+        &mut self,
+        activities: &LoanActivities<'a>,
+    ) -> Option<WithdrawCause> {
+        let row = &self.loan.row;
+        match row.latest.status() {
+            LoanStatus::Settled => return Some(WithdrawCause::Repaid),
+            LoanStatus::Sold => return Some(WithdrawCause::Other),
+            _ => {}
+        }
+        if self.all_flags().iter().any(KnownFlag::is_disowned) {
+            if row.latest.granted_at.is_some() {
+                self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
+            }
+            return Some(WithdrawCause::DisputeUpheld);
+        }
+
+        // An activity moves to a more preferred identifier, unless that would escape a dispute.
+        let requested = requested_grant(row);
         let preferred = self.loan.borrower.first().and_then(|it| it.id_type);
-        let stays = |it: &evidence::Activity| {
-            requested.is_none() || Some(it.id_type) == preferred || !it.disputes.is_empty()
+        let stays = |activity: &evidence::Activity| {
+            requested.is_none()
+                || Some(activity.id_type) == preferred
+                || !activity.disputes.is_empty()
         };
-        let cause = match row.latest.status() {
-            LoanStatus::Settled => WithdrawCause::Repaid,
-            LoanStatus::Sold => WithdrawCause::Other,
-            _ if self.all_flags().iter().any(KnownFlag::is_disowned) => {
-                let caveat = row.latest.granted_at.map(|_| LoanCaveat::NotCounted);
-                self.derived.caveat = self.derived.caveat.or(caveat);
-                WithdrawCause::DisputeUpheld
-            }
-            _ if !is_disproved && running().any(|(_, it)| stays(it)) => return,
-            _ => {
-                let new = self
-                    .activity(requested, known.last().copied())
-                    .filter(|_| !is_disproved);
-                let Some(new) = new else {
-                    if row.latest.granted_at.and(requested).is_some() && !was_already_too_old(row) {
-                        self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
-                    }
-                    return;
-                };
-                self.derived.statements.push(Statement::Activity(new));
-                WithdrawCause::ExpiredEarly
-            }
-        };
-        self.derived
-            .statements
-            .extend(running().map(|(id, _)| withdrawal(*id, cause)));
+        if !activities.is_disproved && activities.running().any(|(_, it)| stays(it)) {
+            return None;
+        }
+
+        if let Some(new) = self.activity(requested, activities.known.last().copied())
+            && !activities.is_disproved
+        {
+            self.derived.statements.push(Statement::Activity(new));
+            return Some(WithdrawCause::ExpiredEarly);
+        }
+        if row.latest.granted_at.and(requested).is_some() && !was_already_too_old(row) {
+            self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
+        }
+        None
+    }
+
+    /// Records a loan that has already ended but has no activity, to be withdrawn at once for `cause`.
+    /// Had its reports come in order, it would have been recorded, and would still count as granted.
+    fn record_ended_loan(&mut self, activities: &LoanActivities<'a>, cause: WithdrawCause) {
+        let history = self.history;
+        let row = &self.loan.row;
         let was_voided = |id| {
             history
                 .withdrawals(id)
                 .any(|(end, cause)| cause == WithdrawCause::Error && row.has_derived(end.id))
         };
-        // Had the reports come in order, the loan would have run, and would still count as granted.
+
         if row.latest.status().has_ended()
-            && known.iter().all(|(id, _)| was_voided(*id))
-            && has_run
-            && let Some(activity) = self.activity(requested, None)
+            && activities.known.iter().all(|(id, _)| was_voided(*id))
+            && has_run(row)
+            && let Some(activity) = self.activity(requested_grant(row), None)
         {
             self.derived.statements.push(Statement::Activity(activity));
             self.derived.activity_ended = Some(cause);
@@ -149,6 +213,7 @@ impl<'a> Derivation<'a> {
         let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else {
             return;
         };
+
         if loan.row.has_derived(id) {
             if loan.stored.grant.is_some() {
                 self.withdraw_as_error(id);
@@ -165,6 +230,7 @@ impl<'a> Derivation<'a> {
         }
     }
 
+    /// The upheld disputes of the loan's activity.
     pub(super) fn upheld_activities(&self) -> Vec<UpheldActivity> {
         let policies = self.history.reader.charters.policies();
         let in_feeds = self.grants().into_iter().filter_map(|(id, activity)| {
@@ -181,7 +247,9 @@ impl<'a> Derivation<'a> {
             .collect()
     }
 
-    /// The activity of a running loan, if a report asked for it or an earlier report had ended it.
+    /// The activity to sign for a running loan, if a report has asked to share it, or an earlier
+    /// report has withdrawn its `last` activity. `None` if a dispute or a later call has ended that
+    /// one, or the grant is too old.
     fn activity(
         &self,
         mut granted_at: Option<Time>,
@@ -199,6 +267,7 @@ impl<'a> Derivation<'a> {
                 granted_at = granted_at.or(Some(activity.observed_at));
             }
         }
+
         let kind = ActivityKind::Granted;
         let now = self.history.reader.now;
         let identifier = self.loan.borrower.first()?;

@@ -1,7 +1,11 @@
 //! Derives the statements that bring a loan's flags and activity in line with its row.
 //!
-//! The row is compared with the signed evidence, not with earlier rows. So existing flags are adopted,
-//! and reporting again after a restore writes nothing twice.
+//! The row is compared with the signed evidence, not with earlier rows. So flags from other calls
+//! count as the loan's own, and reporting again after a restore writes nothing twice.
+//!
+//! This file has the order of the steps, the current flag and the cures. Other files add methods to
+//! `Derivation`, one topic each. Where a method returns a caveat as its error, that only tells why
+//! the state has less effect than expected. The statements derived so far remain.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -24,22 +28,24 @@ use crate::timeline::FlagStatus;
 /// A flag observed this shortly before its record was raised without `observed_at`.
 const UNDATED_WITHIN: Span = Span::from_secs(1);
 
-/// What a loan's row calls for.
+/// The statements that a loan's row requires, and what to tell the sender about them.
 #[derive(Default)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "independent facts about a loan"
 )]
 pub(super) struct Derived {
+    /// The statements to sign, except for the history flags.
     pub statements: Vec<Statement>,
     /// The links between tags that the statements need, and the dispute that must cover them.
     pub links: FanOut,
+    /// Why the deciding state has less effect than its status suggests.
     pub caveat: Option<LoanCaveat>,
     /// Advice about the whole loan, which changes no report's result.
     pub advice: Option<LoanCaveat>,
     /// Set if the report asks to share a loan that was erased.
     pub erased: Option<LoanCaveat>,
-    /// Whether a flag for this state was written before.
+    /// Whether the deciding state was flagged before.
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.
     pub keeps_fraud_flags: bool,
@@ -75,15 +81,19 @@ pub(super) struct Derived {
     pub undone: Vec<u64>,
 }
 
-/// `history` must cover the borrower's tags and the retracted ones.
+/// Derives what is missing from the evidence. `history` must cover the borrower's tags and the
+/// retracted ones.
 pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
     let mut this = Derivation::new(number, loan, history);
+
     // The flags are the former member's, so a trustee's mistaken report says nothing against them.
     if !history.reader.is_trustee() {
         this.retract();
     }
     this.undo();
     this.withdraw_corrected_states();
+
+    // Mistakes were withdrawn first, so the steps from here on ignore those flags.
     if loan.is_current() {
         if loan.row.latest.status() == LoanStatus::Sold {
             this.follow_sale();
@@ -93,6 +103,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
         this.follow_activity();
         this.note_outdated_flags();
     }
+
     this.complete_history();
     this.derived.is_flagged = this.stays_flagged();
     this.derived.advice = this
@@ -100,6 +111,8 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
         .or_else(|| this.flagged_after_sale())
         .or_else(|| this.missing_history());
     this.derived.uncovered = this.uncovered_states();
+
+    // A current flag takes precedence over history flags, which are the ones with an expiry.
     let last = this.signed.iter().max_by_key(|it| {
         (
             it.flag.expires_at.is_none(),
@@ -111,6 +124,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     this.derived
 }
 
+/// One loan's row and evidence, and what has been derived from them so far.
 pub(super) struct Derivation<'a> {
     pub number: &'a str,
     pub loan: &'a MergedLoan,
@@ -126,6 +140,7 @@ impl<'a> Derivation<'a> {
         let history = self.history;
         let loan = self.loan;
         let case = Some(self.number);
+
         for on in history
             .tags
             .iter()
@@ -140,6 +155,7 @@ impl<'a> Derivation<'a> {
                 .filter(|it| it.is_own() && it.is_of_loan(self.number));
             let (kept, wrong): (Vec<_>, Vec<_>) = own.partition(is_fraud);
             self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
+
             let member = history.reader.member;
             for placed in on
                 .known
@@ -153,6 +169,7 @@ impl<'a> Derivation<'a> {
                     self.withdraw_as_error(placed.id);
                 }
             }
+
             for it in wrong {
                 self.withdraw_as_error(it.placed.id);
             }
@@ -160,20 +177,19 @@ impl<'a> Derivation<'a> {
                 self.withdraw_as_error(id);
             }
         }
-        // A report in error or about another person voids what preceded it, even if it arrives late.
-        let voided_at = loan
-            .row
-            .voided_at
-            .filter(|_| loan.row.voided_at != loan.stored.voided_at);
-        for it in self
-            .all_flags()
-            .iter()
-            .filter(|it| Some(it.flag.observed_at.micros()) < voided_at)
-        {
-            self.withdraw_as_error(it.placed.id);
+
+        // A report in error or about another person voids what preceded it, even if it arrives
+        // late.
+        if loan.row.voided_at != loan.stored.voided_at {
+            for known in self.all_flags() {
+                if Some(known.flag.observed_at.micros()) < loan.row.voided_at {
+                    self.withdraw_as_error(known.placed.id);
+                }
+            }
         }
     }
 
+    /// Flags or cures the loan, according to its deciding state.
     pub(super) fn follow_state(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
         match self.severity(state) {
             Some(severity) => self.flag(state, severity),
@@ -186,7 +202,7 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// The severity of the flag that a state calls for, if any.
+    /// The severity of the flag that a state requires, if any.
     pub(super) fn severity(&self, state: &LoanState) -> Option<Severity> {
         state.severity(self.history.reader.policy())
     }
@@ -231,6 +247,7 @@ impl<'a> Derivation<'a> {
                 .any(|it| self.is_open(it) && !statements.iter().any(|end| ends(it, end)))
     }
 
+    /// Cures the loan's open flags as repaid, unless another call has flagged it since this state.
     fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
         self.withdraw_corrected();
         let open: Vec<_> = self
@@ -238,14 +255,21 @@ impl<'a> Derivation<'a> {
             .into_iter()
             .filter(|it| self.is_open(it))
             .collect();
+
         let as_of = time(state.as_of);
-        // An undated flag shows when it was sent, not when the loan was last seen unpaid.
-        let yields = |it: &KnownFlag<'_>| {
-            it.placed.position.time.since(it.flag.observed_at) < UNDATED_WITHIN
-                && (self.loan.stored.payment() != Some(state)
-                    || it.placed.position.time.micros() <= self.loan.stored.reported_at)
-                && (state.status() == LoanStatus::Settled
-                    || it.flag.observed_at < as_of.plus(Span::from_days(1)))
+        // A flag that was raised without `observed_at` shows when it was sent, not when the loan
+        // was last seen unpaid. So a repayment may end it despite an earlier `as_of`.
+        let yields = |known: &KnownFlag<'_>| {
+            let signed_at = known.placed.position.time;
+            let observed_at = known.flag.observed_at;
+            let stored = &self.loan.stored;
+            let is_undated = signed_at.since(observed_at) < UNDATED_WITHIN;
+            let repeats_earlier_report =
+                stored.payment() == Some(state) && signed_at.micros() > stored.reported_at;
+            let is_settled = state.status() == LoanStatus::Settled;
+            is_undated
+                && !repeats_earlier_report
+                && (is_settled || observed_at < as_of.plus(Span::from_days(1)))
         };
         if let Some(later) = open
             .iter()
@@ -253,6 +277,7 @@ impl<'a> Derivation<'a> {
         {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
+
         let mut result = Ok(());
         for it in open {
             let case_ref = Some(self.number.to_owned());
@@ -275,6 +300,7 @@ impl<'a> Derivation<'a> {
         result
     }
 
+    /// Makes sure that a state in arrears has an open flag under each of the borrower's documents.
     fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
         let Some(identifier) = self.identifier_for_flag() else {
             return Ok(());
@@ -283,64 +309,104 @@ impl<'a> Derivation<'a> {
             return Ok(());
         };
         let further = self.further_documents(identifier, &flag);
-        let (copies, flags): (Vec<_>, Vec<_>) = self
-            .flags()
-            .into_iter()
-            .partition(|it| is_on_any(it, &further));
-        let latest = |flags: &[KnownFlag<'a>]| {
-            let latest = flags
-                .iter()
-                .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
-            latest
-                .copied()
-                .filter(|it| self.is_equal_flag(it, &flag, state))
-        };
-        let same = latest(&flags).or_else(|| latest(&copies));
+
+        let row = &self.loan.row;
+        let equal = self.find_equal_flag(&flag, state, &further);
         // After a correction, an ended flag belongs to the report that was corrected.
-        self.derived.was_flagged = same
-            .is_some_and(|it| self.loan.row.corrections.is_empty() || self.is_open(&it))
-            || self.loan.row.flagged_as_of == Some(state.as_of);
-        let is_preferred =
-            |it: &KnownFlag<'_>| it.flag.id_type == flag.id_type && !is_on_any(it, &further);
-        if let Some(same) = same.filter(|it| self.is_open(it) && is_preferred(it)) {
-            if same.account().standing == FlagStatus::Held {
-                return Err(LoanCaveat::Held(same.placed.position.sequence));
-            }
-            self.derived.standing_flag = (!self.is_as_of(&same, state)).then_some(same.placed.id);
+        self.derived.was_flagged = equal
+            .is_some_and(|it| row.corrections.is_empty() || self.is_open(&it))
+            || row.flagged_as_of == Some(state.as_of);
+
+        if let Some(equal) = equal
+            && self.is_open(&equal)
+            && equal.flag.id_type == flag.id_type
+            && !is_on_any(&equal, &further)
+        {
+            self.keep_flag(&equal, state)?;
         } else {
             self.withdraw_corrected();
-            self.check_disputes(&flag)?;
-            self.check_sold_arrears(state)?;
-            self.check_restored(state)?;
-            self.check_age(&flag)?;
-            let has_ended = self.derived.was_flagged && same.is_none_or(|it| !self.is_open(&it));
-            if has_ended && !self.is_restated(state) {
-                return Err(LoanCaveat::FlagEnded);
-            }
+            self.check_new_flag(&flag, state, equal)?;
             self.derived.trend = self.trend(&flag, &[&further[..], &[identifier]].concat());
             self.replace_on_other_tags(&flag, &further);
             self.derived.statements.push(Statement::Flag(flag.clone()));
         }
+
         let mut documents = self.loan.documents();
         self.derived.has_waiting_document =
             documents.any(|it| it != identifier && !further.contains(&it));
         for document in further {
             self.flag_further(document, &flag, state);
         }
+
+        self.check_weight(&flag)
+    }
+
+    /// The loan's last signed flag, if it says the same as `flag`. The copies under `further` documents
+    /// are the second choice.
+    fn find_equal_flag(
+        &self,
+        flag: &Flag,
+        state: &LoanState,
+        further: &[&IdentifierTags],
+    ) -> Option<KnownFlag<'a>> {
+        let (copies, flags): (Vec<_>, Vec<_>) = self
+            .flags()
+            .into_iter()
+            .partition(|it| is_on_any(it, further));
+        let last_if_equal = |flags: &[KnownFlag<'a>]| {
+            let last = flags
+                .iter()
+                .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
+            last.copied()
+                .filter(|it| self.is_equal_flag(it, flag, state))
+        };
+        last_if_equal(&flags).or_else(|| last_if_equal(&copies))
+    }
+
+    /// Lets an open flag serve for a state. Tells the sender if it is held, or is an earlier state's.
+    fn keep_flag(&mut self, kept: &KnownFlag<'_>, state: &LoanState) -> Result<(), LoanCaveat> {
+        if kept.account().standing == FlagStatus::Held {
+            return Err(LoanCaveat::Held(kept.placed.position.sequence));
+        }
+        self.derived.standing_flag = (!self.is_as_of(kept, state)).then_some(kept.placed.id);
+        Ok(())
+    }
+
+    /// Checks that nothing rules out a new current flag. `equal` comes from [`Self::find_equal_flag`].
+    fn check_new_flag(
+        &mut self,
+        flag: &Flag,
+        state: &LoanState,
+        equal: Option<KnownFlag<'a>>,
+    ) -> Result<(), LoanCaveat> {
+        self.check_disputes(flag)?;
+        self.check_sold_arrears(state)?;
+        self.check_restored(state)?;
+        self.check_age(flag)?;
+
+        // Repeating a report must not revive a flag that was withdrawn, recalled or erased.
+        let has_ended = self.derived.was_flagged && equal.is_none_or(|it| !self.is_open(&it));
+        if has_ended && !self.is_restated(state) {
+            return Err(LoanCaveat::FlagEnded);
+        }
+        Ok(())
+    }
+
+    /// Warns if the policy lets a flag support no measure. The flag is signed all the same.
+    fn check_weight(&self, flag: &Flag) -> Result<(), LoanCaveat> {
         let policy = self.history.reader.policy();
-        match (
-            policy.supported(flag.reason, flag.id_type, flag.applied_measure),
-            flag.applied_measure,
-        ) {
-            (Measure::None, Measure::None) if policy.skin_in_game => {
-                Err(LoanCaveat::NoAppliedMeasure)
-            }
-            (Measure::None, _) => Err(LoanCaveat::NoWeight),
-            _ => Ok(()),
+        let supported = policy.supported(flag.reason, flag.id_type, flag.applied_measure);
+        if supported != Measure::None {
+            Ok(())
+        } else if policy.skin_in_game && flag.applied_measure == Measure::None {
+            Err(LoanCaveat::NoAppliedMeasure)
+        } else {
+            Err(LoanCaveat::NoWeight)
         }
     }
 
-    /// Whether a correction or an undo calls for the flag of this state, even if an earlier one has ended.
+    /// Whether a correction or an undo requires the flag of this state, even if an earlier one has
+    /// ended.
     fn is_restated(&self, state: &LoanState) -> bool {
         self.loan.is_correction
             || self.loan.is_restored()
@@ -363,6 +429,7 @@ impl<'a> Derivation<'a> {
         {
             return Err(LoanCaveat::TooOld);
         }
+
         let flags = self.flags();
         if let Some(later) = flags
             .iter()
@@ -370,6 +437,7 @@ impl<'a> Derivation<'a> {
         {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
+
         let repaid = self
             .history
             .repayment(flag.reason, Some(self.number))
@@ -381,11 +449,15 @@ impl<'a> Derivation<'a> {
                     && self.overrules_report(it.id)
                     && self.loan.row.new_facts_at < Some(as_of.micros())
             });
-        let erased = self
-            .erased_repayment(as_of)
-            .filter(|_| !self.loan.is_correction);
-        let repaid_at = repaid.map(|it| it.position.time).or(erased);
-        repaid_at.map_or(Ok(()), |at| Err(LoanCaveat::RepaidLater(at)))
+        if let Some(repaid) = repaid {
+            return Err(LoanCaveat::RepaidLater(repaid.position.time));
+        }
+        if let Some(at) = self.erased_repayment(as_of)
+            && !self.loan.is_correction
+        {
+            return Err(LoanCaveat::RepaidLater(at));
+        }
+        Ok(())
     }
 
     /// When arrears of this time were repaid according to erased statements, unless the loan was flagged since.
@@ -400,6 +472,8 @@ impl<'a> Derivation<'a> {
         })
     }
 
+    /// Ends the loan's flags on other tags, because a new flag replaces only those on its own tag.
+    /// The `further` documents are left to their copies.
     fn replace_on_other_tags(&mut self, flag: &Flag, further: &[&IdentifierTags]) {
         let mut flags = self.flags();
         flags.retain(|it| !is_on_any(it, further));
@@ -407,6 +481,7 @@ impl<'a> Derivation<'a> {
         let (kept, others): (Vec<_>, Vec<_>) = flags.into_iter().partition(|it| {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
         });
+
         let Derived {
             statements, links, ..
         } = &mut self.derived;
@@ -418,7 +493,8 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// A corrected report was wrong, so its flag is a mistake and not history.
+    /// Retracts the flag of a latest report that was corrected. That report was wrong, so its flag
+    /// must not remain as history.
     pub(super) fn withdraw_corrected(&mut self) {
         for it in self.flags() {
             if self.loan.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
@@ -427,6 +503,7 @@ impl<'a> Derivation<'a> {
         }
     }
 
+    /// Retracts a statement, unless that is already signed or derived.
     pub(super) fn withdraw_as_error(&mut self, id: StatementId) {
         let is_done = self
             .history

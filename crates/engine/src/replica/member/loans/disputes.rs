@@ -16,7 +16,8 @@ use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::DisputeState;
 
 impl<'a> Derivation<'a> {
-    /// The preferred identifier, unless moving there would shake off a dispute.
+    /// The identifier for the current flag: the preferred one, unless moving there would escape a
+    /// dispute.
     pub(super) fn identifier_for_flag(&self) -> Option<&'a IdentifierTags> {
         let borrower = &self.loan.borrower;
         borrower
@@ -33,7 +34,8 @@ impl<'a> Derivation<'a> {
         flags.any(|it| it.dispute() != DisputeState::Quiet)
     }
 
-    /// Refuses a flag that a closed dispute rules out.
+    /// Refuses a flag that a closed dispute rules out. Also notes an upheld dispute for the row,
+    /// and withdraws the loan's flags that are live in spite of it.
     pub(super) fn check_disputes(&mut self, flag: &Flag) -> Result<(), LoanCaveat> {
         let closed: Vec<_> = self
             .borrower_tags()
@@ -44,6 +46,9 @@ impl<'a> Derivation<'a> {
                 .iter()
                 .filter(|it| it.outcome == Some(Outcome::Upheld))
         };
+
+        // An upheld dispute bars new flags until the loan is flagged again or a report shows new
+        // facts.
         let flags = self.flags();
         let upheld_at = self
             .upheld_at()
@@ -53,12 +58,14 @@ impl<'a> Derivation<'a> {
         if upheld_at.is_some() && self.is_only_upheld_as_repaid() {
             self.derived.upheld_as_repaid_at = self.derived.upheld_at;
         }
+
         // The dispute may have missed a flag that only this report ties to the borrower.
-        let missed = flags
-            .iter()
-            .filter(|it| upheld_at.is_some() && it.is_live());
-        let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
-        self.derived.statements.extend(ends);
+        if upheld_at.is_some() {
+            let missed = flags.iter().filter(|it| it.is_live());
+            let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+            self.derived.statements.extend(ends);
+        }
+
         // Whichever loan was disputed, the engine ignores flags in its scope that were observed earlier.
         let settles = upheld().map(|it| it.at).find(|at| flag.observed_at <= *at);
         if let Some(caveat) = upheld_at
@@ -67,6 +74,7 @@ impl<'a> Derivation<'a> {
         {
             return Err(caveat);
         }
+        // A dispute that was never answered has ended the flags up to its deadline.
         if closed
             .iter()
             .any(|it| it.outcome.is_none() && flag.observed_at <= it.at)
@@ -81,11 +89,13 @@ impl<'a> Derivation<'a> {
         self.upheld_times().pop_last()
     }
 
+    /// Every time at which this member conceded a dispute of the loan's flags or activity.
     fn upheld_times(&self) -> BTreeSet<Time> {
         let conceded = self.history.own_statements().filter(|placed| {
             matches!(placed.statement, Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::DisputeUpheld })
                 if self.signed.iter().any(|it| it.placed.id == statement))
         });
+
         // The borrower may have denied the loan by disputing a flag with another reason.
         let disowned = self
             .borrower_tags()
@@ -97,6 +107,7 @@ impl<'a> Derivation<'a> {
                     && it.is_of_loan(self.number)
                     && it.is_disowned()
             });
+
         let closed = self
             .signed
             .iter()
@@ -134,6 +145,7 @@ impl<'a> Derivation<'a> {
         // A lender often books the payment before it answers.
         let disputed_at = self.last_flagged_by(upheld_at).unwrap_or(Time::MIN);
         let states = self.loan.row.states_from(disputed_at.micros());
+
         let mut began_at = None;
         for dated in states.skip_while(|it| it.state.status() != LoanStatus::Current) {
             let state = &dated.state;
@@ -170,6 +182,7 @@ impl<'a> Derivation<'a> {
             .max()
     }
 
+    /// Whether the dispute that was upheld at this time had only the ground REPAID.
     fn is_upheld_as_repaid(&self, at: Time) -> bool {
         if let Some(activity) = self.upheld_activities().iter().find(|it| it.at == at) {
             return activity.is_repaid;

@@ -13,7 +13,7 @@ use crate::replica::member::loans::merge::is_listed;
 use crate::timeline::DisputeState;
 
 impl<'a> Derivation<'a> {
-    /// The documents to flag beside `preferred`, except where that would shake off a dispute.
+    /// The documents to flag beside `preferred`, except where that would escape a dispute.
     pub(super) fn further_documents(
         &self,
         preferred: &IdentifierTags,
@@ -54,6 +54,7 @@ impl<'a> Derivation<'a> {
             return;
         };
         self.link(flag.subject, copy.subject);
+
         let mut earlier = self.flags();
         earlier.retain(|it| document.all.contains(&it.on.tag));
         let is_new = self
@@ -71,12 +72,13 @@ impl<'a> Derivation<'a> {
         let was_flagged = !is_new
             && dated.is_some_and(|it| is_listed(&it.flagged, document))
             && !self.all_flags().iter().any(is_backfilled);
-        if earlier.iter().any(|it| {
+        let has_copy = earlier.iter().any(|it| {
             self.is_equal_flag(it, flag, state) && (self.is_open(it) || (!is_new && it.is_valid()))
-        }) || was_flagged
-        {
+        });
+        if has_copy || was_flagged {
             return;
         }
+
         self.derived.links.replace(&copy, on, &earlier);
         self.derived
             .statements
@@ -84,7 +86,7 @@ impl<'a> Derivation<'a> {
         self.derived.statements.push(Statement::Flag(copy));
     }
 
-    /// Notes that the loan is flagged on both tags, which outlasts its row.
+    /// Stores that the loan is flagged on both tags. This link outlasts the loan's row.
     pub(super) fn link(&mut self, one: SubjectTag, other: SubjectTag) {
         if let (Some(first), Some(second)) = (self.history.tag(one), self.history.tag(other))
             && one != other

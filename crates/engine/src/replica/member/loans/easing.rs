@@ -1,4 +1,5 @@
-//! Compares a loan's new flag with the ones that it replaces, so that the quota keeps nobody locked.
+//! Compares a loan's new flag with the ones that it replaces, so that a full quota never keeps a
+//! borrower under a measure that is no longer justified.
 
 use interlock_record::Flag;
 
@@ -14,12 +15,14 @@ pub(super) enum FlagTrend {
     Easing,
     /// It only has a later date.
     Renewal,
-    /// It is the first under some identifier, or more severe. The breaker has to see it.
+    /// It is the first under some identifier, or more severe. It never waits, so the breaker sees
+    /// it.
     #[default]
     New,
 }
 
 impl Derivation<'_> {
+    /// How a new flag relates to the open ones under these identifiers, and to one that is waiting.
     pub(super) fn trend(&self, new: &Flag, identifiers: &[&IdentifierTags]) -> FlagTrend {
         let loan = self.loan;
         let paid_at = self.caught_up_at();
@@ -29,41 +32,43 @@ impl Derivation<'_> {
             (false, true) => FlagTrend::Easing,
             (false, false) => FlagTrend::Renewal,
         };
+
         let under = |identifier: &&IdentifierTags| {
-            let counting = self.signed.iter().filter(|it| {
-                identifier.all.contains(&it.on.tag)
-                    && it.account().standing == FlagStatus::Counts
-                    && self.is_open(it)
+            let counting = self.signed.iter().filter(|known| {
+                identifier.all.contains(&known.on.tag)
+                    && known.account().standing == FlagStatus::Counts
+                    && self.is_open(known)
             });
             counting
                 .map(|it| compare(it.flag))
                 .min()
                 .unwrap_or_default()
         };
-        // A waiting easing has already withdrawn the flag before it.
-        let waiting = loan.stored.dated_payment().filter(|it| {
-            loan.row
-                .state_at(it.state.as_of)
+
+        // A waiting easing has already withdrawn the flag before it, so compare with its state instead.
+        let waiting = loan.stored.dated_payment().filter(|dated| {
+            let merged = loan.row.state_at(dated.state.as_of);
+            let still_waits = merged
                 .and_then(|it| it.waiting)
-                .is_some_and(|it| it.is_current)
-                && loan.retracted.is_empty()
-                && loan.row.documents.len() == loan.stored.documents.len()
-                && (Some(it.state.as_of) > paid_at || loan.row.latest == loan.stored.latest)
+                .is_some_and(|it| it.is_current);
+            let has_same_documents = loan.retracted.is_empty()
+                && loan.row.documents.len() == loan.stored.documents.len();
+            let is_same_arrears =
+                Some(dated.state.as_of) > paid_at || loan.row.latest == loan.stored.latest;
+            still_waits && has_same_documents && is_same_arrears
         });
-        let waiting = waiting.and_then(|it| {
-            let severity = self.severity(&it.state)?;
-            let applied_measure = measure(it.state.applied_measure);
-            Some(
-                match compare(&Flag {
-                    severity,
-                    applied_measure,
-                    ..new.clone()
-                }) {
-                    FlagTrend::Renewal if it.waiting?.is_easing => FlagTrend::Easing,
-                    trend => trend,
-                },
-            )
+        let waiting = waiting.and_then(|dated| {
+            let flag = Flag {
+                severity: self.severity(&dated.state)?,
+                applied_measure: measure(dated.state.applied_measure),
+                ..new.clone()
+            };
+            Some(match compare(&flag) {
+                FlagTrend::Renewal if dated.waiting?.is_easing => FlagTrend::Easing,
+                trend => trend,
+            })
         });
+
         identifiers
             .iter()
             .map(under)
@@ -78,9 +83,13 @@ impl Derivation<'_> {
         let paid_at = self.caught_up_at();
         let mut flags = self.flags();
         flags.retain(|it| self.is_open(it));
-        let current = loan.row.payment().filter(|_| !flags.is_empty());
+        if flags.is_empty() {
+            return;
+        }
+
+        let deciding = loan.row.payment();
         let current =
-            current.and_then(|it| self.flag_for(it, self.severity(it)?, loan.borrower.first()?));
+            deciding.and_then(|it| self.flag_for(it, self.severity(it)?, loan.borrower.first()?));
         flags.retain(|it| {
             Some(it.flag.observed_at.micros()) < paid_at
                 || current.as_ref().is_some_and(|new| {
@@ -92,6 +101,7 @@ impl Derivation<'_> {
         self.derived.outdated = flags.iter().map(|it| it.placed.id).collect();
     }
 
+    /// The `as_of` of the latest state in which the loan had caught up.
     fn caught_up_at(&self) -> Option<i64> {
         self.loan
             .row

@@ -31,12 +31,13 @@ impl<'a> Derivation<'a> {
         }
     }
 
+    /// The evidence on each of the borrower's tags.
     pub(super) fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
         let history = self.history;
         self.loan.tags().filter_map(move |tag| history.tag(tag))
     }
 
-    /// The flags of the loan's current case, except those that are being withdrawn as mistakes.
+    /// The loan's flags without its history flags, and without those that are being retracted.
     pub(super) fn flags(&self) -> Vec<KnownFlag<'a>> {
         let mut flags = self.all_flags();
         flags.retain(|it| it.flag.expires_at.is_none() || it.has_case(Some(self.number)));
@@ -44,7 +45,8 @@ impl<'a> Derivation<'a> {
         flags
     }
 
-    /// The loan's first-hand OVERDUE flags, including its history flags.
+    /// The loan's first-hand OVERDUE flags, including its history flags, but not those of undone
+    /// imports.
     pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
         let undone = || self.loan.row.undone.iter().chain(&self.derived.undone);
         let mut flags = self.signed.clone();
@@ -57,6 +59,8 @@ impl<'a> Derivation<'a> {
         it.is_live() && !self.is_repaid(it)
     }
 
+    /// Whether a REPAID cure of this member has lowered a flag. A cure that is being undone does
+    /// not count.
     pub(super) fn is_repaid(&self, it: &KnownFlag<'_>) -> bool {
         let is_undone = |cure: &evidence::Cure| {
             let mut statements = it.on.known.statements.iter();
@@ -72,7 +76,8 @@ impl<'a> Derivation<'a> {
         it.is_cured() && it.on.known.evidence.cures.iter().any(repaid)
     }
 
-    /// Whether a flag has the observation time that this state gives, or gave when it was stored.
+    /// Whether a flag is this state's own. It was observed at the state's `as_of`, or when the
+    /// report arrived if that was earlier.
     pub(super) fn is_as_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
         let observed_at = it.flag.observed_at.micros();
         observed_at == state.as_of
@@ -94,11 +99,13 @@ impl<'a> Derivation<'a> {
                 .is_some_and(|it| it.is_flagged_by(observed_at))
     }
 
+    /// Whether a flag was observed after `as_of`, and prevails over a report of that time.
     pub(super) fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
         it.flag.observed_at > as_of && self.overrules_report(it.placed.id)
     }
 
-    /// Whether a statement prevails over a report that is older than it.
+    /// Whether a statement prevails over a report that is older than it. Those from other calls do,
+    /// unless the report is a correction.
     pub(super) fn overrules_report(&self, id: StatementId) -> bool {
         // A correction that is resent after a restore precedes the statements that peers have returned.
         (!self.loan.is_correction || self.loan.is_resent)
@@ -106,6 +113,7 @@ impl<'a> Derivation<'a> {
             && !self.is_retracted(id)
     }
 
+    /// Whether the statements derived so far withdraw this one as a mistake.
     pub(super) fn is_retracted(&self, id: StatementId) -> bool {
         self.derived
             .statements

@@ -1,9 +1,10 @@
 //! Derives history flags, so that every state in arrears has a flag under every document.
 //!
-//! A history flag expires at the instant that it was observed, and has a case of its own. At every
-//! release it therefore counts for attributes, supports no measure and replaces no current flag.
+//! A history flag expires at the instant that it was observed, and has a case of its own. Nodes of
+//! every release therefore count it for attributes, while it supports no measure and replaces no
+//! current flag.
 
-use interlock_record::{Flag, Outcome, Severity, Statement, Time};
+use interlock_record::{Outcome, Severity, Statement, SubjectTag, Time};
 
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
@@ -62,39 +63,42 @@ impl<'a> Derivation<'a> {
         }
     }
 
+    /// Adds the history flags that the loan's states lack, and notes why a reported state gets
+    /// none.
     pub(super) fn complete_history(&mut self) {
         let loan = self.loan;
         let mut flags = self.all_flags();
         flags.retain(|it| !self.is_retracted(it.placed.id));
         let cleared = self.cleared(&flags);
         self.derived.cleared_until = cleared.until.map(Time::micros);
+
         for dated in loan.row.history.iter().rev() {
             let is_reported = loan.is_due(dated.state.as_of);
             // Nearly all states are complete, and searching the flags for each would take quadratic time.
             if !is_reported && loan.is_complete(dated) {
                 continue;
             }
-            if let Err(why) = self.complete_state(dated, &flags, &cleared, is_reported)
+            if let Err(why) = self.complete_state(dated, &flags, &cleared)
                 && is_reported
             {
                 self.derived.past_caveats.insert(dated.state.as_of, why);
             }
         }
+
         if !self.derived.history.is_empty() || self.derived.statements.iter().any(is_flag) {
             self.derived.links.extend_dispute(self.history, self.number);
         }
     }
 
-    /// A state is first flagged when it is reported. Later, its flag is copied to new documents while it stands.
+    /// Adds one state's missing history flags. A state is first flagged when it is reported. Later, its
+    /// flag is copied to new documents for as long as it is valid.
     fn complete_state(
         &mut self,
         dated: &DatedState,
         flags: &[KnownFlag<'a>],
         cleared: &Cleared,
-        is_reported: bool,
     ) -> Result<(), LoanCaveat> {
         let state = &dated.state;
-        let reader = self.history.reader;
         let Some(severity) = self.severity(state) else {
             return if state.is_trivial {
                 Err(LoanCaveat::BelowMinimum)
@@ -102,34 +106,22 @@ impl<'a> Derivation<'a> {
                 Ok(())
             };
         };
-        let observed_at = time(dated.observed_at());
-        // After a correction, a flag that no longer stands belongs to the report that was corrected.
-        // So does that of a report which seemed to be about another borrower.
-        let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(state.as_of);
-        let known: Vec<_> = flags
-            .iter()
-            .filter(|it| {
-                dated.is_flagged_by(it.flag.observed_at) && (!is_restated || it.is_valid())
-            })
-            .collect();
-        let standing = known.iter().filter(|it| it.is_valid());
+
+        let known = self.flags_of_state(dated, flags);
+        let valid = known.iter().filter(|it| it.is_valid());
         self.derived
             .standing
-            .extend(standing.map(|it| (state.as_of, it.on.tag)));
-        let mut planned = self.derived.statements.iter();
-        if planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
-        {
+            .extend(valid.map(|it| (state.as_of, it.on.tag)));
+        if self.gets_current_flag(dated) {
             return Ok(());
         }
-        let lacks_flag = |document: &&IdentifierTags| {
-            let mut tags = known.iter().filter(|it| it.is_valid()).map(|it| it.on.tag);
-            !is_listed(&dated.flagged, document) && !tags.any(|tag| document.all.contains(&tag))
-        };
-        let missing: Vec<_> = self.loan.documents().filter(lacks_flag).collect();
-        let was_flagged = !dated.flagged.is_empty() || !known.is_empty();
-        if !(is_reported || (was_flagged && !missing.is_empty())) {
+
+        let missing = self.unflagged_documents(dated, &known);
+        let needs_copies = was_flagged(dated, &known) && !missing.is_empty();
+        if !self.loan.is_due(state.as_of) && !needs_copies {
             return Ok(());
         }
+
         if let Some(held) = known
             .iter()
             .find(|it| it.account().standing == FlagStatus::Held)
@@ -137,54 +129,107 @@ impl<'a> Derivation<'a> {
             return Err(LoanCaveat::Held(held.placed.position.sequence));
         }
         // Further documents get a copy of the current flag instead, as soon as no dispute prevents it.
-        let is_current = self
+        let is_deciding = self
             .loan
             .row
             .payment()
             .is_some_and(|it| it.as_of == state.as_of);
-        if is_current && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
+        if is_deciding && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
             return Ok(());
         }
-        let source = known.iter().find(|it| it.is_valid());
-        if source.is_none() {
-            if let Some(at) = cleared.upheld_at {
-                return Err(LoanCaveat::Upheld(at));
-            }
-            if let Some(at) = self
-                .erased_repayment(observed_at)
-                .filter(|_| !dated.is_corrected)
-            {
-                return Err(LoanCaveat::RepaidLater(at));
-            }
-            if was_flagged || Some(observed_at) <= cleared.until {
-                return Err(LoanCaveat::FlagEnded);
-            }
+
+        let original = known.iter().find(|it| it.is_valid());
+        if original.is_none() {
+            self.check_not_cleared(dated, &known, cleared)?;
         }
+        let reader = self.history.reader;
         if self
             .loan
             .is_too_old(state.as_of, reader.charters.limits_at(reader.now).retention)
         {
             return Err(LoanCaveat::TooOld);
         }
-        // New documents get a copy of the covering flag instead.
-        if source.is_some_and(|it| !self.is_as_of(it, state)) {
+        // If an earlier state's flag covers this one, new documents get a copy of that flag instead.
+        if original.is_some_and(|it| !self.is_as_of(it, state)) {
             return Ok(());
         }
-        let mut first = source.map(|it| it.on.tag);
-        for document in missing {
-            let Some(flag) = self.flag_for(state, severity, document) else {
-                continue;
-            };
-            self.link(*first.get_or_insert(flag.subject), flag.subject);
-            self.derived.history.push((
-                state.as_of,
-                Flag {
-                    expires_at: Some(observed_at),
-                    ..flag
-                },
-            ));
+
+        self.add_history_flags(dated, severity, missing, original.map(|it| it.on.tag));
+        Ok(())
+    }
+
+    /// Those of `flags` that are a state's own, or cover it.
+    fn flags_of_state(&self, dated: &DatedState, flags: &[KnownFlag<'a>]) -> Vec<KnownFlag<'a>> {
+        // After a correction, an invalid flag belongs to the report that was corrected. The same holds
+        // for a report that seemed to be about another borrower.
+        let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(dated.state.as_of);
+        flags
+            .iter()
+            .filter(|it| dated.is_flagged_by(it.flag.observed_at))
+            .filter(|it| !is_restated || it.is_valid())
+            .copied()
+            .collect()
+    }
+
+    /// Whether the derived statements already flag a state.
+    fn gets_current_flag(&self, dated: &DatedState) -> bool {
+        let observed_at = time(dated.observed_at());
+        let mut planned = self.derived.statements.iter();
+        planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
+    }
+
+    /// The documents under which a state has no valid flag, and the row remembers none.
+    fn unflagged_documents(
+        &self,
+        dated: &DatedState,
+        known: &[KnownFlag<'_>],
+    ) -> Vec<&'a IdentifierTags> {
+        let lacks_flag = |document: &&IdentifierTags| {
+            let mut tags = known.iter().filter(|it| it.is_valid()).map(|it| it.on.tag);
+            !is_listed(&dated.flagged, document) && !tags.any(|tag| document.all.contains(&tag))
+        };
+        self.loan.documents().filter(lacks_flag).collect()
+    }
+
+    /// For a state without a valid flag: refuses a new one if a dispute, an erased repayment or the end
+    /// of an earlier flag has cleared the borrower.
+    fn check_not_cleared(
+        &self,
+        dated: &DatedState,
+        known: &[KnownFlag<'_>],
+        cleared: &Cleared,
+    ) -> Result<(), LoanCaveat> {
+        let observed_at = time(dated.observed_at());
+        if let Some(at) = cleared.upheld_at {
+            return Err(LoanCaveat::Upheld(at));
+        }
+        if let Some(at) = self.erased_repayment(observed_at)
+            && !dated.is_corrected
+        {
+            return Err(LoanCaveat::RepaidLater(at));
+        }
+        if was_flagged(dated, known) || Some(observed_at) <= cleared.until {
+            return Err(LoanCaveat::FlagEnded);
         }
         Ok(())
+    }
+
+    /// Adds a state's history flag under each document, linked to the first tag on which it is flagged.
+    fn add_history_flags(
+        &mut self,
+        dated: &DatedState,
+        severity: Severity,
+        documents: Vec<&IdentifierTags>,
+        mut first_tag: Option<SubjectTag>,
+    ) {
+        for document in documents {
+            let Some(mut flag) = self.flag_for(&dated.state, severity, document) else {
+                continue;
+            };
+            flag.expires_at = Some(time(dated.observed_at()));
+            self.link(*first_tag.get_or_insert(flag.subject), flag.subject);
+            self.derived.history.push((dated.state.as_of, flag));
+        }
     }
 
     /// The warning that a new document lacks past arrears, because the row does not have their reports.
@@ -198,6 +243,7 @@ impl<'a> Derivation<'a> {
         {
             return None;
         }
+
         let voided_at = row
             .voided_at
             .filter(|at| row.states_from(*at).all(|it| it.state.as_of != *at));
@@ -212,6 +258,7 @@ impl<'a> Derivation<'a> {
                 && !self.is_retracted(it.placed.id)
                 && !stored.contains(&observed_at)
         });
+
         flags
             .iter()
             .map(|it| it.flag.observed_at)
@@ -219,6 +266,8 @@ impl<'a> Derivation<'a> {
             .map(LoanCaveat::HistoryIncomplete)
     }
 
+    /// Finds the time up to which disputes rule out history flags. One that was left unanswered
+    /// counts too.
     fn cleared(&self, flags: &[KnownFlag<'_>]) -> Cleared {
         let row = &self.loan.row;
         // Before policy version 3, a dispute of another loan covers this one too, flagged or not.
@@ -235,6 +284,7 @@ impl<'a> Derivation<'a> {
             .flat_map(KnownFlag::closed_disputes)
             .chain(binding);
         let ended = closed.filter(|it| it.outcome.is_none_or(|it| it == Outcome::Upheld));
+
         let upheld_at = self.upheld_at();
         let new_facts_at = upheld_at.and_then(|at| self.new_facts_after(at));
         let later = flags
@@ -242,17 +292,27 @@ impl<'a> Derivation<'a> {
             .map(|it| it.flag.observed_at)
             .chain(new_facts_at);
         let resumed_at = upheld_at.and_then(|upheld| later.filter(|at| *at > upheld).min());
+
         let times = [
             row.cleared_until.map(time),
             upheld_at,
             resumed_at.map(Time::just_before),
         ];
         Cleared {
-            upheld_at: upheld_at.filter(|_| resumed_at.is_none()),
+            upheld_at: if resumed_at.is_none() {
+                upheld_at
+            } else {
+                None
+            },
             until: ended
                 .map(|it| it.at)
                 .chain(times.into_iter().flatten())
                 .max(),
         }
     }
+}
+
+/// Whether a state has ever had a flag. `known` has those that are not erased.
+fn was_flagged(dated: &DatedState, known: &[KnownFlag<'_>]) -> bool {
+    !dated.flagged.is_empty() || !known.is_empty()
 }

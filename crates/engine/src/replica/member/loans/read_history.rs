@@ -1,4 +1,5 @@
-//! Finds what other calls, or a run whose rows were lost, have already said about a loan.
+//! Reads what has already been signed about a loan: by earlier reports, by other calls, or before
+//! the loan's row was lost.
 
 use interlock_record::{Reason, WithdrawCause};
 
@@ -10,6 +11,7 @@ use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::merge::MergedLoan;
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
+/// Also sets the loan's `retracted`, `erased_repayment` and `upheld_entry`.
 pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
@@ -22,6 +24,7 @@ pub(super) fn read_history_and_add_tags<'a>(
         history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
         Ok::<_, LedgerError>(history)
     };
+
     let mut history = related(&loan.borrower)?;
     let former = related(&loan.former)?;
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();
@@ -31,6 +34,7 @@ pub(super) fn read_history_and_add_tags<'a>(
         .flat_map(|it| it.all.iter().copied())
         .collect();
     loan.retracted.extend(&removed);
+
     let stored = loan.stored.borrower();
     let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
     for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
@@ -43,6 +47,7 @@ pub(super) fn read_history_and_add_tags<'a>(
         }
     }
     loan.borrower.sort_by_key(IdentifierTags::rank);
+
     // A repayment that was itself reported is in the row, with its true date.
     let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
     loan.erased_repayment = if is_reported {
@@ -52,35 +57,43 @@ pub(super) fn read_history_and_add_tags<'a>(
     };
     loan.upheld_entry = history.upheld_entry(number)?;
     history.extend(loan.retracted.iter().copied())?;
+
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);
     }
     Ok(history)
 }
 
-/// A repayment that this report accounts for dates from its `as_of`, and no longer from when it was sent.
+/// Treats the cures and withdrawals that other calls signed for a repayment as derived from the
+/// report of that repayment. It then dates from the report's `as_of`, and no longer from when they
+/// were sent.
 fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
     let flags = history.own_flags(|it| it.has_case(Some(number)));
     let follows_flag = flags
         .last()
         .is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
-    let is_settled = row.latest.status() == LoanStatus::Settled;
-    let is_paid = row.latest.status().is_paid();
-    let cure = history
-        .repayment(Reason::Overdue, Some(number))
-        .filter(|_| is_paid && follows_flag);
-    let activities = history
-        .tags
-        .iter()
-        .filter(|_| is_settled)
-        .flat_map(|on| grants(history, on, number));
-    let ends = activities.flat_map(|(id, _)| history.withdrawals(id));
-    let ends = ends
-        .filter(|(_, cause)| *cause == WithdrawCause::Repaid)
-        .map(|(placed, _)| placed);
-    for placed in ends.chain(cure) {
-        if !row.has_derived(placed.id) {
-            row.derived.push(LoanRow::id_prefix(placed.id));
+    let status = row.latest.status();
+    let mut mark_derived = |id| {
+        if !row.has_derived(id) {
+            row.derived.push(LoanRow::id_prefix(id));
         }
+    };
+
+    if status == LoanStatus::Settled {
+        let activities = history
+            .tags
+            .iter()
+            .flat_map(|on| grants(history, on, number));
+        for (end, cause) in activities.flat_map(|(id, _)| history.withdrawals(id)) {
+            if cause == WithdrawCause::Repaid {
+                mark_derived(end.id);
+            }
+        }
+    }
+    if let Some(cure) = history.repayment(Reason::Overdue, Some(number))
+        && status.is_paid()
+        && follows_flag
+    {
+        mark_derived(cure.id);
     }
 }

@@ -1,7 +1,8 @@
 //! Handles reports that are resent after a restore.
 //!
-//! Peers return the signed records, but the rows that tied them to reports are lost. If a resent report has
-//! no flag among them, that flag may have been corrected or erased, and must not come back.
+//! Peers return the signed records, but the rows that tied them to reports are lost. If a resent
+//! report has no flag among those records, its flag may have been corrected or erased, and must not
+//! come back. Such a flag is *withheld*: only a correction can still raise it.
 
 use std::collections::BTreeMap;
 
@@ -40,6 +41,7 @@ impl LossRecovery {
         let Some(loss) = loss.filter(|it| !it.is_store_intact) else {
             return Ok(Self::default());
         };
+
         let earlier_feeds = feeds
             .heads
             .all()
@@ -52,6 +54,7 @@ impl LossRecovery {
         {
             until = until.max(Some(last.verified()?.header().time));
         }
+
         Ok(Self {
             is_pending: loss.degrades || loss.restored,
             until: until.map(Time::micros).filter(|at| Some(*at) >= loss.since),
@@ -102,11 +105,13 @@ impl MergedLoan {
             !trusted.contains(&as_of)
                 && (is_resent || self.row.state_at(as_of).is_some_and(|it| it.is_withheld))
         };
+
         let mut withheld: Vec<_> = derived
             .history
             .extract_if(.., |it| is_withheld(it.0))
             .map(|it| it.0)
             .collect();
+
         let is_new_easing = |as_of| {
             derived.trend == FlagTrend::Easing
                 && derived.last_flag.is_some_and(|(_, at)| at.micros() < as_of)
@@ -124,10 +129,12 @@ impl MergedLoan {
             derived
                 .statements
                 .retain(|it| !is_flag(it) && !is_replaced(it));
-            // A sale calls for no flag, so it succeeds without the earlier one.
+            // A sale requires no flag, so its report succeeds without the one for the earlier
+            // state.
             derived.caveat = (as_of == self.row.latest.as_of).then_some(LoanCaveat::BeforeRestore);
             withheld.push(as_of);
         }
+
         for as_of in withheld.into_iter().filter(|it| self.reported.contains(it)) {
             derived
                 .past_caveats
@@ -138,7 +145,8 @@ impl MergedLoan {
         }
     }
 
-    /// The statements that get the loan's number if the node has lost it. Peers return only its digest.
+    /// The statements for which to store the loan's number, in case the node has lost it. Peers
+    /// return only its digest.
     pub(super) fn numbered(
         &self,
         number: &str,
@@ -156,7 +164,8 @@ impl MergedLoan {
         ids.into_iter()
     }
 
-    /// For a report that signs nothing: whether it is resent, and has found its flag or the loan that it repays.
+    /// For a report that signs nothing: whether it is resent, and the returned records already have
+    /// its flag or its repayment.
     pub(super) fn is_already_signed(&self, report: &LoanReport, history: &History<'_>) -> bool {
         if !self.is_resent {
             return false;
@@ -166,6 +175,7 @@ impl MergedLoan {
         let Some(dated) = self.row.state_at(report.state.as_of) else {
             return false;
         };
+
         let flags = history.own_flags(|it| {
             it.flag.reason == Reason::Overdue && it.is_of_loan(number) && it.is_valid()
         });
@@ -175,6 +185,7 @@ impl MergedLoan {
                     .iter()
                     .any(|it| dated.is_flagged_by(it.flag.observed_at));
         }
+
         let mut recorded = history
             .tags
             .iter()
@@ -186,8 +197,9 @@ impl MergedLoan {
                 || recorded.any(|(_, it)| it.withdrawn_at.is_some()))
     }
 
-    /// For an undo: takes the returned flags and activity that match its states as derived from them.
-    /// A cure has no `as_of` to match, and withdrawing a true one would restrict a borrower who has repaid.
+    /// For an undo: treats the returned flags and activity that match the undone states as derived
+    /// from them. Cures are left out. They have no `as_of` to match, and withdrawing a true one
+    /// would restrict a borrower who has repaid.
     pub(super) fn claim_returned(
         &mut self,
         number: &str,
@@ -197,6 +209,7 @@ impl MergedLoan {
         else {
             return Ok(());
         };
+
         let activities = || {
             history
                 .tags
@@ -224,7 +237,8 @@ impl MergedLoan {
 }
 
 impl EvidenceReader<'_> {
-    /// The warning about a recall whose period ends before the last lost record. Any later flag may have waited since then.
+    /// The warning about a recall whose period ends before the last lost record. A flag that was
+    /// signed after the period may have waited since then, and the node no longer knows.
     pub(crate) fn late_flags_unknown(
         self,
         recall: &Recall,
@@ -258,18 +272,19 @@ impl EvidenceReader<'_> {
         import: &ImportRow,
     ) -> Result<[Option<LoanCaveat>; 2], LedgerError> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        let (
-            Some(as_of),
-            Some(ReturnedRow {
-                feed: Some(number),
-                latest_from,
-                last,
-                ..
-            }),
-        ) = (import.file.as_of.map(time), returned)
+        let Some(as_of) = import.file.as_of.map(time) else {
+            return Ok([None; 2]);
+        };
+        let Some(ReturnedRow {
+            feed: Some(number),
+            latest_from,
+            last,
+            ..
+        }) = returned
         else {
             return Ok([None; 2]);
         };
+
         let feed = FeedId {
             member: self.member,
             number: FeedNumber(number),
@@ -308,6 +323,7 @@ impl EvidenceReader<'_> {
                 }
             }
         }
+
         Ok([
             has_flags.then_some(LoanCaveat::ReturnedFlagsLeft(as_of)),
             cleared_at.map(LoanCaveat::RepaymentLeft),
@@ -328,6 +344,7 @@ impl EvidenceReader<'_> {
             }
             _ => None,
         };
+
         let history = self.history(tag)?;
         let flags = history
             .own_flags(|it| it.flag.reason == Reason::Overdue && it.retracted_at().is_none());

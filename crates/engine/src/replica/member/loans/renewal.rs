@@ -1,7 +1,8 @@
 //! With `renew_every`, a flag covers the later reports of the same arrears, which then sign nothing.
 //!
-//! A covered state shares the fate of its flag. The exception is a flag whose own report turns out to be
-//! wrong: that says nothing about the later reports, so they get flags of their own.
+//! When a flag ends, the states that it covers get no new one. The exception is a flag whose own
+//! report turns out to be wrong: that says nothing about the later reports, so they get flags of
+//! their own.
 
 use interlock_record::{Flag, Span, Time};
 
@@ -29,14 +30,18 @@ pub(super) fn derive_with_renewals(
             }
         }
     }
+
     let derived = derive(number, loan, history);
     if derived.uncovered.is_empty() {
         return derived;
     }
+
+    // A covering flag is being retracted. Mark the states that it covered as due, and derive again.
     loan.unpack(|_| true);
     for as_of in derived.uncovered {
         if let Some(dated) = loan.row.state_at_mut(as_of) {
-            (dated.covered_by, dated.flagged) = (None, Vec::new());
+            dated.covered_by = None;
+            dated.flagged = Vec::new();
         }
         loan.row.flagged_as_of.take_if(|it| *it == as_of);
         loan.due.push(as_of);
@@ -59,12 +64,16 @@ impl Derivation<'_> {
             .collect()
     }
 
+    /// The observation time of the earlier flag that covers a state under all documents, if there
+    /// is one.
     fn covering_flag(&self, dated: &DatedState, interval: Span) -> Option<Time> {
         let state = &dated.state;
         let row = &self.loan.row;
         let severity = self.severity(state)?;
         let preferred = self.identifier_for_flag()?;
         let new = self.flag_for(state, severity, preferred)?;
+
+        // Only a current flag can cover the deciding state. For a past state, any flag will do.
         let current = self.flags();
         let is_current = self.loan.is_current()
             && row.payment().is_some_and(|it| it.as_of == state.as_of)
@@ -81,20 +90,27 @@ impl Derivation<'_> {
             .map(|it| it.flag.observed_at)
             .filter(|at| *at <= new.observed_at)
             .max()?;
+
         let mut between = row
             .states_from(at.micros())
             .take_while(|it| it.state.as_of < state.as_of);
-        if at == new.observed_at
-            || new.observed_at.since(at) >= interval
-            || between.any(|it| self.severity(&it.state) != Some(severity))
-            || self.upheld_at() >= Some(at)
-            || (is_current
-                && flags
-                    .iter()
-                    .any(|it| overstates(it.flag, &new) && self.is_open(it)))
+        let is_own_flag = at == new.observed_at;
+        if is_own_flag || new.observed_at.since(at) >= interval {
+            return None;
+        }
+        let severity_has_changed = between.any(|it| self.severity(&it.state) != Some(severity));
+        if severity_has_changed || self.upheld_at() >= Some(at) {
+            return None;
+        }
+        // A more severe open flag must be replaced.
+        if is_current
+            && flags
+                .iter()
+                .any(|it| overstates(it.flag, &new) && self.is_open(it))
         {
             return None;
         }
+
         flags.retain(|it| it.flag.observed_at == at && says_the_same(it, &new));
         let is_covered = |identifier: &IdentifierTags| {
             if !is_current {
@@ -113,6 +129,7 @@ impl Derivation<'_> {
                     && it.flag.expires_at.is_none()
             })
         };
+
         self.further_documents(preferred, &new)
             .into_iter()
             .chain([preferred])
@@ -132,6 +149,7 @@ impl Derivation<'_> {
                     && ends().all(|end| row.has_derived(end.id))
             }
         };
+
         if row
             .history
             .iter()
@@ -140,6 +158,7 @@ impl Derivation<'_> {
         {
             return Vec::new();
         }
+
         let is_uncovered = |DatedState {
                                 state, covered_by, ..
                             }: &DatedState| {
@@ -164,7 +183,7 @@ impl Derivation<'_> {
     }
 }
 
-/// Whether a flag stands undisputed, and differs from `new` only in its time.
+/// Whether a flag is valid and undisputed, and differs from `new` only in its time.
 fn says_the_same(it: &KnownFlag<'_>, new: &Flag) -> bool {
     let facts = |it: &Flag| (it.severity, it.confidence, it.applied_measure);
     facts(it.flag) == facts(new)

@@ -1,4 +1,5 @@
-//! Derives the flags of a sold loan. One debt is one witness, so they end if the buyer can report it.
+//! Derives the flags of a sold loan. If the buyer is a member, the seller's flags end: the buyer
+//! can report the debt, which must not count as two witnesses. Otherwise they continue.
 
 use interlock_record::WithdrawCause;
 
@@ -10,10 +11,12 @@ use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 
 impl Derivation<'_> {
+    /// Follows the state before the sale, and ends the flags if a member has bought the loan.
     pub(super) fn follow_sale(&mut self) {
         let row = &self.loan.row;
         let reader = self.history.reader;
         self.withdraw_corrected();
+
         // A list may repeat the sale in later months without its buyer.
         let sales = row
             .history
@@ -22,10 +25,11 @@ impl Derivation<'_> {
             .take_while(|it| it.state.status() == LoanStatus::Sold);
         let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
         let is_member = reader.is_member(buyer);
+
         let payment = row
             .payment()
             .filter(|it| !is_member || self.severity(it).is_none());
-        // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
+        // A sale requires no flag, so it succeeds even if the earlier one no longer counts.
         let caveat = payment
             .and_then(|state| self.follow_state(state).err())
             .filter(|it| {
@@ -35,6 +39,7 @@ impl Derivation<'_> {
                     FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_)
                 )
             });
+
         self.derived.caveat = if is_member {
             self.end_flags().err()
         } else {
@@ -55,7 +60,8 @@ impl Derivation<'_> {
             .then(|| LoanCaveat::FlaggedAfterSale(time(sale.as_of)))
     }
 
-    /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.
+    /// Refuses to flag the state before a sale again if its flag was taken back. A sale, corrected
+    /// or not, reports no arrears.
     pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
         let row = &self.loan.row;
         let mut known = self.all_flags();
@@ -75,7 +81,7 @@ impl Derivation<'_> {
         }
     }
 
-    /// Ends the open flags, which stay as history.
+    /// Ends the open flags after a sale to a member. They still count as past arrears.
     fn end_flags(&mut self) -> Result<(), LoanCaveat> {
         let row = &self.loan.row;
         let mut open = self.flags();
@@ -86,6 +92,7 @@ impl Derivation<'_> {
         {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
+
         let is_unpaid = row.payment().is_some_and(|it| self.severity(it).is_some());
         if !is_unpaid && !self.stays_flagged() {
             return Ok(());

@@ -14,8 +14,8 @@ use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::FlagStatus;
 
-/// If an undo leaves no report that asks for the loan's activity, the activity stays exactly if another
-/// call or import has recorded it too.
+/// If an undo leaves no report that shares the loan, keeps its activity exactly if another call or
+/// import has recorded it too.
 pub(super) fn respect_claims(
     number: &str,
     loan: &MergedLoan,
@@ -26,6 +26,7 @@ pub(super) fn respect_claims(
     if loan.row.grant.is_some() || loan.stored.grant.is_none() {
         return Ok(());
     }
+
     for (id, activity) in history
         .tags
         .iter()
@@ -52,7 +53,9 @@ impl Derivation<'_> {
         if loan.undone.is_empty() {
             return;
         }
-        // A flag whose signature was lost and recovered is not noted as derived, so its time has to tell.
+
+        // A flag that peers returned after a restore is not noted as derived, so the time of its
+        // record has to tell.
         let is_imported = |it: &KnownFlag<'_>| {
             it.flag.reason == Reason::Overdue
                 && it.is_of_loan(self.number)
@@ -70,18 +73,21 @@ impl Derivation<'_> {
                 self.derived.undone.push(LoanRow::id_prefix(id));
             }
         }
+
         for placed in self.history.own_statements() {
             if matches!(placed.statement, Statement::Cure(_)) && loan.is_undone_end(placed.id) {
                 self.withdraw_as_error(placed.id);
             }
         }
+
         if !loan.row.has_latest() {
             self.restore_other_flags();
             self.undo_activity();
         }
     }
 
-    /// The warning about a statement that keeps the loan flagged or cleared after an undo, although no stored report calls for it.
+    /// The warning about a statement that keeps the loan flagged or cleared after an undo, although
+    /// no stored report requires it.
     pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
         let since = self.loan.undone.first()?.observed_at();
         let row = &self.loan.row;
@@ -100,12 +106,14 @@ impl Derivation<'_> {
             it.state.as_of >= last.flag.observed_at.micros()
                 && (it.state.is_caught_up() || it.state.buyer.is_some())
         };
+
         if self.derived.is_flagged
             || !loan.undone.iter().any(clears)
             || loan.row.history.iter().any(clears)
         {
             return None;
         }
+
         let sales = self
             .history
             .withdrawals(last.placed.id)
@@ -119,11 +127,13 @@ impl Derivation<'_> {
             .map(|it| LoanCaveat::RepaymentLeft(it.position.time))
     }
 
-    /// Refuses to flag a restored state whose flag had ended for another reason than the import.
+    /// After an undo has made an earlier state the deciding one again: refuses its flag if that had
+    /// ended for another reason than the import.
     pub(super) fn check_restored(&self, state: &LoanState) -> Result<(), LoanCaveat> {
         if !self.loan.is_restored() {
             return Ok(());
         }
+
         let last = self
             .all_flags()
             .into_iter()
@@ -147,16 +157,18 @@ impl Derivation<'_> {
             let Some(last) = flags.iter().rfind(|it| it.on.tag == on.tag) else {
                 continue;
             };
-            if matches!(
+            let was_ended = matches!(
                 last.account().standing,
                 FlagStatus::Replaced | FlagStatus::TakenBack
-            ) && self.is_intact(last)
+            );
+            let would_be_open = was_ended
+                && self.is_intact(last)
                 && !self.is_repaid(last)
-                && last.flag.expires_at.is_none_or(|end| end > on.at)
-                && self
-                    .check_age(last.flag)
-                    .and_then(|()| self.check_disputes(last.flag))
-                    .is_ok()
+                && last.flag.expires_at.is_none_or(|end| end > on.at);
+
+            if would_be_open
+                && self.check_age(last.flag).is_ok()
+                && self.check_disputes(last.flag).is_ok()
             {
                 let flag = Flag {
                     case_ref: Some(self.number.to_owned()),
@@ -167,7 +179,7 @@ impl Derivation<'_> {
         }
     }
 
-    /// Whether only loan reports have ended a flag.
+    /// Whether a flag is valid, and nothing but loan reports has ended it.
     pub(super) fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
         let ends: Vec<_> = self.history.withdrawals(it.placed.id).collect();
         let is_recalled = ends.is_empty() && it.closed_at().is_some();

@@ -8,32 +8,35 @@ use crate::replica::member::loans::plan::LoanWrite;
 use crate::replica::step::interface::{LoanBatch, LoanOutcome};
 use crate::replica::step::work::Work;
 
-/// The entries omit the loan's number and state, because the audit log outlives their erasure.
+/// Appends the audit entries for one loan's reports. They omit the loan's number and state, because
+/// the audit log outlives their erasure.
 pub(super) fn audit(
     batch: &LoanBatch,
     write: &LoanWrite,
     outcomes: &[LoanOutcome],
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
+    let has_reports = batch.undo.is_none() && !batch.signs_waiting;
+    if !has_reports {
+        return Ok(());
+    }
+
     let person = &batch.author;
     let loan = &write.loan;
-    let has_reports = batch.undo.is_none() && !batch.signs_waiting;
-    for index in write
-        .reports
-        .iter()
-        .filter(|it| has_reports && outcomes[**it].is_change)
-    {
+    for index in write.reports.iter().filter(|it| outcomes[**it].is_change) {
         let report = &batch.reports[*index];
         let outcome = &outcomes[*index];
         let act = match report.state.status() {
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
-            // An import marks all of its rows as corrections, or none.
+            // An import marks all of its rows as corrections, or none, so its mark alone means
+            // nothing.
             _ if outcome.is_correction || (report.correction && person.import.is_none()) => {
                 "LOAN_CORRECTED"
             }
             _ if person.is_always_audited() => "LOAN_REPORTED",
             _ => continue,
         };
+
         let statement = outcome
             .ids
             .first()
@@ -46,6 +49,7 @@ pub(super) fn audit(
                 ..AuditFacts::default()
             },
         };
+
         // A loan that changes its borrower appears in the history of both.
         let borrowers = loan.former.first().into_iter().chain(loan.borrower.first());
         let mut subjects: Vec<_> = borrowers.map(|it| Some(it.current)).collect();

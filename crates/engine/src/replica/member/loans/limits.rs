@@ -12,10 +12,20 @@ use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, MAX_FLAGS_ON_SUBJECT_A_DAY};
 
-/// What the batch has used so far.
+/// How the limits accept a loan's statements.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Admission {
+    /// The quota has room for all of their flags.
+    WithinQuota,
+    /// They are signed, but the breaker holds them, because their flags exceed the quota.
+    Held,
+}
+
+/// How much of the quota and the daily limits the batch has used so far.
 pub(super) struct Budget<'a> {
     feeds: &'a Feeds,
     reader: EvidenceReader<'a>,
+    /// Whether to refuse a flag that the breaker would hold.
     within_quota: bool,
     /// How many flags the quota had room for before the batch.
     quota: u64,
@@ -43,7 +53,8 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Lets the current flag wait unless it fits with the reserve of `queue` to spare, or could never fit.
+    /// Takes the current flag out of the statements, to be signed later, unless it fits into the
+    /// quota with the reserve of `queue` to spare. A flag that could never fit does not wait.
     pub(super) fn defer(&self, derived: &mut Derived, queue: Option<WaitingQueue>) {
         let reserve = queue.map_or(0, |it| it.reserve(self.whole_quota));
         let own = derived.statements.iter().filter(|it| is_flag(it)).count() as u64;
@@ -53,6 +64,7 @@ impl<'a> Budget<'a> {
         } else {
             self.flags
         };
+
         if own > 0
             && self.flags + needed > self.quota
             && let Some(room_at) = self.feeds.room_at(self.reader.now, (pending, needed))
@@ -62,12 +74,12 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Counts a loan's current statements, and returns whether its flag will be held.
+    /// Counts a loan's current statements, or refuses them all.
     pub(super) fn admit(
         &mut self,
         statements: &[Statement],
         history: &History<'_>,
-    ) -> Result<bool, LoanCaveat> {
+    ) -> Result<Admission, LoanCaveat> {
         let limits = self.reader.charters.limits_at(self.reader.now);
         let flagged = || {
             statements
@@ -75,6 +87,7 @@ impl<'a> Budget<'a> {
                 .filter(|it| is_flag(it))
                 .filter_map(Statement::subject)
         };
+
         let total = self.statements + statements.len() as u64;
         let limit = match statements.iter().find(|it| is_activity(it)) {
             Some(_) => limits.activities_a_day(),
@@ -86,6 +99,7 @@ impl<'a> Budget<'a> {
         {
             return Err(LoanCaveat::OverDailyLimit);
         }
+
         let own = flagged().count() as u64;
         self.flags += own;
         let is_held = own > 0 && self.flags > self.quota;
@@ -94,12 +108,18 @@ impl<'a> Budget<'a> {
             let room_at = room_for(self.flags - self.quota).or_else(|| room_for(own));
             return Err(LoanCaveat::OverQuota(room_at));
         }
+
         self.statements = total;
         flagged().for_each(|tag| *self.flags_by_tag.entry(tag).or_default() += 1);
-        Ok(is_held)
+        Ok(if is_held {
+            Admission::Held
+        } else {
+            Admission::WithinQuota
+        })
     }
 
-    /// Keeps only the statements that must not wait for a refused flag: cures, and withdrawals of mistakes.
+    /// For a refused loan, keeps only the statements that must not wait: cures, and withdrawals of
+    /// mistakes.
     pub(super) fn admit_cures_and_retractions(
         &mut self,
         derived: &mut Derived,
@@ -115,7 +135,8 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Adds the withdrawals of the outdated flags, which a flag that waits does not replace yet.
+    /// Adds the withdrawals of the outdated flags, because the flag that would replace them is
+    /// waiting, held or refused.
     pub(super) fn admit_outdated(&mut self, derived: &mut Derived, history: &History<'_>) {
         // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
         let mut ends: Vec<_> = derived
@@ -134,7 +155,8 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Keeps the history flags that fit. They are never held, because a held flag is no history.
+    /// Keeps the history flags that fit. The others wait, because a held flag would not count as
+    /// history.
     pub(super) fn admit_history(&mut self, derived: &mut Derived, history: &History<'_>) {
         let now = self.reader.now;
         let mut waiting = Vec::new();
@@ -145,6 +167,7 @@ impl<'a> Budget<'a> {
             past_caveats,
             ..
         } = derived;
+
         flags.retain(|(as_of, Flag { subject, .. })| {
             let today = history.tag(*subject).map_or(0, |on| self.flags_today(on));
             if self.statements >= daily || today >= MAX_FLAGS_ON_SUBJECT_A_DAY / 2 {
@@ -155,10 +178,12 @@ impl<'a> Budget<'a> {
                 waiting.push(*as_of);
                 return false;
             }
-            (self.flags, self.statements) = (self.flags + 1, self.statements + 1);
+            self.flags += 1;
+            self.statements += 1;
             *self.flags_by_tag.entry(*subject).or_default() += 1;
             true
         });
+
         if !waiting.is_empty() {
             let room_for = |flags| {
                 self.feeds
@@ -173,6 +198,7 @@ impl<'a> Budget<'a> {
         }
     }
 
+    /// How many flags this member has signed or planned on a tag today.
     fn flags_today(&self, on: &TagHistory<'_>) -> u64 {
         let today = day_of(self.reader.now);
         let signed = on

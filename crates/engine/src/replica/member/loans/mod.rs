@@ -1,6 +1,54 @@
-//! Loan reports. `merge` folds them into one row per loan, `derive` compares that row with the signed
-//! evidence, and `plan` applies the `limits`. This module signs the statements and stores the rows in
-//! the same step.
+//! Turns a lender's loan reports into signed statements.
+//!
+//! A lender only reports the state of each loan, typically every night. This module works out which
+//! flags, cures and withdrawals that requires. `docs/reference/loans.md` has the rules as the lender
+//! sees them.
+//!
+//! # Terms
+//!
+//! - A **state** is what one report says about a loan at its time `as_of`, such as "65 days
+//!   overdue". A report is **late** if a later state is stored. A **correction** replaces the state
+//!   with its `as_of`. A **back-fill** only adds past states.
+//! - The loan's **row** ([`LoanRow`]) holds all its states, in `row.history`, and never leaves the
+//!   member. The **deciding state**, `row.payment()`, is the latest one that is not a sale.
+//! - The **evidence** is what has been signed about the borrower's tags. Its type is `History`, so a
+//!   variable `history` is the evidence, and not the row's list of states.
+//! - A **document** is an identifier such as an ID number or a passport, as opposed to a phone, card
+//!   or device. A loan is flagged under each of its documents.
+//! - The **current flag** is the OVERDUE flag of the deciding state, and can lead to a measure. A
+//!   **history flag** records past arrears, and cannot. A flag is **open** until it ends or is cured
+//!   as repaid. With `renew_every`, a recent flag **covers** later states that would only repeat it.
+//! - To **retract** a statement is to withdraw it as a mistake. A flag that ends in another way
+//!   remains a true record of past arrears.
+//! - A flag over the quota is either **held**, which means signed but not counted, or **waiting**,
+//!   which means that the node signs it later.
+//! - A loan is **shared** if a report asks to record it as activity, in the feed or at the counter.
+//! - **Other calls** are those that sign statements directly. The loan's number is their case
+//!   number. `row.has_derived(id)` tells the statements of reports from theirs.
+//! - A **caveat** tells the sender why a report was refused, or has less effect than expected.
+//!
+//! # Steps
+//!
+//! [`report_loans`] first plans the whole batch without writing. `plan` runs these steps for each
+//! loan:
+//!
+//! 1. `merge` adds the reports to the row, or refuses those that conflict with it.
+//! 2. `read_history` reads the evidence.
+//! 3. `derive` compares the row with the evidence, and lists the statements that are missing.
+//! 4. `limits` applies the quota and the daily limits to them.
+//! 5. `outcome` chooses each report's result and caveat.
+//!
+//! This file then signs the statements and stores the rows in the same step of the replica, and
+//! `counter` queues the loans that the counter must learn about.
+//!
+//! # An overdue report
+//!
+//! The report becomes the row's latest state, and the policy maps its days overdue to a severity.
+//! If an open flag already says the same, or covers the state, that flag stays. Otherwise a new flag
+//! replaces it under every document, unless a dispute, a later statement from another call or the
+//! report's age rules that out. If the quota is used up, a first or more severe flag is held or
+//! refused, while an equal or milder one waits. A late report normally gets only a history
+//! flag. When a later report says that the loan is paid, the open flags are cured.
 
 mod activity;
 mod audit;
@@ -57,7 +105,7 @@ use crate::replica::publish::{
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
-    LoanBatch, LoanCaveat, LoanOutcome, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::step::work::Work;
 
@@ -95,12 +143,15 @@ impl EvidenceReader<'_> {
         if row.history.is_empty() {
             return Ok(None);
         }
+
         let borrower = row.borrower();
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
         let mut flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
-        // Of the copies in one record, the first is under the preferred document.
+        // A record has one copy of the flag per document. Keep the first, which is under the
+        // preferred one.
         flags.dedup_by_key(|it| (it.placed.position.time, it.flag.observed_at));
+
         let mut grants = history
             .tags
             .iter()
@@ -109,6 +160,7 @@ impl EvidenceReader<'_> {
             Some(_) => row.counted().is_running(),
             None => grants.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(&history, it)),
         };
+
         Ok(Some(StoredLoan {
             row,
             identifier: borrower.into_iter().next(),
@@ -123,6 +175,7 @@ impl EvidenceReader<'_> {
             return Ok(false);
         };
         upgrade(&mut row);
+
         let mut later = row
             .history
             .iter()
@@ -153,104 +206,49 @@ pub(crate) fn report_loans(
     if let Err(refused) = publisher.check_up_to_date(feeds, work)? {
         return Ok(Err(refused));
     }
+
     let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
     prefetch(batch, &keys, work)?;
-    let repeat_filter =
-        RepeatFilter::read(settings.loans.renewal(reader(feeds, work).policy()), work)?;
+    let renew_every = settings.loans.renewal(reader(feeds, work).policy());
+    let repeat_filter = RepeatFilter::read(renew_every, work)?;
     let Plan {
         outcomes,
         mut writes,
-        grants,
+        numbered,
     } = plan(batch, &keys, feeds, settings, reader(feeds, work))?;
-    let mut answer = LoansReported {
-        outcomes,
-        sequence: 0,
-    };
-    for (id, report) in grants {
+
+    for (id, report) in numbered {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }
-    let mut seed = batch.seed.clone();
-    // The breaker holds whole records, so flags over the quota get their own.
+
+    let mut executor = PlanExecutor {
+        batch,
+        repeat_filter,
+        seed: batch.seed.clone(),
+        answer: LoansReported {
+            outcomes,
+            sequence: 0,
+        },
+        publisher,
+        feeds,
+        work,
+    };
+    // The breaker holds whole records, so flags over the quota get records of their own.
     let held = writes.extract_if(.., |write| write.is_held).collect();
     for mut writes in [writes, held] {
-        let mut drafts = Vec::new();
-        let mut atomic = Vec::new();
-        for write in &writes {
-            // A measure would end between a withdrawal and the flag that corrects it.
-            if write
-                .statements
-                .iter()
-                .any(|(_, it)| matches!(it, Statement::Withdraw(_)))
-            {
-                atomic.push(drafts.len()..drafts.len() + write.statements.len());
-            }
-            drafts.extend(
-                write
-                    .statements
-                    .iter()
-                    .map(|(_, it)| draft(it, write, &mut seed)),
-            );
-        }
-        let mut signed = match publisher.sign_derived(&drafts, atomic, feeds, work)? {
-            Ok(signed) => signed.into_iter(),
+        let ends = match executor.sign_statements(&mut writes)? {
+            Ok(ends) => ends,
             Err(refused) => return Ok(Err(refused)),
         };
-        // An activity that has already ended is withdrawn in the next record, because that needs its id.
-        let mut ends = Vec::new();
-        for write in &mut writes {
-            let statements = std::mem::take(&mut write.statements);
-            for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
-                note(write, *report, (id, sequence), &mut answer);
-                write.loan.note_late_flag(id, statement, work);
-                if matches!(statement, Statement::Cure(_) | Statement::Withdraw(_)) {
-                    write.loan.mark_end(id);
-                }
-                if write.is_held && matches!(statement, Statement::Flag(_)) {
-                    answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
-                }
-                let cause = write
-                    .derived
-                    .activity_ended
-                    .filter(|_| is_activity(statement));
-                ends.extend(
-                    cause.map(|cause| SaltedDraft::new(seed.bytes(), withdrawal(id, cause))),
-                );
-            }
+        if let Err(refused) = executor.withdraw_ended_activities(&ends, &mut writes)? {
+            return Ok(Err(refused));
         }
-        let signed = match publisher.sign_derived(&ends, Vec::new(), feeds, work)? {
-            Ok(signed) => signed,
-            Err(refused) => return Ok(Err(refused)),
-        };
-        for (write, signed) in writes
-            .iter_mut()
-            .filter(|it| it.derived.activity_ended.is_some())
-            .zip(signed)
-        {
-            note(write, write.report, signed, &mut answer);
-        }
-        for write in &mut writes {
-            let number = &batch.reports[write.report].loan;
-            let simulated = write
-                .simulated
-                .as_ref()
-                .map(|flag| draft(flag, write, &mut seed));
-            store(
-                number,
-                write,
-                &mut answer.outcomes,
-                repeat_filter.as_ref(),
-                &mut seed,
-                feeds,
-                work,
-            )?;
-            audit::audit(batch, write, &answer.outcomes, work)?;
-            if let Some(flag) = simulated
-                && let Err(refused) = publisher.raise_simulated(&[flag], None, feeds, work)?
-            {
-                return Ok(Err(refused));
-            }
+        if let Err(refused) = executor.store_loans(&mut writes)? {
+            return Ok(Err(refused));
         }
     }
+    let answer = executor.answer;
+
     if !work.disputes.is_empty() {
         publisher.copy_disputes(feeds, work)?;
     }
@@ -268,23 +266,224 @@ fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<
         .prefetch_keys(Column::Retention, keys.iter().map(Vec::as_slice))
 }
 
-/// Notes the id and sequence number of a signed statement in its report's outcome and its loan's row.
-fn note(
-    write: &mut LoanWrite,
-    report: usize,
-    (id, sequence): (StatementId, u64),
-    answer: &mut LoansReported,
-) {
-    let row = if write.is_refused {
-        &mut write.loan.stored
-    } else {
-        &mut write.loan.row
-    };
-    row.derived.push(LoanRow::id_prefix(id));
-    answer.outcomes[report].ids.push(id);
-    answer.sequence = sequence;
+/// Signs and stores what was planned for a batch.
+struct PlanExecutor<'a, 'w> {
+    batch: &'a LoanBatch,
+    repeat_filter: Option<RepeatFilter>,
+    seed: Seed,
+    answer: LoansReported,
+    publisher: &'a mut Publisher,
+    feeds: &'a mut Feeds,
+    work: &'a mut Work<'w>,
 }
 
+impl PlanExecutor<'_, '_> {
+    /// Signs the loans' statements. Returns the withdrawals of the activities among them that have
+    /// already ended. Those need the activities' ids, so they go into a later record.
+    fn sign_statements(
+        &mut self,
+        writes: &mut [LoanWrite],
+    ) -> Result<Result<Vec<SaltedDraft>, PublishRefused>, LedgerError> {
+        let mut drafts = Vec::new();
+        let mut atomic = Vec::new();
+        for write in &*writes {
+            let statements = || write.statements.iter().map(|(_, statement)| statement);
+            // In separate records, a measure would end between a withdrawal and the corrected flag.
+            if statements().any(|it| matches!(it, Statement::Withdraw(_))) {
+                atomic.push(drafts.len()..drafts.len() + write.statements.len());
+            }
+            drafts.extend(statements().map(|it| draft(it, write, &mut self.seed)));
+        }
+
+        let signed = self
+            .publisher
+            .sign_derived(&drafts, atomic, self.feeds, self.work)?;
+        let mut signed = match signed {
+            Ok(signed) => signed.into_iter(),
+            Err(refused) => return Ok(Err(refused)),
+        };
+
+        let mut ends = Vec::new();
+        for write in writes {
+            let statements = std::mem::take(&mut write.statements);
+            for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
+                self.note_signed(write, *report, (id, sequence));
+                write.loan.note_late_flag(id, statement, self.work);
+                if matches!(statement, Statement::Cure(_) | Statement::Withdraw(_)) {
+                    write.loan.mark_end(id);
+                }
+                if write.is_held && matches!(statement, Statement::Flag(_)) {
+                    self.answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
+                }
+                if is_activity(statement)
+                    && let Some(cause) = write.derived.activity_ended
+                {
+                    ends.push(SaltedDraft::new(self.seed.bytes(), withdrawal(id, cause)));
+                }
+            }
+        }
+        Ok(Ok(ends))
+    }
+
+    /// Signs the withdrawals that [`Self::sign_statements`] has returned.
+    fn withdraw_ended_activities(
+        &mut self,
+        ends: &[SaltedDraft],
+        writes: &mut [LoanWrite],
+    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+        let signed = self
+            .publisher
+            .sign_derived(ends, Vec::new(), self.feeds, self.work)?;
+        let signed = match signed {
+            Ok(signed) => signed,
+            Err(refused) => return Ok(Err(refused)),
+        };
+
+        let ended = writes
+            .iter_mut()
+            .filter(|write| write.derived.activity_ended.is_some());
+        for (write, signed) in ended.zip(signed) {
+            self.note_signed(write, write.report, signed);
+        }
+        Ok(Ok(()))
+    }
+
+    /// Notes a signed statement's id and sequence number in the answer and in its loan's row.
+    fn note_signed(
+        &mut self,
+        write: &mut LoanWrite,
+        report: usize,
+        (id, sequence): (StatementId, u64),
+    ) {
+        let row = if write.is_refused {
+            &mut write.loan.stored
+        } else {
+            &mut write.loan.row
+        };
+        row.derived.push(LoanRow::id_prefix(id));
+        self.answer.outcomes[report].ids.push(id);
+        self.answer.sequence = sequence;
+    }
+
+    /// Stores each loan's row, its audit entries and its simulated flag.
+    fn store_loans(
+        &mut self,
+        writes: &mut [LoanWrite],
+    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+        for write in writes {
+            // The draft needs the row, which storing moves out of the write.
+            let simulated = write
+                .simulated
+                .as_ref()
+                .map(|flag| draft(flag, write, &mut self.seed));
+
+            if write.is_refused {
+                self.store_refused(write);
+            } else {
+                self.store_merged(write)?;
+            }
+            audit::audit(self.batch, write, &self.answer.outcomes, self.work)?;
+
+            if let Some(flag) = simulated
+                && let Err(refused) =
+                    self.publisher
+                        .raise_simulated(&[flag], None, self.feeds, self.work)?
+            {
+                return Ok(Err(refused));
+            }
+        }
+        Ok(Ok(()))
+    }
+
+    /// Keeps the previous row of a loan whose reports a limit has refused, with the ids of any cures
+    /// and withdrawals that were signed anyway.
+    fn store_refused(&mut self, write: &mut LoanWrite) {
+        let LoanWrite {
+            key, loan, derived, ..
+        } = write;
+        let mut stored = loan.stored.clone();
+
+        // A waiting renewal must not bring back the flag that those statements have ended.
+        if stored.latest != loan.row.latest
+            && !derived.statements.is_empty()
+            && let Some(deciding) = loan.stored.payment()
+            && let Some(dated) = stored.state_at_mut(deciding.as_of)
+        {
+            dated.waiting = None;
+        }
+
+        if !stored.content_id.is_empty() {
+            self.work.draft.put(std::mem::take(key), &stored);
+        }
+    }
+
+    /// Moves the merged row out of a write and into the ledger.
+    fn store_merged(&mut self, write: &mut LoanWrite) -> Result<(), LedgerError> {
+        let batch = self.batch;
+        let number = &batch.reports[write.report].loan;
+        let LoanWrite {
+            key,
+            reports,
+            loan,
+            derived,
+            ..
+        } = write;
+        let key = std::mem::take(key);
+        let derives_current = loan.is_current() || loan.is_restored();
+
+        loan.note_eased_flags(number, self.feeds, self.work)?;
+        let mut row = std::mem::take(&mut loan.row);
+        row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
+
+        // A previous row that has expired, named the wrong person or was completely undone must leave
+        // the disk and the backups.
+        let is_undone = row.history.is_empty() && !loan.undone.is_empty();
+        if row.content_id.is_empty() || !loan.retracted.is_empty() || is_undone {
+            if let Some(previous) = self.work.draft.row::<LoanRow>(&key)? {
+                destroy_loan(&key, &previous, self.work);
+            }
+            row.content_id = self.seed.bytes::<32>().to_vec();
+        }
+        for tag in &loan.retracted {
+            let checks = &mut self.feeds.erasures.checks;
+            checks.delete_drawdowns(number, *tag, self.work)?;
+        }
+
+        if loan.stored.simulated {
+            // The current flag was derived again, which replaces the simulated one.
+            if derives_current {
+                for tag in loan.tags() {
+                    drop_simulated_case(tag, number, self.work)?;
+                }
+            }
+            for tag in &loan.retracted {
+                drop_simulated_case(*tag, number, self.work)?;
+            }
+        }
+
+        if self.work.uses_counter && self.work.mode != Mode::Simulated {
+            let filter = self.repeat_filter.as_ref();
+            let is_queued = counter::queue(number, loan, &mut row, filter, self.feeds, self.work)?;
+            if !is_queued {
+                // The node need not find out whether the counter refuses these reports.
+                for report in &*reports {
+                    self.answer.outcomes[*report].running = None;
+                }
+            }
+        }
+        if self.work.uses_counter && row.has_default(self.work.now) {
+            self.work.defaulted.push(key.clone());
+        }
+        self.work.rematch.note_loan_change(&loan.stored, &row);
+        waiting::enqueue(number, &key, &mut row, self.work);
+
+        put_row(key, row, self.work)?;
+        derived.links.store(self.work)?;
+        self.work.draft.add_feature(Feature::Loans)
+    }
+}
+
+/// Salts a statement, and adds the reference of the notice that the borrower got about its state.
 fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDraft {
     let row = &write.loan.row;
     let state = match statement {
@@ -304,79 +503,8 @@ fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDra
     }
 }
 
-/// Moves the merged row out of a write and into the ledger.
-fn store(
-    number: &str,
-    LoanWrite {
-        key,
-        reports,
-        loan,
-        derived,
-        is_refused,
-        ..
-    }: &mut LoanWrite,
-    outcomes: &mut [LoanOutcome],
-    repeat_filter: Option<&RepeatFilter>,
-    seed: &mut Seed,
-    feeds: &mut Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    let key = std::mem::take(key);
-    let derives_current = loan.is_current() || loan.is_restored();
-    if *is_refused {
-        // Only the ids of the statements are new. A waiting renewal must not bring back what they have ended.
-        let mut stored = loan.stored.clone();
-        if stored.latest != loan.row.latest
-            && !derived.statements.is_empty()
-            && let Some(dated) = loan
-                .stored
-                .payment()
-                .and_then(|it| stored.state_at_mut(it.as_of))
-        {
-            dated.waiting = None;
-        }
-        if !stored.content_id.is_empty() {
-            work.draft.put(key, &stored);
-        }
-        return Ok(());
-    }
-    loan.note_eased_flags(number, feeds, work)?;
-    let mut row = std::mem::take(&mut loan.row);
-    row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
-    if row.content_id.is_empty()
-        || !loan.retracted.is_empty()
-        || (row.history.is_empty() && !loan.undone.is_empty())
-    {
-        // The previous row has expired or named the wrong person: it must leave the disk and backups.
-        if let Some(previous) = work.draft.row::<LoanRow>(&key)? {
-            destroy_loan(&key, &previous, work);
-        }
-        row.content_id = seed.bytes::<32>().to_vec();
-    }
-    for tag in &loan.retracted {
-        feeds.erasures.checks.delete_drawdowns(number, *tag, work)?;
-    }
-    if loan.stored.simulated {
-        // The current flag is derived again, and so replaced.
-        let replaced = loan.tags().filter(|_| derives_current);
-        for tag in replaced.chain(loan.retracted.iter().copied()) {
-            drop_simulated_case(tag, number, work)?;
-        }
-    }
-    if work.uses_counter
-        && work.mode != Mode::Simulated
-        && !counter::queue(number, loan, &mut row, repeat_filter, feeds, work)?
-    {
-        // The node need not find out whether the counter refuses these reports.
-        for report in &*reports {
-            outcomes[*report].running = None;
-        }
-    }
-    if work.uses_counter && row.has_default(work.now) {
-        work.defaulted.push(key.clone());
-    }
-    work.rematch.note_loan_change(&loan.stored, &row);
-    waiting::enqueue(number, &key, &mut row, work);
+/// Writes a row, with its runs of similar states packed if the settings ask for that.
+fn put_row(key: Vec<u8>, mut row: LoanRow, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if work.packs_loans {
         row.pack();
     } else {
@@ -386,6 +514,5 @@ fn store(
         work.draft.add_feature(Feature::PackedLoans)?;
     }
     work.draft.put(key, &row);
-    derived.links.store(work)?;
-    work.draft.add_feature(Feature::Loans)
+    Ok(())
 }

@@ -12,78 +12,101 @@ use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 use crate::timeline::moot_dispute;
 
-/// A repeat gets the same warning result as the first attempt, whose answer may have been lost.
+/// The result of an accepted report, and its most important caveat. A repeat gets the same warning
+/// result as the first attempt, whose answer may have been lost.
 pub(super) fn report_outcome(
     report: &LoanReport,
     merged: Merged,
     loan: &MergedLoan,
     derived: &Derived,
 ) -> (LoanResult, Option<LoanCaveat>) {
-    use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport};
-    let past = derived.past_caveats.get(&report.state.as_of).copied();
-    let waits = |it: &LoanCaveat| is_waiting_history(*it);
-    let interpretation = interpretation(merged, derived);
-    let caveat = match merged.result {
-        LoanResult::Superseded => {
-            let unflagged = past.filter(|it| waits(it) || matches!(it, Held(_) | BeforeRestore));
-            merged
-                .dropped()
-                .or(unflagged)
-                .or_else(|| later_flag_ended(report, loan, derived))
-                .or(derived.advice)
-                .or(derived.erased)
-                .or(Some(LaterReport(time(loan.newest_as_of()))))
-        }
-        _ if merged.is_past => past.or(merged
-            .caveat
-            .filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
-        _ => derived.caveat.or(merged.caveat),
-    };
+    let caveat = main_caveat(report, merged, loan, derived);
+
     let is_repeat =
         !merged.is_past && merged.result == LoanResult::Unchanged && derived.was_flagged;
     let result = match caveat {
-        // An importer paces a back-fill by this result.
-        Some(it) if waits(&it) && !loan.is_backfill => merged.result,
-        Some(BeforeRestore) if merged.result == LoanResult::Superseded => merged.result,
+        // A waiting history flag changes the result only in a back-fill, which an importer paces by it.
+        Some(it) if is_waiting_history(it) && !loan.is_backfill => merged.result,
+        Some(LoanCaveat::BeforeRestore) if merged.result == LoanResult::Superseded => merged.result,
         Some(it) => result_with_caveat(merged.result, it, is_repeat),
         None => merged.result,
     };
+
     // A possible misunderstanding matters more than any remark on a report that has succeeded.
     let is_remark =
         result == merged.result && merged.caveat.is_none() && caveat != Some(LoanCaveat::Simulated);
-    let doubt =
-        interpretation.filter(|it| is_remark && !matches!(it, LoanCaveat::CorrectionMatched(_)));
-    let caveat = doubt.or(caveat);
+    let doubt = interpretation(merged, derived)
+        .filter(|it| !matches!(it, LoanCaveat::CorrectionMatched(_)));
+    if is_remark && doubt.is_some() {
+        return (result, doubt);
+    }
+
+    let caveat = caveat.or_else(|| fallback_caveat(report, merged, loan, derived));
+    (result, caveat)
+}
+
+/// Why a report's state has less effect than its status suggests. This may change its result.
+fn main_caveat(
+    report: &LoanReport,
+    merged: Merged,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> Option<LoanCaveat> {
+    use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport};
+    let past = derived.past_caveats.get(&report.state.as_of).copied();
+
+    if merged.result == LoanResult::Superseded {
+        let unflagged =
+            past.filter(|it| is_waiting_history(*it) || matches!(it, Held(_) | BeforeRestore));
+        merged
+            .dropped()
+            .or(unflagged)
+            .or_else(|| later_flag_ended(report, loan, derived))
+            .or(derived.advice)
+            .or(derived.erased)
+            .or(Some(LaterReport(time(loan.newest_as_of()))))
+    } else if merged.is_past {
+        // The merge cannot know whether the later report really has a flag.
+        let applies = |it: &LoanCaveat| derived.is_flagged || !matches!(it, LaterFlagStands(_));
+        past.or(merged.caveat.filter(applies))
+    } else {
+        derived.caveat.or(merged.caveat)
+    }
+}
+
+/// The most important warning for a report without a main caveat. None of them changes its result.
+fn fallback_caveat(
+    report: &LoanReport,
+    merged: Merged,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> Option<LoanCaveat> {
+    let removes_document = report.correction && !loan.removed.is_empty();
+    let document_waits = derived.has_waiting_document && !merged.is_past;
     let id_numbers = report
         .borrower
         .iter()
         .filter(|it| it.id_type == Some(IdType::IdNumber));
-    let warning = (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers);
-    let waiting = derived
-        .past_caveats
-        .values()
-        .copied()
-        .find(waits)
-        .filter(|_| !merged.is_past);
-    let kept = derived
+    let waiting_history = if merged.is_past {
+        None
+    } else {
+        derived
+            .past_caveats
+            .values()
+            .copied()
+            .find(|it| is_waiting_history(*it))
+    };
+
+    derived
         .keeps_fraud_flags
-        .then_some(LoanCaveat::FraudFlagsKept);
-    let removed =
-        (report.correction && !loan.removed.is_empty()).then_some(LoanCaveat::DocumentRemoved);
-    let unflagged =
-        (derived.has_waiting_document && !merged.is_past).then_some(LoanCaveat::DocumentWaits);
-    (
-        result,
-        caveat
-            .or(kept)
-            .or(removed)
-            .or(unflagged)
-            .or(derived.advice)
-            .or(derived.erased)
-            .or(warning)
-            .or(interpretation)
-            .or(waiting),
-    )
+        .then_some(LoanCaveat::FraudFlagsKept)
+        .or(removes_document.then_some(LoanCaveat::DocumentRemoved))
+        .or(document_waits.then_some(LoanCaveat::DocumentWaits))
+        .or(derived.advice)
+        .or(derived.erased)
+        .or((id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers))
+        .or(interpretation(merged, derived))
+        .or(waiting_history)
 }
 
 /// The warnings that no other caveat may hide.
@@ -108,14 +131,16 @@ pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) ->
     .collect()
 }
 
-/// How the report was understood. A correction without a stored report may still overrule a flag from another call.
+/// How the report was understood. A correction that matches no stored report needs no warning if it
+/// retracts a statement from another call.
 fn interpretation(merged: Merged, derived: &Derived) -> Option<LoanCaveat> {
     merged.interpretation.filter(|it| {
         !(matches!(it, LoanCaveat::NothingCorrected(_)) && derived.statements.iter().any(is_error))
     })
 }
 
-/// The caveat of arrears that are unpaid by all later reports, of which the last has lost its flag.
+/// The warning for a superseded report of arrears, if all later reports are unpaid too but the
+/// loan's flag has ended.
 fn later_flag_ended(
     report: &LoanReport,
     loan: &MergedLoan,
@@ -134,7 +159,8 @@ fn later_flag_ended(
         .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
 }
 
-/// The caveat of a loan whose open disputes cover nothing that counts once its errors are withdrawn.
+/// The warning that the loan's open disputes cover nothing that counts once its mistakes are
+/// withdrawn.
 pub(super) fn moot_dispute_caveat(
     number: &str,
     derived: &Derived,
@@ -142,6 +168,7 @@ pub(super) fn moot_dispute_caveat(
 ) -> Option<LoanCaveat> {
     let errors = || derived.statements.iter().filter(|it| is_error(it)).cloned();
     errors().next()?;
+
     let mut deadline = None;
     for on in history
         .tags
@@ -154,6 +181,7 @@ pub(super) fn moot_dispute_caveat(
         {
             return None;
         }
+
         let after = on.with(errors());
         for (index, it) in after.flags().enumerate() {
             if it.is_own() && it.is_of_loan(number) && it.open_dispute().is_some() {
@@ -174,6 +202,8 @@ fn is_error(statement: &Statement) -> bool {
     matches!(statement, Statement::Withdraw(it) if it.cause == WithdrawCause::Error)
 }
 
+/// The result of a report that has this caveat. `is_repeat` says that it repeats the flagged
+/// current state.
 const fn result_with_caveat(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> LoanResult {
     use LoanCaveat as It;
     match caveat {
@@ -200,7 +230,8 @@ const fn result_with_caveat(result: LoanResult, caveat: LoanCaveat, is_repeat: b
         | It::UnmatchedRepayment
         | It::HistoryIncomplete(_)
         | It::DocumentKept(_) => result,
-        // The report had its effect, and time or a later call has moved on.
+        // The report had its effect when it was first sent. Only time or a later call has changed
+        // that.
         It::TooOld
         | It::RepaidLater(_)
         | It::FlaggedLater(_)

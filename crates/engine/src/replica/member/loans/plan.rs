@@ -1,18 +1,18 @@
-//! Plans a batch of loan reports without writing.
+//! Plans a batch of loan reports without writing. `Planner::add` has the steps for one loan.
 
 mod statements;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Measure, Statement, StatementId, SubjectTag};
+use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{DatedState, ImportRow, LoanRow};
+use crate::ledger::rows::{ImportRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::limits::{Budget, is_flag};
+use crate::replica::member::loans::limits::{Admission, Budget, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{
     moot_dispute_caveat, report_outcome, similar_cases, warnings,
@@ -25,21 +25,22 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 use crate::timeline::timeline;
 
-/// The outcomes of a batch, and the writes that make them true.
+/// The outcomes of a batch, and the writes that bring them about.
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
     pub writes: Vec<LoanWrite>,
-    /// The activities and the returned flags that were signed before, each with the index of a report on its loan.
-    pub grants: Vec<(StatementId, usize)>,
+    /// Earlier statements whose loan number the node may have lost, each with the index of a report
+    /// that has the number.
+    pub numbered: Vec<(StatementId, usize)>,
 }
 
 /// What to write for one loan.
 pub(super) struct LoanWrite {
     /// The key of its row.
     pub key: Vec<u8>,
-    /// The index of one of its reports.
+    /// The index of its main report, whose outcome describes the whole loan.
     pub report: usize,
-    /// The indexes of all of them.
+    /// The indexes of all of its reports.
     pub reports: Vec<usize>,
     /// The statements to sign, each with the index of the report whose outcome lists it.
     pub statements: Vec<(usize, Statement)>,
@@ -47,12 +48,13 @@ pub(super) struct LoanWrite {
     pub derived: Derived,
     /// The flag to keep locally instead of signing it.
     pub simulated: Option<Statement>,
+    /// Whether the breaker will hold its current flag.
     pub is_held: bool,
     /// Whether the reports are refused, so that the row stays as it was.
     pub is_refused: bool,
 }
 
-/// `keys` has the key of each report's loan.
+/// Plans a batch. `keys` has the key of each report's loan.
 pub(super) fn plan(
     batch: &LoanBatch,
     keys: &[Vec<u8>],
@@ -67,6 +69,8 @@ pub(super) fn plan(
     // The quota goes to loans in request order.
     let mut loans: Vec<_> = by_loan.into_iter().collect();
     loans.sort_by_key(|(_, reports)| reports[0]);
+
+    // A report counts as refused until it is accepted.
     let refused = LoanOutcome {
         result: LoanResult::Refused,
         caveat: None,
@@ -86,6 +90,7 @@ pub(super) fn plan(
         running: None,
         unshared_end: None,
     };
+
     let undo = batch
         .undo
         .map(|id| ImportRow::find(reader.ledger, id))
@@ -101,7 +106,7 @@ pub(super) fn plan(
         plan: Plan {
             outcomes: vec![refused; batch.reports.len()],
             writes: Vec::with_capacity(loans.len()),
-            grants: Vec::new(),
+            numbered: Vec::new(),
         },
         undo: undo
             .as_ref()
@@ -109,12 +114,15 @@ pub(super) fn plan(
         planned: BTreeMap::new(),
         budget: Budget::new(batch, feeds, reader),
     };
+
     for (number, reports) in loans {
         planner.add(number, &keys[reports[0]], &reports)?;
     }
     Ok(planner.plan)
 }
 
+/// Plans one loan after the other, so that each sees the quota and the measures that the earlier
+/// ones leave.
 struct Planner<'a> {
     batch: &'a LoanBatch,
     /// Its reports, as they were merged.
@@ -131,7 +139,52 @@ struct Planner<'a> {
     budget: Budget<'a>,
 }
 
-/// Of a loan's reports in one batch, the highest-ranked one gets the outcome for the whole loan.
+/// The reports that a batch has on one loan.
+struct LoanReports<'a> {
+    number: &'a str,
+    /// Their indexes in the batch.
+    indexes: &'a [usize],
+    /// Those that the merge has accepted, with their indexes.
+    accepted: Vec<(usize, Merged)>,
+    /// The index of the report whose outcome describes the whole loan.
+    main: usize,
+}
+
+/// A loan whose statements have been chosen.
+struct PlannedLoan<'a> {
+    reports: LoanReports<'a>,
+    loan: MergedLoan,
+    derived: Derived,
+    /// See [`LoanWrite::statements`].
+    statements: Vec<(usize, Statement)>,
+    /// See [`LoanWrite::simulated`].
+    simulated: Option<Statement>,
+    /// The verdict of the limits. An error refuses all of the loan's reports.
+    admission: Result<Admission, LoanCaveat>,
+    /// Whether the row changes, or there are statements to sign.
+    is_change: bool,
+    /// Whether the reports are accepted and this node sends loans to a counter.
+    is_counted: bool,
+    /// Whether the counter needs the loan even if the reports change nothing.
+    is_unsent: bool,
+}
+
+/// The tags whose measure an outcome shows.
+struct BorrowerTags<'a> {
+    tags: Vec<SubjectTag>,
+    /// The evidence on those that the loan's evidence lacks.
+    further: History<'a>,
+}
+
+impl<'a> BorrowerTags<'a> {
+    /// The evidence on each of the tags. `history` is the loan's evidence.
+    fn evidence(&'a self, history: &'a History<'a>) -> Vec<&'a TagHistory<'a>> {
+        let all = history.tags.iter().chain(&self.further.tags);
+        all.filter(|on| self.tags.contains(&on.tag)).collect()
+    }
+}
+
+/// Of a loan's reports in one batch, the one with the highest rank is the main report.
 fn rank(report: Merged) -> u8 {
     match report.result {
         LoanResult::Stored => 3 - u8::from(report.is_past),
@@ -139,144 +192,57 @@ fn rank(report: Merged) -> u8 {
     }
 }
 
-impl Planner<'_> {
-    fn add(&mut self, number: &str, key: &[u8], reports: &[usize]) -> Result<(), LedgerError> {
-        let mut loan = MergedLoan::new(
-            self.reader.packed_loan_row_at(key)?,
-            self.reader.now,
-            self.batch.is_backfill,
-        );
-        let mut accepted = self.merge(&mut loan, reports)?;
-        let report = accepted
-            .iter()
-            .max_by_key(|(_, it)| rank(*it))
-            .map_or(reports[0], |it| it.0);
+impl<'a> Planner<'a> {
+    /// Plans one loan. `indexes` are those of its reports.
+    fn add(&mut self, number: &str, key: &[u8], indexes: &[usize]) -> Result<(), LedgerError> {
+        let stored = self.reader.packed_loan_row_at(key)?;
+        let mut loan = MergedLoan::new(stored, self.reader.now, self.batch.is_backfill);
+        let accepted = self.merge(&mut loan, indexes)?;
+        let highest = accepted.iter().max_by_key(|(_, merged)| rank(*merged));
+        let main = highest.map_or(indexes[0], |(index, _)| *index);
+        let reports = LoanReports {
+            number,
+            indexes,
+            accepted,
+            main,
+        };
+
         let history = read_history_and_add_tags(number, &mut loan, self.reader)?;
-        // After an error report, the loan has no borrower left.
-        let mut named: Vec<_> = loan.tags().collect();
-        named.extend(self.reports[report].borrower.iter().flat_map(|it| &it.all));
-        let unread = self.reader.history(
-            named
-                .iter()
-                .copied()
-                .filter(|it| history.tag(*it).is_none()),
-        )?;
-        let named: Vec<_> = history
-            .tags
-            .iter()
-            .chain(&unread.tags)
-            .filter(|on| named.contains(&on.tag))
-            .collect();
-        let before = self.measure(&named);
+        let borrower_tags = self.borrower_tags(&loan, main, &history)?;
+        let borrower = borrower_tags.evidence(&history);
         let former: Vec<_> = loan
             .retracted
             .iter()
-            .filter_map(|it| history.tag(*it))
+            .filter_map(|tag| history.tag(*tag))
             .collect();
-        let former = loan
-            .borrower_corrected
-            .then(|| (self.measure(&former), former));
-        let (mut derived, mut simulated) = self.derive(number, &mut loan, &accepted, &history)?;
-        self.plan
-            .grants
-            .extend(loan.numbered(number, &history).map(|id| (id, report)));
-        let admitted = self.admit(&mut derived, &history);
-        if admitted.is_ok() && !accepted.is_empty() {
-            let next = self.feeds.heads.get(self.feeds.own).and_then(|it| it.time);
-            loan.mark_waiting(
-                &derived,
-                time(next.map_or(0, |it| it.micros() + 1)).max(self.reader.now),
-            );
-        }
-        derived.advice = derived
-            .advice
-            .or_else(|| moot_dispute_caveat(number, &derived, &history));
-        simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
-        let statements = self.attribute(&derived, report, &accepted);
-        let after = if derived.statements.is_empty() {
+        let before = self.measure(&borrower);
+        let former_before = loan.borrower_corrected.then(|| self.measure(&former));
+
+        let mut planned = self.derive_and_admit(reports, loan, &history)?;
+
+        let after = if planned.derived.statements.is_empty() {
             before
         } else {
-            self.measure(&named)
+            self.measure(&borrower)
         };
-        for index in reports {
+        for index in indexes {
             let outcome = &mut self.plan.outcomes[*index];
-            (outcome.before, outcome.after) = (before, after);
+            outcome.before = before;
+            outcome.after = after;
         }
-        let is_counted = self.settings.uses_counter
-            && self.settings.mode != Mode::Simulated
-            && admitted.is_ok()
-            && !accepted.is_empty();
-        let is_unsent = is_counted && loan.is_unsent();
-        // One report is answered for sending the loan: a repeat of its current state, unless there is a new one.
-        let mut needs_answer = is_unsent
-            && accepted
-                .iter()
-                .all(|(_, it)| it.is_past || it.result != LoanResult::Stored);
-        for (index, merged) in &mut accepted {
-            let outcome = &mut self.plan.outcomes[*index];
-            let own = statements.iter().filter(|(owner, _)| owner == index);
-            outcome.statements = own.map(|(_, it)| it.clone()).collect();
-            outcome.running = is_counted.then(|| loan.running(self.reader.now)).flatten();
-            if is_counted && *index == report {
-                outcome.statements.extend(loan.activity_change());
-                outcome.unshared_end = loan.unshared_end();
-            }
-            if merged.result == LoanResult::Unchanged
-                && (!merged.is_past && std::mem::take(&mut needs_answer)
-                    || !outcome.statements.is_empty())
-            {
-                merged.result = LoanResult::Stored;
-            }
-            (outcome.result, outcome.caveat) = match admitted {
-                Ok(_) => report_outcome(&self.reports[*index], *merged, &loan, &derived),
-                Err(why) => (LoanResult::Refused, Some(why)),
-            };
-            let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
-            outcome.standing_flag = derived
-                .standing_flag
-                .filter(|_| is_applied && !merged.is_past);
-        }
+        self.fill_results(&mut planned);
         if !self.batch.is_backfill {
-            self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
+            self.plan.outcomes[main].similar_cases =
+                similar_cases(number, &planned.loan.row, &history)?;
         }
-        let is_stored = admitted.is_ok() && !accepted.is_empty() && loan.is_changed();
-        let is_change = is_stored || !statements.is_empty();
-        self.note_changes((&loan, &derived, &history), (report, &accepted), is_change);
-        let import = self.batch.author.import;
-        // A person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
-        let may_confirm = import.is_some() || self.batch.author.person.is_none();
-        if is_change || is_unsent || (may_confirm && loan.confirms_import()) {
-            import
-                .into_iter()
-                .filter(|_| !is_change)
-                .for_each(|id| loan.mark_repeated(id));
-            let former = former.map(|(before, it)| (before, self.measure(&it)));
-            let outcome = &mut self.plan.outcomes[report];
-            outcome.former = former.unwrap_or(outcome.former);
-            outcome.borrower_corrected = loan.borrower_corrected;
-            // The activity has no id yet.
-            let end = derived
-                .activity_ended
-                .map(|cause| withdrawal(StatementId([0; 32]), cause));
-            outcome.statements.extend(end);
-            self.finish_row(&mut loan, &derived, &history);
-            if is_change || may_confirm {
-                loan.mark_states(number, import);
+        self.note_changes(&planned, &history);
+
+        let confirms_import = || self.may_confirm_import() && planned.loan.confirms_import();
+        if planned.is_change || planned.is_unsent || confirms_import() {
+            if let Some(former_before) = former_before {
+                self.plan.outcomes[main].former = (former_before, self.measure(&former));
             }
-            let is_held = admitted == Ok(true);
-            let is_refused = admitted.is_err();
-            let write = LoanWrite {
-                key: key.to_vec(),
-                report,
-                reports: reports.to_vec(),
-                statements,
-                loan,
-                derived,
-                simulated,
-                is_held,
-                is_refused,
-            };
-            self.plan.writes.push(write);
+            self.queue_write(key, planned, &history);
         }
         Ok(())
     }
@@ -288,12 +254,14 @@ impl Planner<'_> {
         indexes: &[usize],
     ) -> Result<Vec<(usize, Merged)>, LedgerError> {
         let mut reports = indexes.iter().map(|it| &self.reports[*it]);
+        // Only these can touch a state inside a packed run.
         if self.undo.is_some()
             || self.batch.is_backfill
             || reports.any(|it| it.correction || it.state.as_of < loan.newest_as_of())
         {
             loan.unpack(|_| true);
         }
+
         Ok(if let Some(scope) = &mut self.undo {
             vec![(
                 indexes[0],
@@ -313,37 +281,201 @@ impl Planner<'_> {
         })
     }
 
-    /// Says in each accepted report's outcome how it relates to what was stored.
-    fn note_changes(
+    /// Finds the tags of the loan and of its main report. The loan alone is not enough, because it
+    /// has no borrower once it is reported in error.
+    fn borrower_tags(
+        &self,
+        loan: &MergedLoan,
+        main: usize,
+        history: &History<'_>,
+    ) -> Result<BorrowerTags<'a>, LedgerError> {
+        let mut tags: Vec<_> = loan.tags().collect();
+        tags.extend(self.reports[main].borrower.iter().flat_map(|it| &it.all));
+        let unread = tags.iter().filter(|tag| history.tag(**tag).is_none());
+        let further = self.reader.history(unread.copied())?;
+        Ok(BorrowerTags { tags, further })
+    }
+
+    /// Derives a merged loan's statements, and keeps those that the limits allow.
+    fn derive_and_admit<'r>(
         &mut self,
-        (loan, derived, history): (&MergedLoan, &Derived, &History<'_>),
-        (report, accepted): (usize, &[(usize, Merged)]),
-        is_change: bool,
-    ) {
-        let is_unshared = self.settings.uses_counter
-            && self.settings.mode != Mode::Simulated
-            && loan.starts_unshared()
-            && !self.reader.is_trustee();
+        reports: LoanReports<'r>,
+        mut loan: MergedLoan,
+        history: &History<'_>,
+    ) -> Result<PlannedLoan<'r>, LedgerError> {
+        let LoanReports { number, main, .. } = reports;
+        let (mut derived, mut simulated) =
+            self.derive(number, &mut loan, &reports.accepted, history)?;
+        let numbered = loan.numbered(number, history);
+        self.plan.numbered.extend(numbered.map(|id| (id, main)));
+
+        let admission = self.admit(&mut derived, history);
+        let is_accepted = admission.is_ok() && !reports.accepted.is_empty();
+        if is_accepted {
+            loan.mark_waiting(&derived, self.next_record_time());
+        }
+        if derived.advice.is_none() {
+            derived.advice = moot_dispute_caveat(number, &derived, history);
+        }
+
+        let is_stored = is_accepted && loan.is_changed();
+        if !is_stored {
+            simulated = None;
+        }
+        let statements = self.attribute(&derived, main, &reports.accepted);
+        let is_counted = is_accepted && self.sends_to_counter();
+        Ok(PlannedLoan {
+            is_change: is_stored || !statements.is_empty(),
+            is_counted,
+            is_unsent: is_counted && loan.is_unsent(),
+            reports,
+            loan,
+            derived,
+            statements,
+            simulated,
+            admission,
+        })
+    }
+
+    /// The time that the feed's next record would have.
+    fn next_record_time(&self) -> Time {
+        let last = self.feeds.heads.get(self.feeds.own).and_then(|it| it.time);
+        time(last.map_or(0, |it| it.micros() + 1)).max(self.reader.now)
+    }
+
+    fn sends_to_counter(&self) -> bool {
+        self.settings.uses_counter && self.settings.mode != Mode::Simulated
+    }
+
+    /// Gives each accepted report's outcome its statements, result and caveat.
+    fn fill_results(&mut self, planned: &mut PlannedLoan<'_>) {
+        let loan = &planned.loan;
+        let derived = &planned.derived;
+        let accepted = &mut planned.reports.accepted;
+
+        // If the loan goes to the counter, one report must count as stored. Without a new state, that
+        // is the first repeat of the current one.
+        let is_new_state = |it: &Merged| !it.is_past && it.result == LoanResult::Stored;
+        let mut needs_stored =
+            planned.is_unsent && !accepted.iter().any(|(_, it)| is_new_state(it));
+
         for (index, merged) in accepted {
             let outcome = &mut self.plan.outcomes[*index];
-            outcome.warnings = warnings(outcome.result, *merged, derived);
-            if is_unshared && *index == report && outcome.result != LoanResult::Refused {
-                outcome.warnings.push(LoanCaveat::NotShared);
+            let own = planned
+                .statements
+                .iter()
+                .filter(|(owner, _)| owner == index);
+            outcome.statements = own.map(|(_, it)| it.clone()).collect();
+            if planned.is_counted {
+                outcome.running = loan.running(self.reader.now);
+                if *index == planned.reports.main {
+                    outcome.statements.extend(loan.activity_change());
+                    outcome.unshared_end = loan.unshared_end();
+                }
             }
-            outcome.is_already_signed = outcome.statements.is_empty()
-                && loan.is_already_signed(&self.reports[*index], history);
-            outcome.is_change =
-                is_change && (*index == report || merged.result != LoanResult::Unchanged);
-            outcome.is_correction =
-                outcome.is_change && loan.is_corrected_by(&self.reports[*index]);
-            let stored = loan.stored.state_at(self.reports[*index].state.as_of);
-            outcome
-                .imports
-                .extend(stored.into_iter().flat_map(DatedState::imports));
+
+            if merged.result == LoanResult::Unchanged {
+                let sends_loan = !merged.is_past && std::mem::take(&mut needs_stored);
+                if sends_loan || !outcome.statements.is_empty() {
+                    merged.result = LoanResult::Stored;
+                }
+            }
+            (outcome.result, outcome.caveat) = match planned.admission {
+                Ok(_) => report_outcome(&self.reports[*index], *merged, loan, derived),
+                Err(why) => (LoanResult::Refused, Some(why)),
+            };
+
+            let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
+            if is_applied && !merged.is_past {
+                outcome.standing_flag = derived.standing_flag;
+            }
         }
     }
 
-    /// A history flag belongs to the report of its state, and everything else to `report`.
+    /// Gives each accepted report's outcome its warnings, and says how it relates to what was stored.
+    fn note_changes(&mut self, planned: &PlannedLoan<'_>, history: &History<'_>) {
+        let PlannedLoan {
+            reports,
+            loan,
+            derived,
+            ..
+        } = planned;
+        let is_unshared =
+            self.sends_to_counter() && loan.starts_unshared() && !self.reader.is_trustee();
+
+        for (index, merged) in &reports.accepted {
+            let report = &self.reports[*index];
+            let outcome = &mut self.plan.outcomes[*index];
+            let is_main = *index == reports.main;
+
+            outcome.warnings = warnings(outcome.result, *merged, derived);
+            if is_unshared && is_main && outcome.result != LoanResult::Refused {
+                outcome.warnings.push(LoanCaveat::NotShared);
+            }
+
+            outcome.is_already_signed =
+                outcome.statements.is_empty() && loan.is_already_signed(report, history);
+            outcome.is_change =
+                planned.is_change && (is_main || merged.result != LoanResult::Unchanged);
+            outcome.is_correction = outcome.is_change && loan.is_corrected_by(report);
+            if let Some(stored) = loan.stored.state_at(report.state.as_of) {
+                outcome.imports.extend(stored.imports());
+            }
+        }
+    }
+
+    /// Whether repeating an imported state confirms it, so that undoing that import leaves it. A
+    /// person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
+    const fn may_confirm_import(&self) -> bool {
+        self.batch.author.import.is_some() || self.batch.author.person.is_none()
+    }
+
+    /// Completes a loan's row and its main outcome, and adds its write to the plan.
+    fn queue_write(&mut self, key: &[u8], planned: PlannedLoan<'_>, history: &History<'_>) {
+        let PlannedLoan {
+            reports,
+            mut loan,
+            derived,
+            statements,
+            simulated,
+            admission,
+            is_change,
+            ..
+        } = planned;
+
+        let outcome = &mut self.plan.outcomes[reports.main];
+        outcome.borrower_corrected = loan.borrower_corrected;
+        if let Some(cause) = derived.activity_ended {
+            // The activity has no id yet.
+            outcome
+                .statements
+                .push(withdrawal(StatementId([0; 32]), cause));
+        }
+
+        let import = self.batch.author.import;
+        if !is_change && let Some(id) = import {
+            loan.mark_repeated(id);
+        }
+        self.finish_row(&mut loan, &derived, history);
+        if is_change || self.may_confirm_import() {
+            loan.mark_states(reports.number, import);
+        }
+
+        self.plan.writes.push(LoanWrite {
+            key: key.to_vec(),
+            report: reports.main,
+            reports: reports.indexes.to_vec(),
+            statements,
+            loan,
+            derived,
+            simulated,
+            is_held: admission == Ok(Admission::Held),
+            is_refused: admission.is_err(),
+        });
+    }
+
+    /// Pairs each statement with the report whose outcome lists it. A history flag belongs to the
+    /// report of its state, and everything else to `report`.
     fn attribute(
         &self,
         derived: &Derived,
@@ -374,6 +506,7 @@ impl Planner<'_> {
         measures.max().unwrap_or(Measure::None)
     }
 
+    /// Notes in the row what was derived, and drops its oldest states.
     fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
         let has_current_tags = loan.has_current_tags();
         let now = self.reader.now;
@@ -384,6 +517,9 @@ impl Planner<'_> {
         if has_current_tags {
             row.epoch = self.reader.charters.at(now).pepper_epoch;
         }
+
+        // The row remembers which states were flagged, so that a repeat cannot revive an erased
+        // flag.
         let payment = row.payment().map(|state| state.as_of);
         if derived.was_flagged || derived.statements.iter().any(is_flag) {
             row.flagged_as_of = payment;
@@ -404,10 +540,14 @@ impl Planner<'_> {
                 dated.flagged.push(prefix);
             }
         }
+
         row.undone.extend(&derived.undone);
-        (row.upheld_at, row.cleared_until) = (derived.upheld_at, derived.cleared_until);
+        row.upheld_at = derived.upheld_at;
+        row.cleared_until = derived.cleared_until;
         row.upheld_as_repaid_at = derived.upheld_as_repaid_at;
-        // The history lacks the statements about a former borrower, to whom the loan may return.
+
+        // Forget the ids of statements that no longer exist. Once reports were voided, that cannot be
+        // told: the evidence lacks the former borrower, to whom the loan may return.
         if row.voided_at.is_none() {
             let known: BTreeSet<_> = history
                 .own_statements()

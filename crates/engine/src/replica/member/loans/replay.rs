@@ -36,7 +36,7 @@ pub enum ReplayError {
     /// A row cannot be decoded.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
-    /// A report calls for a statement that cannot be signed.
+    /// A report requires a statement that cannot be signed.
     #[error(transparent)]
     Refused(#[from] PublishRefused),
 }
@@ -89,12 +89,14 @@ impl LoanReplay {
             counters,
             reported_at,
         } = lender;
+
         let settings = LocalSettings::default();
         let mut work = Work::new(&*ledger, now, *counters, false, settings.mode);
         work.member = Some(member);
         work.draft.set_encoding(Encoding::Batched)?;
         let batch = LoanBatch::new(reports, self.seed.split(), Actor::node());
         let answer = report_loans(&batch, publisher, feeds, &settings, &mut work)??;
+
         *counters = work.counters;
         let changes = work.draft.into_changes();
         ledger.take(changes);
@@ -124,6 +126,7 @@ impl LoanReplay {
                 statements.push(placed);
             }
         }
+
         statements.sort_by_key(|it| it.position);
         let (evidence, ids) = assemble(&statements);
         Ok(SubjectEvidence {
@@ -148,6 +151,7 @@ impl Lender {
         let mut feeds = Feeds::read(&ledger, feed, charters.clone(), Vec::new())?;
         feeds.clock.switch_off();
         feeds.clock.is_start_forced = true;
+
         let start = SigningPrecondition::Forced {
             reason: String::new(),
             last_signed: None,

@@ -21,7 +21,8 @@ use crate::replica::step::work::Work;
 const QUEUES: &[u8] = b"loan-waiting/";
 /// The key prefix, in the same column, of the hours in which flags began to wait.
 const HOURS: &[u8] = b"loan-waited/";
-/// An entry names all loans whose keys begin alike. Backups do not seal it, so it must not identify one.
+/// A queue entry has only this many bytes of a loan's key, and stands for all loans whose keys
+/// begin with them. Backups do not seal it, so it must not identify one loan.
 const BUCKET_BYTES: usize = 2;
 /// How many entries one page reads.
 const PAGE: usize = 16;
@@ -29,8 +30,11 @@ const PAGE: usize = 16;
 /// The loans with a waiting flag of one kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WaitingQueue {
+    /// Current flags that are milder than the one before.
     Easings,
+    /// Current flags that only renew the one before.
     Renewals,
+    /// History flags.
     History,
 }
 
@@ -48,6 +52,7 @@ impl WaitingQueue {
         }
     }
 
+    /// Whether the quota and the daily limit have room for a flag of this queue now.
     pub(crate) fn has_room(self, feeds: &Feeds, now: Time) -> bool {
         feeds
             .quota_use(now)
@@ -55,7 +60,8 @@ impl WaitingQueue {
             && feeds.has_room_for_activities(now, 1)
     }
 
-    /// The loans from a place in the queue on, and the next place. Removes the entries that are done.
+    /// One page of the queue's loans from the key `from` on, and the key of the next page. Removes
+    /// the entries whose loans no longer wait.
     pub(crate) fn page(
         self,
         from: &[u8],
@@ -73,6 +79,7 @@ impl WaitingQueue {
             .drain(PAGE.min(entries.len())..)
             .next()
             .map(|(key, _)| key);
+
         for (key, _) in entries {
             let found = loans.len();
             for (_, value) in work
@@ -120,11 +127,13 @@ pub(super) fn enqueue(number: &str, key: &[u8], row: &mut LoanRow, work: &mut Wo
     {
         work.draft.put_key(Column::Meta, hour_key(work.now));
     }
+
     for queue in WaitingQueue::ALL {
         if queue.contains(row) {
             work.draft
                 .put_key(Column::Meta, queue.key(&key[LOANS.len()..][..BUCKET_BYTES]));
-            (row.number, work.has_queued_flags) = (Some(number.to_owned()), true);
+            row.number = Some(number.to_owned());
+            work.has_queued_flags = true;
         }
     }
 }
@@ -138,13 +147,16 @@ fn hour_key(at: Time) -> Vec<u8> {
 }
 
 impl EvidenceReader<'_> {
-    /// Whether flags began to wait during a recall's period, to the hour. It may cancel them without changing any evidence.
+    /// Whether flags began to wait during a recall's period, to the hour. The recall may then
+    /// cancel them without changing any evidence.
     pub(crate) fn has_waited_during(self, recall: &Recall) -> Result<bool, LedgerError> {
-        let policy = self.policy().reasons.get(&Reason::Overdue);
-        let Some(policy) = policy.filter(|_| recall.reason.is_none_or(|it| it == Reason::Overdue))
-        else {
+        if recall.reason.is_some_and(|it| it != Reason::Overdue) {
+            return Ok(false);
+        }
+        let Some(policy) = self.policy().reasons.get(&Reason::Overdue) else {
             return Ok(false);
         };
+
         let from = hour_key(recall.from.unwrap_or(self.now.minus(policy.max_life)));
         let to = end_of_prefix(&hour_key(recall.to.unwrap_or(self.now)));
         Ok(from < to && !self.ledger.range(Column::Meta, &from, &to, 1)?.is_empty())
@@ -152,7 +164,8 @@ impl EvidenceReader<'_> {
 }
 
 impl MergedLoan {
-    /// Remembers when a flag that has just been signed was reported, if it has waited.
+    /// If a flag that has just been signed had waited, remembers since when. Recalls match that
+    /// time.
     pub(super) fn note_late_flag(
         &self,
         id: StatementId,
@@ -162,6 +175,7 @@ impl MergedLoan {
         let Statement::Flag(flag) = statement else {
             return;
         };
+
         let dated = self.stored.history.iter().rfind(|it| {
             it.observed_at() == flag.observed_at.micros()
                 && !self.corrected.contains(&it.state.as_of)
@@ -178,7 +192,8 @@ impl MergedLoan {
         }
     }
 
-    /// Remembers which withdrawn flags a new waiting easing stands for. The withdrawals must be signed.
+    /// Remembers which flags were withdrawn for a milder one that now waits, so that a recall can
+    /// restore them. Call it after the withdrawals are signed.
     pub(super) fn note_eased_flags(
         &self,
         number: &str,
@@ -197,6 +212,7 @@ impl MergedLoan {
         if !waiting.is_easing || known == Some(*waiting) {
             return Ok(());
         }
+
         let eased: Vec<_> = {
             let history = reader(feeds, work).history(self.tags())?;
             let mut flags = history
@@ -210,6 +226,7 @@ impl MergedLoan {
             });
             flags.iter().map(|it| it.placed.id.0.to_vec()).collect()
         };
+
         for flag in eased {
             let eased_as_of = Some(state.as_of);
             let rule_version = state.rule_version.clone();
@@ -229,8 +246,9 @@ impl MergedLoan {
     /// `since` is the time that the feed's next record would have.
     pub(super) fn mark_waiting(&mut self, derived: &Derived, since: Time) {
         let payment = self.row.payment().map(|it| it.as_of);
-        let current = payment.filter(|_| self.is_current());
+        let current = if self.is_current() { payment } else { None };
         let follows = derived.last_flag.map(|(id, _)| LoanRow::id_prefix(id));
+
         for &as_of in self
             .reported
             .iter()
@@ -247,21 +265,25 @@ impl MergedLoan {
             let was_current =
                 Some(as_of) == payment && dated.waiting.is_some_and(|it| it.is_current);
             // A back-fill does not derive the current flag, and a report derives only its own history flag.
-            if !is_current
-                && (if was_current {
-                    self.is_backfill
-                } else {
-                    !is_due
-                })
-            {
+            let keeps_mark = if was_current {
+                self.is_backfill
+            } else {
+                !is_due
+            };
+            if !is_current && keeps_mark {
                 continue;
             }
+
             let waits = is_current
                 || derived
                     .past_caveats
                     .get(&as_of)
                     .is_some_and(|it| is_waiting_history(*it));
-            let known = dated.waiting.filter(|_| !self.corrected.contains(&as_of));
+            let known = if self.corrected.contains(&as_of) {
+                None
+            } else {
+                dated.waiting
+            };
             let (since, follows) =
                 known.map_or((since.micros(), follows), |it| (it.since, it.follows));
             let is_easing = is_current && derived.trend == FlagTrend::Easing;
@@ -287,6 +309,7 @@ impl MergedLoan {
             return Ok(());
         };
         let later_recalls = history.reader.recalls_since(time(first))?;
+
         let mut cancelled = Vec::new();
         for (state, flag) in waiting() {
             let since = time(flag.since);
@@ -300,6 +323,7 @@ impl MergedLoan {
                 cancelled.push(state.as_of);
             }
         }
+
         for as_of in cancelled {
             if self.row.payment().is_some_and(|it| it.as_of == as_of) {
                 self.row.flagged_as_of = Some(as_of);
@@ -316,6 +340,8 @@ impl MergedLoan {
         Ok(())
     }
 
+    /// Whether the flag that a waiting one follows was erased, or another call has since withdrawn
+    /// it.
     fn has_lost_predecessor(
         &self,
         flag: WaitingFlag,
@@ -330,6 +356,7 @@ impl MergedLoan {
         let Some(previous) = previous else {
             return Ok(true);
         };
+
         // A recall of the earlier report says nothing about this one.
         let by_recall = usize::from(history.reader.is_late_and_recalled(previous.id, &[])?);
         let ends = history
@@ -343,6 +370,7 @@ impl MergedLoan {
     }
 }
 
+/// Whether a caveat says that a history flag waits.
 pub(super) const fn is_waiting_history(caveat: LoanCaveat) -> bool {
     matches!(
         caveat,

@@ -1,6 +1,6 @@
 //! Chooses which of a loan's derived statements to sign now.
 
-use interlock_record::{Reason, Statement};
+use interlock_record::{Reason, Span, Statement};
 
 use super::Planner;
 use crate::ledger::LedgerError;
@@ -8,7 +8,7 @@ use crate::local::Mode;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::limits::{is_activity, is_flag};
+use crate::replica::member::loans::limits::{Admission, is_activity, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::member::loans::outcome::{has_statements, similar_cases};
 use crate::replica::member::loans::renewal::derive_with_renewals;
@@ -17,7 +17,7 @@ use crate::replica::member::loans::waiting::WaitingQueue;
 use crate::replica::step::interface::LoanCaveat;
 
 impl Planner<'_> {
-    /// What to sign if the limits allow it, and the flag that is only simulated.
+    /// Returns what to sign if the limits allow it, and the flag that is only simulated.
     pub(super) fn derive(
         &mut self,
         number: &str,
@@ -28,70 +28,109 @@ impl Planner<'_> {
         if accepted.is_empty() {
             return Ok((Derived::default(), None));
         }
-        let mut trusted = Vec::new();
-        if self.undo.is_some() {
-            loan.claim_returned(number, history)?;
-        } else if !self.batch.signs_waiting {
-            trusted = self
-                .recovery
-                .screen(loan, accepted.iter().map(|it| &*self.reports[it.0]));
-        }
+
+        let trusted = self.screen_resent(number, loan, accepted, history)?;
         let is_changed = loan.is_changed();
+
         loan.cancel_waiting(history)?;
         let is_waiting = loan.is_current() && loan.row.has_waiting_flag();
-        // If the waiting flag is no longer called for, as after a sale, its state still needs a history flag.
-        loan.due
-            .extend(loan.row.payment().filter(|_| is_waiting).map(|it| it.as_of));
-        let interval = self.settings.loans.renewal(self.reader.policy());
-        let interval = interval.filter(|_| !self.settings.simulates(Reason::Overdue));
-        let mut derived = derive_with_renewals(number, loan, history, interval);
+        // If the waiting flag is no longer required, as after a sale, its state still needs a history flag.
+        if is_waiting && let Some(deciding) = loan.row.payment() {
+            loan.due.push(deciding.as_of);
+        }
+
+        let mut derived = derive_with_renewals(number, loan, history, self.renewal_interval());
+
         if let Some(scope) = &mut self.undo {
             respect_claims(number, loan, history, scope, &mut derived)?;
         }
         if self.reader.is_trustee() {
-            derived.statements = history.trustee_withdrawals(&derived.statements);
-            derived.history.clear();
-            // Similar cases get a more specific warning.
-            if derived.statements.is_empty()
-                && !has_statements(number, history)
-                && similar_cases(number, &loan.row, history)?.is_empty()
-            {
-                derived.advice = Some(LoanCaveat::UnmatchedRepayment);
-            }
+            restrict_to_trustee(number, loan, history, &mut derived)?;
         }
         let simulated = self.split_simulated(&mut derived);
         loan.withhold_resent(&trusted, history, &mut derived);
-        // A repeat only adds the flags that have waited, or that further documents and the history still lack.
-        let only_copies = !self.batch.signs_waiting
-            && derived.was_flagged
-            && derived.statements.iter().all(is_flag);
-        // Nobody can have flagged a trustee's loan since, but a flag may have arrived late.
-        let may_sign = is_changed || only_copies || self.reader.is_trustee();
-        if !(may_sign || derived.statements.is_empty() || is_waiting) {
-            derived.statements.clear();
-            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
+        if !is_changed && !is_waiting {
+            self.restrict_repeat(&mut derived);
         }
+
         if self.settings.uses_counter {
-            let erased = loan.follow_erasure(number, self.reader.ledger)?;
-            derived
-                .caveat
-                .take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
-            // A resent close is dated by its arrival, so it also covers the report that resumed the loan.
-            let is_closed = self.recovery.is_pending() && loan.stays_closed();
-            derived.caveat = derived
-                .caveat
-                .or(erased)
-                .or(is_closed.then_some(LoanCaveat::NotCounted));
-            derived.erased = erased;
+            self.add_counter_caveats(number, loan, &mut derived)?;
         }
         Ok((derived, simulated))
     }
 
-    /// Removes what simulated mode or a counter keeps from other members, and returns the current flag among it.
+    /// Prepares a loan for the case that the store was restored. Returns the `as_of` of the reports that
+    /// may raise flags, because they are not merely resent.
+    fn screen_resent(
+        &self,
+        number: &str,
+        loan: &mut MergedLoan,
+        accepted: &[(usize, Merged)],
+        history: &History<'_>,
+    ) -> Result<Vec<i64>, LedgerError> {
+        if self.undo.is_some() {
+            loan.claim_returned(number, history)?;
+            return Ok(Vec::new());
+        }
+        if self.batch.signs_waiting {
+            return Ok(Vec::new());
+        }
+        let reports = accepted.iter().map(|(index, _)| &*self.reports[*index]);
+        Ok(self.recovery.screen(loan, reports))
+    }
+
+    /// For how long a signed flag covers later reports. `None` while flags are only simulated.
+    fn renewal_interval(&self) -> Option<Span> {
+        if self.settings.simulates(Reason::Overdue) {
+            return None;
+        }
+        self.settings.loans.renewal(self.reader.policy())
+    }
+
+    /// Keeps reports that change nothing from reversing what other calls have signed since. They may
+    /// still add history flags, and copies of the current flag under further documents.
+    fn restrict_repeat(&self, derived: &mut Derived) {
+        let only_copies = !self.batch.signs_waiting
+            && derived.was_flagged
+            && derived.statements.iter().all(is_flag);
+        // Nobody can have flagged a trustee's loan since, but a flag may have arrived late.
+        let may_sign = only_copies || self.reader.is_trustee();
+
+        if !may_sign && !derived.statements.is_empty() {
+            derived.statements.clear();
+            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
+        }
+    }
+
+    /// Warns if the counter will not count the loan, because its entry was erased or closed.
+    fn add_counter_caveats(
+        &self,
+        number: &str,
+        loan: &mut MergedLoan,
+        derived: &mut Derived,
+    ) -> Result<(), LedgerError> {
+        let erased = loan.follow_erasure(number, self.reader.ledger)?;
+        if erased.is_some() && derived.caveat == Some(LoanCaveat::NotCounted) {
+            derived.caveat = None;
+        }
+
+        // A resent close is dated by its arrival, so it also covers the report that resumed the loan.
+        let is_closed = self.recovery.is_pending() && loan.stays_closed();
+        derived.caveat = derived
+            .caveat
+            .or(erased)
+            .or(is_closed.then_some(LoanCaveat::NotCounted));
+        derived.erased = erased;
+        Ok(())
+    }
+
+    /// Removes the statements that are not signed in simulated mode or with a counter. Returns the
+    /// current flag if it is among them.
     fn split_simulated(&self, derived: &mut Derived) -> Option<Statement> {
         if self.settings.mode == Mode::Simulated || self.settings.uses_counter {
             derived.statements.retain(|it| !is_activity(it));
         }
+
         if !self.settings.simulates(Reason::Overdue) {
             return None;
         }
@@ -100,6 +139,7 @@ impl Planner<'_> {
             .drain(..)
             .map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
         derived.past_caveats.extend(unsigned);
+
         let flag = derived.statements.iter().position(is_flag)?;
         derived.caveat = Some(LoanCaveat::Simulated);
         let flag = derived.statements.remove(flag);
@@ -107,57 +147,91 @@ impl Planner<'_> {
         Some(flag)
     }
 
-    /// Reduces a loan's statements to those within the limits, and returns whether its flag will be held.
+    /// Reduces a loan's statements to those within the limits. An error refuses its reports.
     pub(super) fn admit(
         &mut self,
         derived: &mut Derived,
         history: &History<'_>,
-    ) -> Result<bool, LoanCaveat> {
-        // An undo retries by itself, and must not finish before its flags are signed.
+    ) -> Result<Admission, LoanCaveat> {
+        // Only a renewal or an easing can wait. Not in an undo, which retries by itself and must not
+        // finish before its flags are signed.
         if derived.trend != FlagTrend::New && self.undo.is_none() {
-            let is_renewal = derived.trend == FlagTrend::Renewal;
-            let is_routine = self.batch.signs_waiting
-                || self.batch.author.import.is_some()
-                || (is_renewal && self.settings.loans.renew_every.is_some());
-            let queue = if is_renewal && self.batch.signs_waiting {
-                WaitingQueue::Renewals
-            } else {
-                WaitingQueue::Easings
-            };
-            self.budget.defer(derived, is_routine.then_some(queue));
+            self.budget.defer(derived, self.reserve_for(derived.trend));
         }
-        let admitted = self.budget.admit(&derived.statements, history);
-        match admitted {
+
+        let admission = self.budget.admit(&derived.statements, history);
+        match admission {
             Ok(_) => self.budget.admit_history(derived, history),
             Err(_) => self.budget.admit_cures_and_retractions(derived, history),
         }
-        let is_held = admitted == Ok(true);
+        let is_held = admission == Ok(Admission::Held);
         if is_held {
+            // The record's sequence number is filled in when it is signed.
             derived.caveat = Some(LoanCaveat::Held(0));
         }
-        if admitted.is_err()
-            || matches!(
-                derived.caveat,
-                Some(LoanCaveat::Held(_) | LoanCaveat::FlagWaits(_))
-            )
-        {
+
+        let is_flag_delayed = matches!(
+            derived.caveat,
+            Some(LoanCaveat::Held(_) | LoanCaveat::FlagWaits(_))
+        );
+        if admission.is_err() || is_flag_delayed {
             self.budget.admit_outdated(derived, history);
         }
-        derived
-            .activity_ended
-            .take_if(|_| !derived.statements.iter().any(is_activity));
-        let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
-        for statement in derived
-            .statements
-            .iter()
-            .filter(|it| !(is_held && is_flag(it) || has_ended(it)))
-        {
-            // A withdrawal has no effect on the tags that lack its target.
-            let tags = history.tags.iter().map(|on| on.tag);
-            for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
-                self.planned.entry(tag).or_default().push(statement.clone());
+        if !derived.statements.iter().any(is_activity) {
+            derived.activity_ended = None;
+        }
+
+        for statement in &derived.statements {
+            let is_held_flag = is_held && is_flag(statement);
+            let is_ended_activity = derived.activity_ended.is_some() && is_activity(statement);
+            if !is_held_flag && !is_ended_activity {
+                self.note_planned(statement, history);
             }
         }
-        admitted
+        admission
     }
+
+    /// The queue whose reserve a renewal or an easing must leave in the quota. `None` if it may use
+    /// the whole quota, because it is not routine.
+    fn reserve_for(&self, trend: FlagTrend) -> Option<WaitingQueue> {
+        let is_renewal = trend == FlagTrend::Renewal;
+        let is_routine = self.batch.signs_waiting
+            || self.batch.author.import.is_some()
+            || (is_renewal && self.settings.loans.renew_every.is_some());
+        let queue = if is_renewal && self.batch.signs_waiting {
+            WaitingQueue::Renewals
+        } else {
+            WaitingQueue::Easings
+        };
+        is_routine.then_some(queue)
+    }
+
+    /// Makes a statement count in the measures that the batch's outcomes show.
+    fn note_planned(&mut self, statement: &Statement, history: &History<'_>) {
+        // A withdrawal names no tag. It goes to all, and has no effect on those that lack its target.
+        let tags = history.tags.iter().map(|on| on.tag);
+        for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
+            self.planned.entry(tag).or_default().push(statement.clone());
+        }
+    }
+}
+
+/// Reduces the statements to the withdrawals that a trustee may sign for a former member.
+fn restrict_to_trustee(
+    number: &str,
+    loan: &MergedLoan,
+    history: &History<'_>,
+    derived: &mut Derived,
+) -> Result<(), LedgerError> {
+    derived.statements = history.trustee_withdrawals(&derived.statements);
+    derived.history.clear();
+
+    // Similar cases get a more specific warning.
+    if derived.statements.is_empty()
+        && !has_statements(number, history)
+        && similar_cases(number, &loan.row, history)?.is_empty()
+    {
+        derived.advice = Some(LoanCaveat::UnmatchedRepayment);
+    }
+    Ok(())
 }

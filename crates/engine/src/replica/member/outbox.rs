@@ -1,5 +1,8 @@
 //! The replica's part in using a counter: it queues writes in the step that accepts them, and keeps a
 //! copy of the disputes that this member must answer there. The node does the sending.
+//!
+//! The outbox is a numbered queue in the column `meta`. A *barrier* names the last queued item
+//! about one entry, so that a check of the same application can wait until that item has been sent.
 
 pub(crate) mod deferred;
 pub(crate) mod unreadable;
@@ -20,11 +23,13 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
-/// Marks the ledger the first time, and notes whether the member may have activity to move.
+/// Marks the ledger as using a counter, once. Also notes whether the member's feeds may have
+/// activity to move there.
 pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if Feature::Counter.is_used_by(&work.draft)? {
         return Ok(());
     }
+
     let charters = &feeds.charters;
     let mut own = charters
         .newest()
@@ -53,6 +58,7 @@ impl Feeds {
         let header = record.header();
         let body = record.signed().body.iter();
         let mut statements = body.filter_map(|it| Statement::reread(it.statement()?));
+
         if work.uses_counter
             && header.feed.member == self.own.member
             && header.flags < header.statements
@@ -69,6 +75,7 @@ impl Feeds {
     }
 }
 
+/// Notes that the feeds' activity has been moved to the counter.
 pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
     let outbox = OutboxRow {
         awaits_move: false,
@@ -126,6 +133,8 @@ pub fn outbox_barrier(
     Ok(last.filter(|it| *it > outbox.sent))
 }
 
+/// Appends a write to the outbox. While a loss is being replayed, a loan is also deferred, so that
+/// it is sent again in its final state.
 pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
@@ -135,6 +144,7 @@ pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(),
             deferred::store(outbox.last, write.clone(), work);
         }
     }
+
     if let Some(key) = barrier_of(&write) {
         work.draft
             .put_bytes(Column::Meta, key, number_key(outbox.last));
@@ -156,6 +166,7 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
         let Some(item) = take(&OutboxItem::key(outbox.sent), work)? else {
             continue;
         };
+
         if let Some(key) = barrier_of(&item.write)
             && barrier(&work.draft, &key)? == Some(outbox.sent)
         {
@@ -169,16 +180,19 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
             undone.push(import);
         }
     }
+
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(undone)
 }
 
-/// Removes an item. One with tags also leaves the disk, and one that cannot be decoded is set aside.
+/// Removes an item. One with tags is also purged from the disk, and one that cannot be decoded is
+/// set aside.
 fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>, LedgerError> {
     let Some(item) = QueuedItem::read(&work.draft, key)? else {
         unreadable::set_aside(key, work)?;
         return Ok(None);
     };
+
     let has_tags = match &item.write {
         QueuedWrite::Update(update) => !update.tags.is_empty(),
         QueuedWrite::Loan(loan) => !loan.tags.is_empty() || !loan.former.is_empty(),
@@ -207,6 +221,7 @@ pub fn counter_disputes(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, Dispute
     Ok(rows)
 }
 
+/// Replaces the copy of this member's disputes at the counter.
 pub(crate) fn replace_disputes(
     rows: Vec<DisputeRow>,
     member: MemberId,
@@ -228,6 +243,7 @@ pub(crate) fn replace_disputes(
             work.draft.put(key, &row);
         }
     }
+
     for key in old.into_keys() {
         work.draft.remove(Column::Disputes, key);
     }

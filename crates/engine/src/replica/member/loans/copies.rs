@@ -18,6 +18,7 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
     for key in changes.purged {
         purge(Column::Retention, &key, work);
     }
+
     for ErasedLoan {
         number,
         tag,
@@ -32,6 +33,7 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
             }
         }
     }
+
     for key in changes.loans {
         enqueue(QueuedWrite::loan(key), work)?;
     }

@@ -1,4 +1,7 @@
-//! With a counter, a loan's activity is not signed. The loan is queued whenever its entry may change.
+//! Keeps the counter's entries in line with this member's loans.
+//!
+//! With a counter, a loan's activity is not signed. Instead, the loan's key is queued in the outbox
+//! whenever its entry may change, and the node later sends the loan's state as it is by then.
 
 use interlock_record::{
     Activity, ActivityKind, DisputeGround, Reason, Statement, StatementId, SubjectTag, Time,
@@ -27,6 +30,7 @@ use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
+/// The domains of the markers that record an upheld dispute. See [`marker_key`].
 const UPHELD: &str = "interlock/upheld/v1\0";
 const UPHELD_AS_REPAID: &str = "interlock/upheld-as-repaid/v1\0";
 
@@ -39,18 +43,19 @@ impl LoanRow {
             .then_some(self.latest.as_of)
     }
 
-    /// Whether a call has closed it, and no report has resumed it.
+    /// Whether another call has closed its entry, and no report has resumed it.
     fn is_closed_by_call(&self) -> bool {
         self.counted
             .and_then(|it| it.closed_at)
             .is_some_and(|at| Some(at) >= self.counted().last_run)
     }
 
-    /// What the counter is told.
+    /// The loan state sent to the counter.
     pub fn counted(&self) -> CountedLoan {
         self.counted_with(self.counted.unwrap_or_default())
     }
 
+    /// The same with `counted` in place of the row's own.
     fn counted_with(&self, counted: CountedLoanRow) -> CountedLoan {
         let CountedLoanRow {
             has_defaulted,
@@ -59,6 +64,7 @@ impl LoanRow {
             closed_at,
             ..
         } = counted;
+
         let states = self
             .history
             .iter()
@@ -68,10 +74,14 @@ impl LoanRow {
             .chain([&self.latest])
             .filter(|it| self.has_latest() && !it.status().has_ended());
         let last_run = running.map(|it| it.as_of).max();
-        let grant = self
-            .grant
-            .filter(|_| last_run.is_some() || self.voided_at.is_none());
-        let grant = grant.filter(|_| !counted.is_unshared);
+
+        let is_voided = last_run.is_none() && self.voided_at.is_some();
+        let grant = if is_voided || counted.is_unshared {
+            None
+        } else {
+            self.grant
+        };
+
         CountedLoan {
             as_of: self.latest.as_of,
             reported_at: self.reported_at,
@@ -94,8 +104,8 @@ impl LoanRow {
 }
 
 impl MergedLoan {
-    /// Whether even a repeated report has news for the counter: the loan was last reported before the
-    /// node used one, or before a pepper rotation.
+    /// Whether the counter needs even a repeated report: the loan was last reported before the node
+    /// used a counter, or before a pepper rotation.
     pub(super) fn is_unsent(&self) -> bool {
         self.row.grant.is_some()
             && (self.stored.counted.is_none() || self.borrower != self.stored.borrower())
@@ -113,7 +123,7 @@ impl MergedLoan {
             && self.row.grant.is_none()
     }
 
-    /// Remembers the closes and ends that these reports replace.
+    /// Remembers the closes and ends that these reports replace. A correction also lifts a close.
     fn note_closes(&self, row: &LoanRow, mut counted: CountedLoanRow) -> CountedLoanRow {
         counted.closed_until = counted
             .closed_until
@@ -124,9 +134,9 @@ impl MergedLoan {
             .counted
             .and_then(|it| it.ended_until)
             .max(self.stored.ended_at());
-        counted
-            .closed_at
-            .take_if(|_| self.is_correction || self.borrower_corrected);
+        if self.is_correction || self.borrower_corrected {
+            counted.closed_at = None;
+        }
         counted
     }
 
@@ -155,7 +165,8 @@ impl MergedLoan {
         self.stored.counted.is_some() && self.stored.counted().is_running()
     }
 
-    /// Why these reports end the loan, unless [`Self::activity_change`] says so.
+    /// Why these reports end a loan that was not running at the counter. For one that was,
+    /// [`Self::activity_change`] gives the cause.
     pub(super) fn unshared_end(&self) -> Option<WithdrawCause> {
         let is_new = self.row.ended_at() > self.stored.ended_at();
         (is_new && !self.was_running())
@@ -174,10 +185,11 @@ impl MergedLoan {
                 )
             });
         }
-        let identifier = self
-            .borrower
-            .first()
-            .filter(|_| !was_running || self.borrower_corrected)?;
+        if was_running && !self.borrower_corrected {
+            return None;
+        }
+
+        let identifier = self.borrower.first()?;
         Some(Statement::Activity(Activity {
             subject: identifier.current,
             id_type: identifier.id_type?,
@@ -187,10 +199,43 @@ impl MergedLoan {
             journey: None,
         }))
     }
+
+    /// Whether these reports correct, void or undo states that the counter may have.
+    fn overrules_states(&self, row: &LoanRow) -> bool {
+        self.is_correction
+            || !self.undone.is_empty()
+            || row.voided_at != self.stored.voided_at
+            || (self.stored.grant.is_some() && row.grant.is_none())
+    }
+
+    /// The outbox's item for this loan. It has only what the node cannot read from `row` later.
+    fn outbox_item(&self, number: &str, row: &LoanRow) -> QueuedLoan {
+        let lost = if row.identifiers.is_empty() {
+            &self.stored.identifiers[..]
+        } else {
+            &[]
+        };
+        QueuedLoan {
+            key: loan_key(number),
+            tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
+            undone: if self.undone.is_empty() {
+                Vec::new()
+            } else {
+                lost.to_vec()
+            },
+            former: bytes(self.retracted.iter().copied()),
+            overrules: self.overrules_states(row),
+            is_correction: self.is_correction,
+            loss: None,
+        }
+    }
 }
 
-/// Queues a reported loan, and completes its row. The end of a loan that no report has asked to share is
-/// sent too, without its borrower, because another call may have recorded it. Returns whether it was queued.
+/// Queues a reported loan for the counter, and completes `row`, which was taken out of `loan`. Returns
+/// whether it was queued.
+///
+/// The end of a loan that no report has asked to share is sent too, without its borrower, because
+/// another call may have recorded it.
 pub(super) fn queue(
     number: &str,
     loan: &MergedLoan,
@@ -200,69 +245,56 @@ pub(super) fn queue(
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
     let stored = &loan.stored;
-    if loan.retracted.is_empty()
-        && [stored, row]
-            .iter()
-            .all(|it| it.grant.is_none() && !it.latest.status().has_ended())
-    {
+    let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.latest.status().has_ended();
+    if loan.retracted.is_empty() && runs_unshared(stored) && runs_unshared(row) {
         return Ok(false);
     }
+
     loan.lift_bar(number, row, work)?;
-    let mut counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
-    (row.counted, row.number) = (Some(counted), Some(number.to_owned()));
-    let overrules = loan.is_correction
-        || !loan.undone.is_empty()
-        || row.voided_at != stored.voided_at
-        || (stored.grant.is_some() && row.grant.is_none());
-    if !overrules
-        && loan.retracted.is_empty()
-        && repeat_filter.is_some_and(|it| it.is_repeat(stored, row))
-    {
+    let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
+    row.counted = Some(counted);
+    row.number = Some(number.to_owned());
+
+    let may_skip = !loan.overrules_states(row) && loan.retracted.is_empty();
+    if may_skip && repeat_filter.is_some_and(|filter| filter.is_repeat(stored, row)) {
         return Ok(false);
     }
-    let had_run = stored.counted.is_some() && stored.counted().has_run;
-    let CountedLoan {
-        has_run,
-        end,
-        as_of,
-        ..
-    } = row.counted();
-    if !had_run && has_run && is_replaying(&work.draft)? {
-        counted.resumed_at = Some(work.now.micros());
-    }
-    counted.sent = None;
-    // Another call can record a sold loan again, and the next report must then end it.
-    if repeat_filter.is_some() && has_run && matches!(end, None | Some(WithdrawCause::Repaid)) {
-        counted.sent = Some(SentReportRow {
-            item: OutboxRow::read(&work.draft)?.last + 1,
-            as_of,
-        });
-    }
-    row.counted = Some(counted);
-    let lost = if row.identifiers.is_empty() {
-        &stored.identifiers[..]
-    } else {
-        &[]
-    };
-    let item = QueuedLoan {
-        key: loan_key(number),
-        tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
-        undone: if loan.undone.is_empty() {
-            Vec::new()
-        } else {
-            lost.to_vec()
-        },
-        former: bytes(loan.retracted.iter().copied()),
-        overrules,
-        is_correction: loan.is_correction,
-        loss: None,
-    };
-    enqueue(QueuedWrite::Loan(item), work)?;
+
+    row.counted = Some(note_queued(counted, stored, row, repeat_filter, work)?);
+    enqueue(QueuedWrite::Loan(loan.outbox_item(number, row)), work)?;
     Ok(true)
 }
 
-/// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. The loan's row may not
-/// exist yet, and forgets a borrower who is reported in error.
+/// Notes in `counted` that `row` is about to be queued: whether that resumes the loan during a replay,
+/// and whether later reports may be skipped as repeats of it.
+fn note_queued(
+    mut counted: CountedLoanRow,
+    stored: &LoanRow,
+    row: &LoanRow,
+    repeat_filter: Option<&RepeatFilter>,
+    work: &Work<'_>,
+) -> Result<CountedLoanRow, LedgerError> {
+    let had_run = stored.counted.is_some() && stored.counted().has_run;
+    let loan = row.counted();
+    if !had_run && loan.has_run && is_replaying(&work.draft)? {
+        counted.resumed_at = Some(work.now.micros());
+    }
+
+    // Another call can record a sold loan again, so the next report must be sent to end it.
+    let is_repeatable = loan.has_run && matches!(loan.end, None | Some(WithdrawCause::Repaid));
+    counted.sent = None;
+    if repeat_filter.is_some() && is_repeatable {
+        counted.sent = Some(SentReportRow {
+            item: OutboxRow::read(&work.draft)?.last + 1,
+            as_of: loan.as_of,
+        });
+    }
+    Ok(counted)
+}
+
+/// Remembers that a dispute of a loan's entry is upheld, for as long as a feed would. This needs a
+/// marker, because the loan's row may not exist yet, and forgets a borrower who is reported in
+/// error.
 pub(crate) fn keep_upheld(
     number: &str,
     tag: SubjectTag,
@@ -291,6 +323,7 @@ pub(super) fn keep_marker(key: Vec<u8>, time: i64, work: &mut Work<'_>) {
 }
 
 impl History<'_> {
+    /// This member's activity with this case number that a dispute has ended, if any.
     fn disproved_activity(&self, kind: ActivityKind, number: &str) -> Option<StatementId> {
         let mut own = self
             .tags
@@ -326,12 +359,13 @@ impl History<'_> {
     }
 }
 
-/// The row is found only with both the tag and the loan number.
+/// The key of a marker, which is a small row about one borrower's loan. It is a hash, so the marker
+/// is found only with both the tag and the loan number.
 pub(super) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8> {
     Sha256::digest([domain.as_bytes(), &tag.0, number.as_bytes()].concat()).to_vec()
 }
 
-/// Keeps entries in step with what happens to their flags and activity in the feeds.
+/// Updates the counter's entries after changes to their flags and activity in the feeds.
 #[derive(Debug, Default)]
 pub(crate) struct DefaultWatch {
     pass: DefaultPass,
@@ -339,7 +373,8 @@ pub(crate) struct DefaultWatch {
 }
 
 impl DefaultWatch {
-    /// Follows withdrawals, disputes and answers at once. The passes find recalls, erasures and missed deadlines.
+    /// Follows this step's withdrawals, disputes and answers at once. Recalls, erasures and missed
+    /// deadlines are found by the hourly pass.
     pub(crate) fn step(
         &mut self,
         ticks: bool,
@@ -357,12 +392,14 @@ impl DefaultWatch {
                 _ => {}
             }
         }
+
         self.pass
             .defaulted
             .extend(std::mem::take(&mut work.defaulted));
         if self.pass.begin(work.now) {
             unreadable::expire(work)?;
         }
+
         if !ticks {
             return Ok(());
         }
@@ -375,6 +412,7 @@ impl DefaultWatch {
     }
 }
 
+/// Updates a loan's entry after a withdrawal, dispute or answer that names one of its flags.
 fn follow_flag(
     (flag, tag): (StatementId, SubjectTag),
     feeds: &Feeds,
@@ -384,6 +422,7 @@ fn follow_flag(
         return Ok(());
     };
     let reader = reader(feeds, work);
+
     let row = reader.loan_row(&number)?;
     let is_disowned = reader
         .tag(tag)?
@@ -407,10 +446,12 @@ fn follow_flag(
             work,
         )?;
     }
+
     row.filter(|it| it.counted.is_some())
         .map_or(Ok(()), |row| reassess(row, feeds, work))
 }
 
+/// Assesses a loan again, and queues it if the result has changed.
 pub(super) fn reassess(
     row: LoanRow,
     feeds: &Feeds,
@@ -443,10 +484,13 @@ impl EvidenceReader<'_> {
             .disproved_activity(activity.kind, number))
     }
 
+    /// Finds from a loan's flags whether it has a default that counts, and whether this member has
+    /// agreed that it is not the borrower's.
     fn assess(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
         let history = self.history(row.borrower().into_iter().flat_map(|it| it.all))?;
         let flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
+
         let defaults: Vec<_> = row.defaults(self.now).collect();
         let scored_default = |it: &KnownFlag<'_>| {
             let dated = defaults
@@ -460,6 +504,7 @@ impl EvidenceReader<'_> {
         let mut newest_first: Vec<_> = flags.iter().collect();
         newest_first.sort_by_key(|it| std::cmp::Reverse(it.flag.observed_at));
         let latest = newest_first.into_iter().find_map(scored_default);
+
         Ok(CountedLoanRow {
             has_defaulted: latest.is_some(),
             defaulted_at: latest.and_then(|as_of| row.default_began(as_of)),

@@ -7,6 +7,7 @@ use crate::ledger::rows::{DatedState, LoanRow, LoanStatus};
 
 /// From this many days overdue, a loan is in default.
 const DEFAULT_DAYS: u32 = 90;
+/// For how long after its `as_of` a state counts as a default.
 const DEFAULT_SENT_FOR: Span = Span::from_days(180);
 const DAY_MICROS: i64 = Span::from_days(1).micros();
 
@@ -28,8 +29,9 @@ impl LoanRow {
         self.counted.is_some_and(|it| it.has_defaulted) || self.defaults(now).next().is_some()
     }
 
-    /// The start of the default that the loan was in at `as_of`. Only catching up ends a default, but not
-    /// in a back-fill: a later date could raise a count.
+    /// The start of the default that the loan was in at `as_of`. Only catching up ends a default. A
+    /// back-filled state does not: it would give the default a later start, which could raise a
+    /// count.
     pub(super) fn default_began(&self, as_of: i64) -> Option<i64> {
         let oldest = self.history.first()?.state.as_of;
         // A full history may have dropped the state that gave the date.
@@ -39,8 +41,12 @@ impl LoanRow {
             .states_from(oldest)
             .take_while(|it| it.state.as_of <= as_of)
         {
-            let earliest = began.into_iter().chain(default_date(&dated)).min();
-            began = earliest.filter(|_| dated.is_backfilled || !dated.state.is_caught_up());
+            let ends_default = dated.state.is_caught_up() && !dated.is_backfilled;
+            began = if ends_default {
+                None
+            } else {
+                began.into_iter().chain(default_date(&dated)).min()
+            };
         }
         began
     }

@@ -21,6 +21,7 @@ pub(crate) fn forget_mistaken_drawdowns(
         let rows = CheckRow::under(&work.draft, &subject.0)?;
         let mut numbers: BTreeSet<_> = rows.into_iter().map(|it| it.case_ref).collect();
         numbers.extend(own_case_number(&work.draft, id)?);
+
         let known = subject_evidence(&work.draft, &feeds.charters, subject)?;
         for number in &numbers {
             let own = activities_of_case(&known, feeds.own.member, (subject, number.as_str()));

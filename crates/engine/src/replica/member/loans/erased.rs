@@ -1,4 +1,5 @@
-//! Keeps an erased loan from the counter, until a correction as of a later time shares it again.
+//! Bars a loan whose entry was erased from being sent to the counter again, until a correction with
+//! a later `as_of` shares it.
 
 use interlock_record::SubjectTag;
 
@@ -11,7 +12,8 @@ use crate::replica::step::work::Work;
 
 /// The marker of a loan that may not be shared.
 const BARRED: &str = "interlock/unshared/v1\0";
-/// This marker outlasts the other, so that an erasure which is found again does not undo a correction.
+/// The marker of the erasures that were applied. It remains when the bar is lifted, so that an
+/// erasure which is found again does not undo the correction.
 const KNOWN: &str = "interlock/erased/v1\0";
 
 impl ErasedLoan {
@@ -80,6 +82,7 @@ impl MergedLoan {
         {
             return Ok(None);
         }
+
         let is_unshared = (self.row.grant.is_some() || self.row.counted.is_some())
             && ErasedLoan::barred_since(ledger, number, self.tags())?
                 .is_some_and(|at| !self.shares_again(&self.row, at));
@@ -109,7 +112,9 @@ impl MergedLoan {
         Ok(())
     }
 
-    /// A nightly job may ask to share every loan, and old corrections are resent after a restore.
+    /// Whether the latest report lifts the bar. It must be a correction, because a nightly job may
+    /// ask to share every loan. It must be dated after the erasure, because old corrections are
+    /// resent after a restore.
     const fn shares_again(&self, row: &LoanRow, erased_at: i64) -> bool {
         self.is_correction && row.latest.granted_at.is_some() && row.latest.as_of > erased_at
     }

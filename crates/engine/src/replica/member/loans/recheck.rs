@@ -1,4 +1,5 @@
-//! The hourly pass over the loans in default. Only the first pass after a start reads the whole book.
+//! The hourly pass over the loans in default, which finds the defaults that no longer count. Only
+//! the first pass after a start reads all loans.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,7 @@ const LOANS_PER_TICK: usize = 512;
 #[derive(Debug, Default)]
 pub(super) struct DefaultPass {
     began_at: Option<Time>,
-    /// Where a pass over the whole book continues.
+    /// Where a pass over all loans continues.
     scan_from: Option<Vec<u8>>,
     /// The keys that any other pass has yet to read.
     due: Vec<Vec<u8>>,
@@ -62,6 +63,7 @@ impl DefaultPass {
             }
             return Ok(rows);
         }
+
         let mut rows = Vec::new();
         for key in self
             .due

@@ -1,7 +1,8 @@
-//! With `renew_every`, a report goes to the counter only if it has news, or if a renewal is due.
+//! With `renew_every`, keeps a report from the counter if it only repeats what the counter has,
+//! unless a renewal is due.
 //!
-//! An earlier report stands for later ones only once the counter has applied it. The node checks that in
-//! its copy of the entry, before it acknowledges the outbox's item.
+//! Later reports are skipped only once the counter has applied the earlier one. The node checks
+//! that in its copy of the entry, before it acknowledges the outbox's item.
 
 use std::ops::RangeInclusive;
 
@@ -30,7 +31,9 @@ impl RepeatFilter {
         let Some(interval) = interval else {
             return Ok(None);
         };
-        // A counter without `history` returns no copies, so only the next reports repair its losses.
+
+        // A counter without `history` returns no copies of its entries. If it loses data, only the
+        // next reports repair that, so none may be skipped.
         let has_copies = work.uses_counter
             && work
                 .draft
@@ -39,6 +42,7 @@ impl RepeatFilter {
         if !has_copies || is_replaying(&work.draft)? {
             return Ok(None);
         }
+
         let outbox = OutboxRow::read(&work.draft)?;
         Ok(Some(Self {
             interval,
@@ -60,7 +64,7 @@ impl RepeatFilter {
     }
 }
 
-/// Has the next report of a loan sent.
+/// Makes sure that a loan's next report is sent.
 pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
         && let Some(counted) = &mut row.counted
@@ -71,7 +75,7 @@ pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), Ledge
     Ok(())
 }
 
-/// Has the next report of every loan sent.
+/// Makes sure that every loan's next report is sent.
 pub(super) fn doubt_all_sent(work: &mut Work<'_>) -> Result<(), LedgerError> {
     let outbox = OutboxRow::read(&work.draft)?;
     work.draft.put(
@@ -84,6 +88,7 @@ pub(super) fn doubt_all_sent(work: &mut Work<'_>) -> Result<(), LedgerError> {
     Ok(())
 }
 
+/// The loan state for the counter, without the dates that change with every report.
 fn undated(row: &LoanRow) -> CountedLoan {
     CountedLoan {
         as_of: 0,

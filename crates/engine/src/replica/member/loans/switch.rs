@@ -33,7 +33,8 @@ pub struct FeedActivity {
     pub loan: Option<LoanRow>,
     /// Whether it was withdrawn as untrue.
     pub is_retracted: bool,
-    /// Why a dispute or a call has ended it. What a report does reaches the counter with the loan's row.
+    /// Why a dispute or another call has ended it. An end by a report is left out, because it
+    /// reaches the counter with the loan's row.
     pub end: Option<WithdrawCause>,
     /// Its dispute until the deadline, unless it was withdrawn first, with who opened it and why.
     pub dispute: Option<(ActivityDispute, MemberId, Option<DisputeGround>)>,
@@ -79,7 +80,8 @@ impl EvidenceReader<'_> {
         Ok(found)
     }
 
-    /// `None` if it is erased or void, a later statement of its case replaces it, or its number is lost.
+    /// The current state of one activity. `None` if it is erased or void, a later statement of its
+    /// case replaces it, or its number is lost.
     ///
     /// # Errors
     /// [`LedgerError`].
@@ -87,12 +89,13 @@ impl EvidenceReader<'_> {
         self,
         named: &FeedActivityRef,
     ) -> Result<Option<FeedActivity>, LedgerError> {
-        let (Some(id), Some(tag)) = (
-            StatementId::from_slice(&named.id),
-            SubjectTag::from_slice(&named.subject),
-        ) else {
+        let Some(id) = StatementId::from_slice(&named.id) else {
             return Ok(None);
         };
+        let Some(tag) = SubjectTag::from_slice(&named.subject) else {
+            return Ok(None);
+        };
+
         let mut history = self.history([tag])?;
         let signed = history
             .own_statements()
@@ -101,12 +104,14 @@ impl EvidenceReader<'_> {
         let Some(Statement::Activity(signed)) = signed else {
             return Ok(None);
         };
+
         let number = named.number.as_deref();
         let loan = match (signed.kind, number) {
             (_, None) if signed.case_ref.is_some() => return Ok(None),
             (ActivityKind::Granted, Some(number)) => self.loan_row(number)?,
             _ => None,
         };
+
         let names_tag = |row: &LoanRow| row.borrower().iter().any(|it| it.all.contains(&tag));
         let is_reported = |end: StatementId, cause: WithdrawCause| {
             loan.as_ref().is_some_and(|row| {
@@ -118,6 +123,8 @@ impl EvidenceReader<'_> {
             .filter(|(end, cause)| !is_reported(end.id, *cause));
         let closed = closes.last().map(|(_, cause)| cause);
         let loan = loan.filter(names_tag);
+
+        // A later statement of the case may be under any of the borrower's tags.
         let given = [IdentifierTags::of_tag(tag, Some(signed.id_type))];
         let profile = Profile::read(
             self.ledger,
@@ -149,6 +156,7 @@ impl EvidenceReader<'_> {
         if is_replaced {
             return Ok(None);
         }
+
         let dispute = dispute_of(self.charters.policies(), state).filter(|it| {
             self.now < it.deadline && (it.answer.is_some() || state.withdrawn_at.is_none())
         });
@@ -164,6 +172,7 @@ impl EvidenceReader<'_> {
                 _ => None,
             })
         });
+
         let lost = is_disproved(&history, state).then_some(WithdrawCause::DisputeUpheld);
         Ok(Some(FeedActivity {
             id,
@@ -193,6 +202,7 @@ pub(crate) fn move_activity(
         if let Some(update) = update {
             enqueue(QueuedWrite::update(update), work)?;
         }
+
         let closed_loan = state.closed_loan();
         let is_followed = state.end.is_some() || state.is_disputed();
         if let Some(row) = state
@@ -209,6 +219,7 @@ pub(crate) fn move_activity(
             }
             reassess(row, feeds, work)?;
         }
+
         if is_followed {
             note_close(closed_loan, work)?;
             enqueue(QueuedWrite::Follow(named), work)?;
@@ -217,8 +228,9 @@ pub(crate) fn move_activity(
     Ok(())
 }
 
-/// Passes on a statement that names an activity of this member. Its own statements from before `since` have
-/// returned after a restore, and were passed on when they were signed.
+/// Passes a withdrawal, dispute or answer that names this member's activity on to the counter. The
+/// member's own statements from before `since` have returned after a restore, and were passed on
+/// when they were signed.
 pub(super) fn follow_activity(
     (id, tag): (StatementId, SubjectTag),
     since: Time,
@@ -235,6 +247,7 @@ pub(super) fn follow_activity(
     let Some(state) = reader.feed_activity(&named)? else {
         return Ok(());
     };
+
     let statements = reader.tag(tag)?.known.statements;
     let last = statements
         .iter()
@@ -252,7 +265,8 @@ pub(super) fn follow_activity(
     Ok(())
 }
 
-/// The counter lets a correction reverse a close only if the loan's row shows that this node knows of it.
+/// Notes a close in the row with this key. The counter lets a correction reverse a close only if
+/// the row shows that this node knows of it.
 fn note_close(loan: Option<Vec<u8>>, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if let Some(key) = loan
         && let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?

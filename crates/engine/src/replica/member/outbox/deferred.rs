@@ -1,5 +1,6 @@
-//! The writes that go to the counter when a loss of commits is acknowledged. Until then a backend may be
-//! resending old calls, so the node does not know a loan's final state.
+//! The writes that go to the counter only when a loss of commits is acknowledged. The time until
+//! then is the *replay*: a backend may be resending old calls, so the node does not know a loan's
+//! final state.
 
 use std::collections::BTreeSet;
 
@@ -72,6 +73,7 @@ fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>
     Ok(rows)
 }
 
+/// Stores a deferred write under the number of its item in the outbox.
 pub(super) fn store(number: u64, write: QueuedWrite, work: &mut Work<'_>) {
     let key = key(number);
     if let Some(entry) = write.entry() {
@@ -102,6 +104,8 @@ fn remove_all(
 }
 
 /// Defers an update that asks for it, unless the replay has ended since. Returns whether it did.
+/// Before that, it cancels or releases the entry's earlier deferred updates if the change asks for
+/// that.
 pub(crate) fn defer(
     write: &CounterWrite,
     change: &CounterWriteItem,
@@ -138,6 +142,7 @@ pub(crate) fn defer(
             }
         }
     }
+
     if !change.is_deferred || !is_replaying(&work.draft)? {
         return Ok(false);
     }
@@ -155,6 +160,7 @@ pub(crate) fn defer(
         },
         is_repeat: change.is_repeat,
     };
+
     if let Some(key) = item.loan.clone()
         && let Some(mut row) = work
             .draft
@@ -168,11 +174,13 @@ pub(crate) fn defer(
         counted.closed_until = counted.closed_until.max(Some(work.now.micros()));
         work.draft.put(key, &row);
     }
+
     append(QueuedWrite::Update(item), work)?;
     Ok(true)
 }
 
-/// Repeats an undo after the recordings that wait, which may take over the entries of lost imports.
+/// During a replay, defers a repeat of an undo. It then follows the deferred recordings, which may
+/// take over the entries of lost imports.
 pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if is_replaying(&work.draft)? {
         append(
@@ -186,6 +194,7 @@ pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerE
     Ok(())
 }
 
+/// Defers a write. A placeholder in the outbox gives it its number.
 fn append(write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
     enqueue(QueuedWrite::Placeholder, work)?;
     store(OutboxRow::read(&work.draft)?.last, write, work);
@@ -212,6 +221,7 @@ impl Default for DeferredItems {
 }
 
 impl DeferredItems {
+    /// Moves one page of items, unless the loss is still unacknowledged.
     pub(crate) fn step(
         &mut self,
         loss: Option<LossRow>,
@@ -222,6 +232,7 @@ impl DeferredItems {
         } else if self.from.is_some() {
             let rows = next_page(&work.draft, &mut self.from)?;
             let items = remove_all(rows.into_iter().map(|(key, _)| key), work)?;
+
             // A check of an undone recording must also wait for the undo, which may be on a later page.
             for undone in release_all(items, work)? {
                 let QueuedWrite::Update(QueuedUpdate { entry, import, .. }) = undone else {
@@ -234,6 +245,7 @@ impl DeferredItems {
                     enqueue(barrier, work)
                 }?;
             }
+
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
             }
@@ -253,6 +265,7 @@ fn release_all(
     } else {
         Vec::new()
     };
+
     let mut undone = Vec::new();
     for item in items {
         let Some(write) = item.released(&imports, &work.draft)? else {
@@ -291,7 +304,8 @@ impl QueuedItem {
             }
             QueuedWrite::Loan(loan) => {
                 let row = row::<LoanRow>(ledger, &loan.key)?.unwrap_or_default();
-                // The loan is sent in its final state, which may be no correction, and may name a former borrower again.
+                // The loan is sent in its final state, which may no longer be a correction, and
+                // may name a former borrower again.
                 loan.is_correction &= row.reported_at <= self.queued_at;
                 // The end of an unshared loan restores no entry, so a retraction before it still applies.
                 let state = row.counted();

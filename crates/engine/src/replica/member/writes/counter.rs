@@ -20,6 +20,7 @@ use crate::replica::step::interface::{
 };
 
 impl WriteExecutor<'_, '_> {
+    /// Accepts a write: queues its items, audits them, and answers as if they were statements.
     pub(super) fn queue_for_counter(
         &mut self,
         write: &CounterWrite,
@@ -33,59 +34,27 @@ impl WriteExecutor<'_, '_> {
         if let Err(refused) = self.withdraw_from_feed(write)? {
             return Ok(Err(refused));
         }
-        let mut statements = Vec::new();
-        let mut outcomes = Vec::new();
+
         let mut audited = BTreeSet::new();
         for item in &write.items {
-            if !defer(write, item, self.work)? {
-                if let Some(update) = item.update.clone() {
-                    let is_barrier = write.closes && item.loan.is_none();
-                    let entry = if is_barrier {
-                        item.id.clone()
-                    } else {
-                        Vec::new()
-                    };
-                    let update = QueuedUpdate {
-                        update,
-                        entry,
-                        ..QueuedUpdate::default()
-                    };
-                    enqueue(QueuedWrite::Update(update), self.work)?;
-                }
-                self.note_in_loan(write, item)?;
-            }
+            self.queue_counter_item(write, item)?;
             self.note_deletion(write, item)?;
-            // A person answers for each borrower. Other callers get one entry for the call.
-            if write.is_audited
-                && !item.detail.is_empty()
-                && audited.insert(author.person.as_ref().map(|_| &item.subject))
-            {
-                let subject = SubjectTag::from_slice(&item.subject)
-                    .filter(|_| write.act != CounterWrite::ERASE);
-                let entry = AuditEntry {
-                    person: author,
-                    act: &write.act,
-                    subject,
-                    detail: item.detail.clone().into(),
-                };
-                append_audit(&mut self.work.draft, now, entry)?;
+
+            // A person is accountable for each borrower. Other callers get one entry for the call.
+            let audit_scope = author.person.is_some().then_some(&item.subject);
+            if write.is_audited && !item.detail.is_empty() && audited.insert(audit_scope) {
+                self.audit_counter_item(write, item, author)?;
             }
-            let stands = StatementId::from_slice(&item.id);
-            let why = match (write.closes, item.is_erased) {
-                (true, _) => NoEffect::TakenBack,
-                (false, true) => NoEffect::Erased,
-                (false, false) => NoEffect::Recorded,
-            };
-            statements.push(stands.unwrap_or(StatementId([0; 32])));
-            outcomes.push(if item.is_repeat {
-                StatementOutcome::NoEffect { why, stands }
-            } else {
-                StatementOutcome::InEffect
-            });
         }
         if let Some(import) = &mut self.work.import {
             import.is_at_counter = true;
         }
+
+        let (statements, outcomes) = write
+            .items
+            .iter()
+            .map(|item| item_outcome(write, item))
+            .unzip();
         let unknown = request
             .as_ref()
             .map(|it| it.unknown.clone())
@@ -102,7 +71,58 @@ impl WriteExecutor<'_, '_> {
         Ok(Ok(WriteOutcome::Statements(published)))
     }
 
-    /// Withdraws the flags of a disowned loan, and the feed's copies of erased entries.
+    /// Puts an item's update into the outbox and notes it in its loan's row, unless it is deferred.
+    fn queue_counter_item(
+        &mut self,
+        write: &CounterWrite,
+        item: &CounterWriteItem,
+    ) -> Result<(), LedgerError> {
+        if defer(write, item, self.work)? {
+            return Ok(());
+        }
+
+        if let Some(update) = item.update.clone() {
+            // A later check of a closed application must wait until this update has been sent.
+            let is_barrier = write.closes && item.loan.is_none();
+            let entry = if is_barrier {
+                item.id.clone()
+            } else {
+                Vec::new()
+            };
+            let update = QueuedUpdate {
+                update,
+                entry,
+                ..QueuedUpdate::default()
+            };
+            enqueue(QueuedWrite::Update(update), self.work)?;
+        }
+        self.note_in_loan(write, item)
+    }
+
+    /// Appends an item's audit entry. That of an erasure does not name the borrower.
+    fn audit_counter_item(
+        &mut self,
+        write: &CounterWrite,
+        item: &CounterWriteItem,
+        author: &Actor,
+    ) -> Result<(), LedgerError> {
+        let subject = if write.act == CounterWrite::ERASE {
+            None
+        } else {
+            SubjectTag::from_slice(&item.subject)
+        };
+        let entry = AuditEntry {
+            person: author,
+            act: &write.act,
+            subject,
+            detail: item.detail.clone().into(),
+        };
+        append_audit(&mut self.work.draft, self.work.now, entry)?;
+        Ok(())
+    }
+
+    /// Withdraws the flags of a loan that turns out not to be the borrower's, and the feed's copies
+    /// of erased entries.
     fn withdraw_from_feed(&mut self, write: &CounterWrite) -> Outcome<()> {
         let mut statements = reader(self.feeds, self.work).disowned_at_counter(write)?;
         let copies = write.items.iter().flat_map(|it| &it.feed_copies);
@@ -112,6 +132,7 @@ impl WriteExecutor<'_, '_> {
         if statements.is_empty() {
             return Ok(Ok(()));
         }
+
         let mut seed = match self.seed() {
             Ok(seed) => seed,
             Err(refused) => return Ok(Err(refused)),
@@ -139,6 +160,7 @@ impl WriteExecutor<'_, '_> {
                 self.work,
             )?;
         }
+
         // Only a close as a mistake cancels deferred updates.
         let deletes = write.act == CounterWrite::ERASE || (write.closes && item.cancels_deferred);
         if deletes && let Some((number, tag)) = item.loan.as_deref().zip(tag) {
@@ -147,6 +169,7 @@ impl WriteExecutor<'_, '_> {
                 .checks
                 .delete_loan(number, tag, self.work)?;
         }
+
         if write.act == CounterWrite::ERASE {
             let key = CopyKey::Erasure.of(&item.id);
             self.work
@@ -159,15 +182,20 @@ impl WriteExecutor<'_, '_> {
         Ok(())
     }
 
-    /// Later reports must respect a closed entry and an upheld dispute, which the feed does not show.
+    /// Notes a close or an upheld dispute for the loan's later reports, because the feed shows
+    /// neither.
     fn note_in_loan(
         &mut self,
         write: &CounterWrite,
         item: &CounterWriteItem,
     ) -> Result<(), LedgerError> {
-        let Some(number) = item.loan.as_ref().filter(|_| !item.is_repeat) else {
+        if item.is_repeat {
+            return Ok(());
+        }
+        let Some(number) = &item.loan else {
             return Ok(());
         };
+
         if let Some(tag) = write
             .upholds_until
             .and(SubjectTag::from_slice(&item.subject))
@@ -175,6 +203,7 @@ impl WriteExecutor<'_, '_> {
             let ground = write.upheld_ground.and_then(DisputeGround::from_number);
             keep_upheld(number, tag, ground, self.work);
         }
+
         let row = reader(self.feeds, self.work).loan_row(number)?;
         let now = Some(self.work.now.micros());
         if let Some(mut row) = row.filter(|row| {
@@ -183,7 +212,9 @@ impl WriteExecutor<'_, '_> {
                 .any(|it| it.tags.contains(&item.subject))
         }) {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
-            if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
+            if write.closes
+                && let Some(counted) = &mut row.counted
+            {
                 counted.closed_at = now.max(Some(row.latest.as_of));
                 counted.sent = None;
                 // This gives the tombstone the time of the close.
@@ -195,4 +226,20 @@ impl WriteExecutor<'_, '_> {
         }
         Ok(())
     }
+}
+
+/// The id and the outcome with which the response lists an item.
+fn item_outcome(write: &CounterWrite, item: &CounterWriteItem) -> (StatementId, StatementOutcome) {
+    let id = StatementId::from_slice(&item.id);
+    let outcome = if item.is_repeat {
+        let why = match (write.closes, item.is_erased) {
+            (true, _) => NoEffect::TakenBack,
+            (false, true) => NoEffect::Erased,
+            (false, false) => NoEffect::Recorded,
+        };
+        StatementOutcome::NoEffect { why, stands: id }
+    } else {
+        StatementOutcome::InEffect
+    };
+    (id.unwrap_or(StatementId([0; 32])), outcome)
 }

@@ -1,5 +1,6 @@
-//! Carries a write about one of a loan's flags to the others: those under the borrower's other documents,
-//! and the history flags. Only the issuer can do that, because only it knows the loan number.
+//! Repeats a statement about one of a loan's flags for the others: those under the borrower's other
+//! documents, and the history flags. Only the issuer can do that, because only it knows the loan
+//! number.
 
 use std::collections::BTreeMap;
 
@@ -129,6 +130,7 @@ impl<'a> EvidenceReader<'a> {
     ) -> Result<LoanFlags<'a>, LedgerError> {
         let mut history = self.history([tag])?;
         history.extend(self.loan_documents(Some(&number), [tag].into_iter())?)?;
+
         // Links outlast the loan's row, and a correction of its borrower.
         let mut next = 0;
         while let Some(on) = history.tags.get(next) {
@@ -144,7 +146,8 @@ impl<'a> EvidenceReader<'a> {
     }
 }
 
-/// What `statement`, which names `target`, calls for on the loan's other flags and its activity.
+/// The statements that `statement`, which names `target`, requires on the loan's other flags and
+/// its activity.
 pub(super) fn on_loan_copies(
     statement: &Statement,
     target: StatementId,
@@ -157,6 +160,7 @@ pub(super) fn on_loan_copies(
     let Some(named) = flags.first() else {
         return Ok(Vec::new());
     };
+
     let covered = match statement {
         Statement::Dispute(_) | Statement::Resolve(_) => loans_in_scope(named, reader)?,
         _ => Vec::new(),
@@ -164,94 +168,140 @@ pub(super) fn on_loan_copies(
     let mut others = loan.flags();
     others.extend(covered.iter().flat_map(LoanFlags::flags));
     others.retain(|it| it.placed.id != target && named.is_document_arrears());
-    let copies = others.iter().filter(|it| {
-        it.flag.observed_at == named.flag.observed_at
-            && it.flag.severity == named.flag.severity
-            && (it.on.tag, &it.flag.case_ref) != (named.on.tag, &named.flag.case_ref)
-    });
-    let mut statements = Vec::new();
+
+    let related = RelatedFlags {
+        loan: &loan,
+        named: *named,
+        others,
+        reader,
+    };
     match statement {
-        Statement::Withdraw(withdraw) => {
-            let is_mistake = retracts(withdraw.cause);
-            let copies = copies.filter(|it| {
+        Statement::Withdraw(withdraw) => Ok(related.withdraw(withdraw.cause)),
+        Statement::Erase(erase) => related.erase(erase),
+        Statement::Dispute(dispute) => Ok(related.dispute(dispute)),
+        Statement::Resolve(resolve) => related.resolve(resolve.outcome),
+        _ => Ok(Vec::new()),
+    }
+}
+
+/// The flag that a statement names, and the flags for which it may have to be repeated.
+struct RelatedFlags<'a> {
+    loan: &'a LoanFlags<'a>,
+    named: KnownFlag<'a>,
+    /// The loan's other flags, and those of any further loans that a dispute of `named` covers.
+    others: Vec<KnownFlag<'a>>,
+    reader: EvidenceReader<'a>,
+}
+
+impl<'a> RelatedFlags<'a> {
+    /// The flags that say the same as the named one, under another tag or case.
+    fn copies(&self) -> impl Iterator<Item = &KnownFlag<'a>> {
+        let named = self.named;
+        self.others.iter().filter(move |other| {
+            other.flag.observed_at == named.flag.observed_at
+                && other.flag.severity == named.flag.severity
+                && (other.on.tag, &other.flag.case_ref) != (named.on.tag, &named.flag.case_ref)
+        })
+    }
+
+    /// Withdraws the copies. A mistake also takes back those that have already ended.
+    fn withdraw(&self, cause: WithdrawCause) -> Vec<Statement> {
+        let is_mistake = retracts(cause);
+        self.copies()
+            .filter(|copy| {
                 if is_mistake {
-                    it.is_valid()
+                    copy.is_valid()
                 } else {
-                    it.is_live()
+                    copy.is_live()
                 }
-            });
-            statements.extend(copies.map(|it| withdrawal(it.placed.id, withdraw.cause)));
-        }
-        Statement::Erase(erase) => {
-            // A correction may have replaced the flag with a true one of the same date and severity.
-            for copy in copies.filter(|it| it.is_valid() == named.is_valid()) {
-                let erase = Erase {
-                    statement: copy.placed.id,
-                    ..*erase
-                };
-                let EvidenceReader {
-                    ledger,
-                    charters,
-                    member,
-                    now,
-                } = reader;
-                let revived = flags_revived_by(ledger, charters, &erase, member, now)?;
-                statements.extend(
-                    revived
-                        .into_iter()
-                        .map(|id| withdrawal(id, WithdrawCause::ExpiredEarly)),
-                );
-                statements.push(Statement::Erase(erase));
+            })
+            .map(|copy| withdrawal(copy.placed.id, cause))
+            .collect()
+    }
+
+    /// Erases the copies, and withdraws the earlier flags that their erasure would revive.
+    fn erase(&self, erase: &Erase) -> Result<Vec<Statement>, LedgerError> {
+        let EvidenceReader {
+            ledger,
+            charters,
+            member,
+            now,
+        } = self.reader;
+        let mut statements = Vec::new();
+        // A correction may have replaced the flag with a true one of the same date and severity.
+        for copy in self
+            .copies()
+            .filter(|it| it.is_valid() == self.named.is_valid())
+        {
+            let erase = Erase {
+                statement: copy.placed.id,
+                ..*erase
+            };
+            for id in flags_revived_by(ledger, charters, &erase, member, now)? {
+                statements.push(withdrawal(id, WithdrawCause::ExpiredEarly));
             }
+            statements.push(Statement::Erase(erase));
         }
-        Statement::Dispute(dispute) => {
-            for mut scope in other_scopes(named, &others, reader) {
-                scope.retain(KnownFlag::is_valid);
-                let latest = scope.iter().max_by_key(|it| {
-                    (
-                        it.is_of_loan(&loan.number),
-                        it.is_live(),
-                        it.placed.position,
-                    )
-                });
-                let quiet = latest.filter(|it| it.dispute() == DisputeState::Quiet);
-                statements.extend(quiet.map(|it| {
-                    Statement::Dispute(Dispute {
-                        flag: it.placed.id,
-                        ..*dispute
-                    })
+        Ok(statements)
+    }
+
+    /// Opens the same dispute in each other scope that has a valid flag and no dispute yet.
+    fn dispute(&self, dispute: &Dispute) -> Vec<Statement> {
+        let mut statements = Vec::new();
+        for mut scope in other_scopes(&self.named, &self.others, self.reader) {
+            scope.retain(KnownFlag::is_valid);
+            let latest = scope.iter().max_by_key(|flag| {
+                (
+                    flag.is_of_loan(&self.loan.number),
+                    flag.is_live(),
+                    flag.placed.position,
+                )
+            });
+            if let Some(latest) = latest
+                && latest.dispute() == DisputeState::Quiet
+            {
+                statements.push(Statement::Dispute(Dispute {
+                    flag: latest.placed.id,
+                    ..*dispute
                 }));
             }
         }
-        Statement::Resolve(Resolve { outcome, .. }) => {
-            for scope in other_scopes(named, &others, reader) {
-                if let Some(it) = scope.iter().rfind(|it| it.open_dispute().is_some()) {
-                    statements.push(Statement::Resolve(Resolve {
-                        flag: it.placed.id,
-                        outcome: *outcome,
-                    }));
-                } else if *outcome == Outcome::Upheld {
-                    let standing = scope.iter().filter(|it| it.is_valid());
-                    statements.extend(
-                        standing.map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)),
-                    );
-                }
-            }
-            if *outcome == Outcome::Upheld
-                && named
-                    .open_dispute()
-                    .is_some_and(|it| named.is_denied_by(&it))
-            {
-                statements.extend(loan.end_activity(named.on.tag)?);
+        statements
+    }
+
+    /// Gives the same answer in each other scope. Upholding also withdraws the flags in scopes without
+    /// an open dispute, and ends the activity of a loan that is not the borrower's.
+    fn resolve(&self, outcome: Outcome) -> Result<Vec<Statement>, LedgerError> {
+        let named = &self.named;
+        let is_upheld = outcome == Outcome::Upheld;
+        let mut statements = Vec::new();
+        for scope in other_scopes(named, &self.others, self.reader) {
+            if let Some(disputed) = scope.iter().rfind(|it| it.open_dispute().is_some()) {
+                statements.push(Statement::Resolve(Resolve {
+                    flag: disputed.placed.id,
+                    outcome,
+                }));
+            } else if is_upheld {
+                let valid = scope.iter().filter(|it| it.is_valid());
+                statements
+                    .extend(valid.map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)));
             }
         }
-        _ => {}
+
+        if is_upheld
+            && named
+                .open_dispute()
+                .is_some_and(|it| named.is_denied_by(&it))
+        {
+            statements.extend(self.loan.end_activity(named.on.tag)?);
+        }
+        Ok(statements)
     }
-    Ok(statements)
 }
 
-/// A flag that a correction has taken off a stranger's document says nothing about the loan's real borrower.
-/// This removes the copies of a write about it that would reach them, except to close a dispute.
+/// Removes from `copies` the statements that would reach a loan's real borrower, if `target` is a
+/// flag that a correction has taken off a stranger's document. Only answers that close a copied
+/// dispute stay.
 pub(super) fn spare_real_borrower(
     copies: Vec<Statement>,
     target: StatementId,
@@ -265,6 +315,7 @@ pub(super) fn spare_real_borrower(
     let Some(RemovedDocument { at, borrower }) = removal else {
         return Ok(copies);
     };
+
     let history = reader.history(borrower)?;
     let mut kept = Vec::new();
     for copy in copies {
@@ -275,6 +326,7 @@ pub(super) fn spare_real_borrower(
             kept.push(copy);
             continue;
         };
+
         // A dispute that was opened after the correction is the real borrower's own.
         let flag = history.own_flags(|it| it.placed.id == id).pop();
         let is_copy = flag
@@ -368,7 +420,12 @@ fn other_scopes<'a>(
             .map_or(reader.policy().has_case_disputes(), |it| {
                 it.scope != DisputeScope::Identity
             });
-        (it.on.tag, it.flag.case_ref.as_deref().filter(|_| by_case))
+        let case = if by_case {
+            it.flag.case_ref.as_deref()
+        } else {
+            None
+        };
+        (it.on.tag, case)
     };
     let mut scopes: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for it in flags.iter().filter(|it| scope(it) != scope(named)) {

@@ -141,6 +141,7 @@ pub struct Replica {
 struct Requests {
     writes: StepWrites,
     looked_up: BTreeSet<SubjectTag>,
+    /// Whether periodic work is due.
     ticks: bool,
 }
 
@@ -155,116 +156,23 @@ impl Replica {
         clock: Time,
         inputs: Vec<Input>,
     ) -> Result<Step, LedgerError> {
-        let before = self.decisions.counts;
-        // First, so that the confirmation does not cover a jump that this step detects.
-        if inputs
-            .iter()
-            .any(|input| matches!(input, Input::ConfirmClock))
-        {
-            self.feeds.clock.confirm();
-        }
-        let ticks = inputs
-            .iter()
-            .any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
-        let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
-        let is_just_ahead = |at: &Time| now < *at && *at <= now.plus(MAX_LEAD);
-        let mut work = self.begin(
-            ledger,
-            self.decided_ahead.filter(is_just_ahead).unwrap_or(now),
-        )?;
-        if set_back {
-            revisit_all(RevisitCause::ClockSet, &mut work)?;
-        }
-        work.events.extend(self.publisher.gate.take_forced_start());
-        self.loss.restart_timeouts(&mut work)?;
-        self.loss.journal(&mut work);
-        self.feeds.save_charters(&mut work)?;
-        self.decisions.note_settings(&mut work)?;
-        self.follow_counter_terms(&mut work)?;
-        let own = self.feeds.heads.sequence(self.feeds.own);
-        let mut requests = Requests::default();
-        for input in inputs {
-            self.handle_input(input, &mut requests, &mut work)?;
-        }
-        self.check_charter(&mut work)?;
-        self.feeds.recheck_clock(clock);
-        let Requests {
-            mut writes,
-            looked_up,
-            ticks,
-        } = requests;
-        let Self {
-            feeds,
-            publisher,
-            returned,
-            loss,
-            ..
-        } = self;
-        returned.note(own, feeds, &mut work);
-        if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
-            loss.note_reinstallation(&mut work);
-        }
-        publisher.check_awaited(feeds, &mut work)?;
-        publisher.key_use.check(feeds, &work.draft)?;
-        publisher.copy_disputes(feeds, &mut work)?;
-        let mut executor = self.executor(&mut work);
-        executor.run(WritePhase::Packed, &mut writes)?;
-        executor.run(WritePhase::Loans, &mut writes)?;
-        if ticks {
-            executor.tick()?;
-        }
-        executor.run(WritePhase::Isolated, &mut writes)?;
-        let Self {
-            feeds,
-            decisions,
-            publisher,
-            trimmer,
-            ..
-        } = self;
-        if work.uses_counter {
-            self.defaults.step(ticks, feeds, &mut work)?;
-            self.deferred.step(self.loss.0, &mut work)?;
-        }
-        member::loans::forget_mistaken_drawdowns(feeds, &mut work)?;
-        feeds
-            .erasures
-            .destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
-        if ticks {
-            feeds.erasures.destroy_expired(&feeds.charters, &mut work)?;
-        }
-        trim::remove_leftovers((feeds, publisher), &mut work)?;
-        if ticks {
-            trimmer.tick(decisions.settings.retention, (feeds, publisher), &mut work)?;
-        }
-        revisit(&feeds.charters, &mut work)?;
-        // Otherwise the step's later records would each need a timer and a second decision.
-        if let Some(last) = work
-            .signed
-            .and(feeds.heads.get(feeds.own))
-            .and_then(|it| it.time)
-            .filter(is_just_ahead)
-        {
-            (work.now, self.decided_ahead) = (last, Some(last));
-        }
-        decisions.decide_touched(&feeds.charters, &feeds.heads, &mut work)?;
-        self.executor(&mut work)
-            .run(WritePhase::Customers, &mut writes)?;
-        for subject in looked_up {
-            customers::note_lookup(subject, &mut self.decisions, &self.feeds, &mut work)?;
-        }
-        self.write_timers.approvals.run(&mut work)?;
-        self.executor(&mut work)
-            .run(WritePhase::Actions, &mut writes)?;
-        self.executor(&mut work)
-            .run(WritePhase::Brake, &mut writes)?;
+        let counts_before = self.decisions.counts;
+        let (now, mut work) = self.begin_step(ledger, clock, &inputs)?;
+        let mut requests = self.handle_inputs(inputs, clock, &mut work)?;
+        self.run_signing_writes(&mut requests, &mut work)?;
+        self.clean_up(&requests, &mut work)?;
+        self.decide_touched(now, &mut work)?;
+        self.run_local_writes(&mut requests, &mut work)?;
+
         let Self {
             feeds, decisions, ..
         } = self;
         // Timers fire last: a record of this same step may withdraw what a timer would put in
         // force.
-        if ticks {
+        if requests.ticks {
             decisions.fire_timers(&feeds.charters, &feeds.heads, &mut work)?;
         }
+
         decisions.journal_customers(&feeds.charters, &mut work)?;
         feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
@@ -272,10 +180,11 @@ impl Replica {
             .clock
             .save(now, work.counters.journal, &mut work.draft);
         self.executor(&mut work)
-            .run(WritePhase::Previews, &mut writes)?;
+            .run(WritePhase::Previews, &mut requests.writes)?;
+
         // Callers are answered before the records are pushed: everything they were promised is on disk.
-        work.effects.splice(..0, writes.responses);
-        let (changes, effects, signed) = self.finish(before, work);
+        work.effects.splice(..0, requests.writes.responses);
+        let (changes, effects, signed) = self.finish(counts_before, work);
         Ok(Step {
             changes,
             effects,
@@ -295,6 +204,77 @@ impl Replica {
     pub fn note_elapsed(&mut self, elapsed: Span) {
         self.publisher.gate.note_elapsed(elapsed);
         self.feeds.clock.note_elapsed(elapsed);
+    }
+
+    /// Checks the clock, and does the work that precedes all inputs. Returns the checked time, of which
+    /// `work.now` may be slightly ahead.
+    fn begin_step<'a>(
+        &mut self,
+        ledger: &'a dyn Ledger,
+        clock: Time,
+        inputs: &[Input],
+    ) -> Result<(Time, Work<'a>), LedgerError> {
+        // First, so that the confirmation does not cover a jump that this step detects.
+        if inputs
+            .iter()
+            .any(|input| matches!(input, Input::ConfirmClock))
+        {
+            self.feeds.clock.confirm();
+        }
+        let ticks = inputs
+            .iter()
+            .any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
+        let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
+
+        let ahead = self.decided_ahead.filter(|at| is_just_ahead(*at, now));
+        let mut work = self.begin(ledger, ahead.unwrap_or(now))?;
+        if set_back {
+            revisit_all(RevisitCause::ClockSet, &mut work)?;
+        }
+
+        work.events.extend(self.publisher.gate.take_forced_start());
+        self.loss.restart_timeouts(&mut work)?;
+        self.loss.journal(&mut work);
+        self.feeds.save_charters(&mut work)?;
+        self.decisions.note_settings(&mut work)?;
+        self.follow_counter_terms(&mut work)?;
+        Ok((now, work))
+    }
+
+    /// Handles all inputs, acts on the charters and records that they brought, and returns the requests
+    /// among them.
+    fn handle_inputs(
+        &mut self,
+        inputs: Vec<Input>,
+        clock: Time,
+        work: &mut Work<'_>,
+    ) -> Result<Requests, LedgerError> {
+        let own_before = self.feeds.heads.sequence(self.feeds.own);
+        let mut requests = Requests::default();
+        for input in inputs {
+            self.handle_input(input, &mut requests, work)?;
+        }
+        self.check_charter(work)?;
+        self.feeds.recheck_clock(clock);
+
+        // No write has run yet, so any growth of this node's own feed comes from its peers.
+        let Self {
+            feeds,
+            publisher,
+            returned,
+            loss,
+            ..
+        } = self;
+        returned.note(own_before, feeds, work);
+        let has_first_records = own_before == 0 && feeds.heads.sequence(feeds.own) > 0;
+        if has_first_records && !publisher.gate.is_head_confirmed() {
+            loss.note_reinstallation(work);
+        }
+        publisher.check_awaited(feeds, work)?;
+        publisher.key_use.check(feeds, &work.draft)?;
+
+        publisher.copy_disputes(feeds, work)?;
+        Ok(requests)
     }
 
     /// Handles one input. Writes go to `requests`: the step handles them after all records.
@@ -427,6 +407,86 @@ impl Replica {
         Ok(())
     }
 
+    /// Runs the writes that may sign records, including those that the node makes by itself.
+    fn run_signing_writes(
+        &mut self,
+        requests: &mut Requests,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        let mut executor = self.executor(work);
+        executor.run(WritePhase::Packed, &mut requests.writes)?;
+        executor.run(WritePhase::Loans, &mut requests.writes)?;
+        if requests.ticks {
+            executor.tick()?;
+        }
+        executor.run(WritePhase::Isolated, &mut requests.writes)
+    }
+
+    /// Updates the counter's outbox, and removes what is erased or has expired.
+    fn clean_up(&mut self, requests: &Requests, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        let ticks = requests.ticks;
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            trimmer,
+            ..
+        } = self;
+        if work.uses_counter {
+            self.defaults.step(ticks, feeds, work)?;
+            self.deferred.step(self.loss.0, work)?;
+        }
+        member::loans::forget_mistaken_drawdowns(feeds, work)?;
+
+        feeds
+            .erasures
+            .destroy_final(&feeds.charters, &mut feeds.forks, work)?;
+        if ticks {
+            feeds.erasures.destroy_expired(&feeds.charters, work)?;
+        }
+
+        trim::remove_leftovers((feeds, publisher), work)?;
+        if ticks {
+            trimmer.tick(decisions.settings.retention, (feeds, publisher), work)?;
+        }
+        Ok(())
+    }
+
+    /// Decides on the subjects that this step has touched, and on some that wait for a new decision.
+    fn decide_touched(&mut self, now: Time, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        let feeds = &self.feeds;
+        revisit(&feeds.charters, work)?;
+
+        // Decide as of the step's last record. Otherwise its later records would each need a timer and
+        // a second decision.
+        if work.signed.is_some()
+            && let Some(last) = feeds.heads.get(feeds.own).and_then(|head| head.time)
+            && is_just_ahead(last, now)
+        {
+            work.now = last;
+            self.decided_ahead = Some(last);
+        }
+        self.decisions
+            .decide_touched(&feeds.charters, &feeds.heads, work)
+    }
+
+    /// Runs the writes and look-ups that sign nothing, once the decisions are up to date.
+    fn run_local_writes(
+        &mut self,
+        requests: &mut Requests,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        let writes = &mut requests.writes;
+        self.executor(work).run(WritePhase::Customers, writes)?;
+        for subject in &requests.looked_up {
+            customers::note_lookup(*subject, &mut self.decisions, &self.feeds, work)?;
+        }
+
+        self.write_timers.approvals.run(work)?;
+        self.executor(work).run(WritePhase::Actions, writes)?;
+        self.executor(work).run(WritePhase::Brake, writes)
+    }
+
     /// Acts on a new charter version: decides every subject again if the version may change decisions, and
     /// raises the loss alarm if it voids records of this member.
     fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
@@ -434,6 +494,7 @@ impl Replica {
         if newest.id() == self.checked_charter.id() {
             return Ok(());
         }
+
         let previous = std::mem::replace(&mut self.checked_charter, newest.clone());
         let own_policies = self.decisions.own_policies(&self.feeds.charters);
         if !self.feeds.charters.decides_like(&previous, &own_policies) {
@@ -519,4 +580,9 @@ impl Replica {
         self.decisions.revisiting = work.revisits;
         (work.draft.into_changes(), work.effects, work.signed)
     }
+}
+
+/// Whether `at` is after `now`, by at most [`MAX_LEAD`].
+fn is_just_ahead(at: Time, now: Time) -> bool {
+    now < at && at <= now.plus(MAX_LEAD)
 }

@@ -54,7 +54,7 @@ pub(super) struct Derived {
     /// See `LoanRow::upheld_as_repaid_at`.
     pub upheld_as_repaid_at: Option<i64>,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
-    pub history: Vec<(i64, Flag)>,
+    pub history_flags: Vec<(i64, Flag)>,
     /// The tags on which states are already flagged, each with the `as_of` of its state.
     pub standing: Vec<(i64, SubjectTag)>,
     /// The repaid or more severe flags that the current flag replaces. They are withdrawn if it has to wait.

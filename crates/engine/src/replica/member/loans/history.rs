@@ -85,7 +85,7 @@ impl<'a> Derivation<'a> {
             }
         }
 
-        if !self.derived.history.is_empty() || self.derived.statements.iter().any(is_flag) {
+        if !self.derived.history_flags.is_empty() || self.derived.statements.iter().any(is_flag) {
             self.derived.links.extend_dispute(self.history, self.number);
         }
     }
@@ -228,7 +228,7 @@ impl<'a> Derivation<'a> {
             };
             flag.expires_at = Some(time(dated.observed_at()));
             self.link(*first_tag.get_or_insert(flag.subject), flag.subject);
-            self.derived.history.push((dated.state.as_of, flag));
+            self.derived.history_flags.push((dated.state.as_of, flag));
         }
     }
 

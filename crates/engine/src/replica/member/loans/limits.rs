@@ -125,7 +125,7 @@ impl<'a> Budget<'a> {
         derived: &mut Derived,
         history: &History<'_>,
     ) {
-        derived.history.clear();
+        derived.history_flags.clear();
         derived.statements.retain(|it| match it {
             Statement::Withdraw(withdraw) => withdraw.cause == WithdrawCause::Error,
             other => matches!(other, Statement::Cure(_)),
@@ -163,7 +163,7 @@ impl<'a> Budget<'a> {
         let reserve = WaitingQueue::History.reserve(self.whole_quota);
         let daily = self.reader.charters.limits_at(now).activities_a_day();
         let Derived {
-            history: flags,
+            history_flags: flags,
             past_caveats,
             ..
         } = derived;

@@ -177,7 +177,10 @@ pub(super) fn moot_dispute_caveat(
     {
         let is_flag = |it: &Statement| matches!(it, Statement::Flag(it) if it.subject == on.tag);
         if derived.statements.iter().any(is_flag)
-            || derived.history.iter().any(|it| it.1.subject == on.tag)
+            || derived
+                .history_flags
+                .iter()
+                .any(|it| it.1.subject == on.tag)
         {
             return None;
         }

@@ -483,7 +483,7 @@ impl<'a> Planner<'a> {
         accepted: &[(usize, Merged)],
     ) -> Vec<(usize, Statement)> {
         let current = derived.statements.iter().map(|it| (report, it.clone()));
-        let history = derived.history.iter().map(|(as_of, flag)| {
+        let history = derived.history_flags.iter().map(|(as_of, flag)| {
             let mut indexes = accepted.iter().map(|it| it.0);
             let owner = indexes.rfind(|index| self.reports[*index].state.as_of == *as_of);
             (owner.unwrap_or(report), Statement::Flag(flag.clone()))
@@ -530,7 +530,7 @@ impl<'a> Planner<'a> {
             .filter(|it| is_flag(it))
             .filter_map(|it| payment.zip(it.subject()));
         let past = derived
-            .history
+            .history_flags
             .iter()
             .map(|(as_of, it)| (*as_of, it.subject));
         for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {

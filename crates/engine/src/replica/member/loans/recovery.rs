@@ -107,7 +107,7 @@ impl MergedLoan {
         };
 
         let mut withheld: Vec<_> = derived
-            .history
+            .history_flags
             .extract_if(.., |it| is_withheld(it.0))
             .map(|it| it.0)
             .collect();

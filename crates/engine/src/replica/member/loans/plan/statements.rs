@@ -135,7 +135,7 @@ impl Planner<'_> {
             return None;
         }
         let unsigned = derived
-            .history
+            .history_flags
             .drain(..)
             .map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
         derived.past_caveats.extend(unsigned);
@@ -224,7 +224,7 @@ fn restrict_to_trustee(
     derived: &mut Derived,
 ) -> Result<(), LedgerError> {
     derived.statements = history.trustee_withdrawals(&derived.statements);
-    derived.history.clear();
+    derived.history_flags.clear();
 
     // Similar cases get a more specific warning.
     if derived.statements.is_empty()

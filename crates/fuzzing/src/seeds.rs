@@ -38,7 +38,7 @@ pub fn seeds() -> Vec<Seed> {
                 target,
                 name,
                 bytes,
-            })
+            });
         };
         let mut turned = bytes.clone();
         if let Some(byte) = turned.get_mut(bytes.len() * 2 / 3) {

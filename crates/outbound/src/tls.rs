@@ -258,7 +258,7 @@ mod tests {
     fn a_pinned_certificate_needs_its_alternative_name_dates_and_purpose() {
         let for_clients = self_signed(|it| {
             it.extended_key_usages
-                .push(ExtendedKeyUsagePurpose::ClientAuth)
+                .push(ExtendedKeyUsagePurpose::ClientAuth);
         });
         for ((certificate, key), error) in [
             (self_signed(|_| ()), ""),

@@ -209,7 +209,9 @@ impl ContentKeys {
             let made = found.filter(|(_, found)| *found != Found::Missing);
             rows.0.extend(made.map(|(id, _)| id.0.to_vec()));
             write(&self.db, |batch| {
-                statements.iter().for_each(|id| batch.put(id.0, DESTROYED))
+                for id in statements {
+                    batch.put(id.0, DESTROYED);
+                }
             })?;
         }
         if rows.0.is_empty() {

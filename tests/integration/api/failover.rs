@@ -196,9 +196,9 @@ mod ci {
                 }
                 told_of(rounds.get() + 3).await;
                 if *signal == freeze {
-                    node.signal(Signal::CONT)
+                    node.signal(Signal::CONT);
                 } else {
-                    node.start()
+                    node.start();
                 }
             }
             is_stopping.set(true);

@@ -230,7 +230,7 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
     let authority = self_signed(|it| it.is_ca = IsCa::Ca(BasicConstraints::Unconstrained));
     let client = self_signed(|it| {
         it.extended_key_usages
-            .push(ExtendedKeyUsagePurpose::ClientAuth)
+            .push(ExtendedKeyUsagePurpose::ClientAuth);
     });
     let early = self_signed(|it| it.not_before = date_time_ymd(2089, 1, 1));
     for (case, files, trusted, state) in [

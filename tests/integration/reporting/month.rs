@@ -16,7 +16,7 @@ async fn each_event_is_in_its_month_of_the_nodes_time_zone() {
     let at = async |time: &str| {
         step(acme, &format!("2090-{time}:00:00Z"))
             .await
-            .expect("later")
+            .expect("later");
     };
     register(acme, "C-1,11010519491231002X,\n");
     flag(acme, ANN, "HIGH", "L-1");

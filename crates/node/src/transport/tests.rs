@@ -157,7 +157,7 @@ impl TestServer {
         let (shutdown, down) = oneshot::channel::<()>();
         let (addresses, incoming) = transport(credentials, &roster)
             .listen("127.0.0.1:0", Refusals::new(refused_tx), async {
-                drop(down.await)
+                drop(down.await);
             })
             .await
             .expect("a free port");

@@ -215,17 +215,17 @@ fn not_over_this() -> Vec<Case> {
         with("another payload", |case| case.payload[0] ^= 1),
         with("another domain", |case| case.domain = Domain::Hello),
         with("another key", |case| {
-            case.a = *SigningKey::from_seed([3; 32]).public().as_bytes()
+            case.a = *SigningKey::from_seed([3; 32]).public().as_bytes();
         }),
         with("a bit of R changed", |case| case.r[0] ^= 1),
         with("the sign bit of R changed", |case| case.r[31] ^= 0x80),
         with("a bit of S changed", |case| case.s[0] ^= 1),
         with("R and S exchanged", |case| {
-            std::mem::swap(&mut case.r, &mut case.s)
+            std::mem::swap(&mut case.r, &mut case.s);
         }),
         with("all zeros", |case| (case.r, case.s) = ([0; 32], [0; 32])),
         with("all ones", |case| {
-            (case.r, case.s) = ([0xff; 32], [0xff; 32])
+            (case.r, case.s) = ([0xff; 32], [0xff; 32]);
         }),
         with("R is no point: y = 2", |case| {
             case.r = [0; 32];

@@ -52,9 +52,9 @@ impl Thresholds {
             while from < to {
                 let middle = from + (to - from) / 2;
                 if locks(middle, peers) {
-                    to = middle
+                    to = middle;
                 } else {
-                    from = middle + 1
+                    from = middle + 1;
                 }
             }
             from

@@ -79,9 +79,9 @@ fn crossing(mut left: f64, mut right: f64, f: &impl Fn(f64) -> f64) -> f64 {
     for _ in 0..50 {
         let middle = f64::midpoint(left, right);
         if (f(left) > 0.0) == (f(middle) > 0.0) {
-            left = middle
+            left = middle;
         } else {
-            right = middle
+            right = middle;
         }
     }
     left

@@ -94,7 +94,7 @@ fn a_newer_format_and_what_holds_no_keys_are_refused() {
     let (path, empty) = (dir.path().join("keys"), dir.path().join("none"));
     let keys = ContentKeys::open(&path).unwrap();
     write(&keys.db, |batch| {
-        batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat())
+        batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat());
     })
     .unwrap();
     drop(keys);

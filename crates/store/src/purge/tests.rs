@@ -142,10 +142,10 @@ fn everything_can_be_gone_through_and_again() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(dir.path(), ID).unwrap();
     commit(&store, |draft| {
-        (0..10).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+        (0..10).for_each(|n| draft.put(key(n), &log_row(canary(n))));
     });
     commit(&store, |draft| {
-        (0..9).for_each(|n| draft.put(key(n), &log_row(Vec::new())))
+        (0..9).for_each(|n| draft.put(key(n), &log_row(Vec::new())));
     });
     store.destroy_all().unwrap();
     for number in 0..9 {
@@ -175,7 +175,7 @@ fn commits_go_on_while_it_is_destroyed() {
             let mut number = 1;
             while !done.load(Ordering::Relaxed) {
                 commit(&writer, |draft| {
-                    draft.put(key(number), &log_row(canary(number)))
+                    draft.put(key(number), &log_row(canary(number)));
                 });
                 number += 1;
             }
@@ -259,7 +259,7 @@ fn a_long_queue_survives_a_restart_and_costs_only_the_files_that_it_names() {
     let store = Store::open(&data, ID).unwrap();
     store.set_table_size(64 * 1_024).unwrap();
     commit(&store, |draft| {
-        (0..50_000).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+        (0..50_000).for_each(|n| draft.put(key(n), &log_row(canary(n))));
     });
     store.destroy_all().unwrap();
     let names = |store: &Store| -> BTreeSet<String> {
@@ -304,7 +304,7 @@ fn the_files_between_an_erased_row_and_the_newest_one_stay() {
     let store = Store::open(dir.path(), ID).unwrap();
     store.set_table_size(64 * 1_024).unwrap();
     commit(&store, |draft| {
-        (0..12_000).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+        (0..12_000).for_each(|n| draft.put(key(n), &log_row(canary(n))));
     });
     store.destroy_all().unwrap();
     let before = files_of(&store.db, "log").unwrap();

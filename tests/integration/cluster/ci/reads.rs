@@ -27,7 +27,7 @@ async fn the_leader_does_not_deny_a_commit_that_only_a_standby_has_seen() -> any
             deployment.sites[leader]
                 .to_database
                 .iter()
-                .for_each(|it| it.set(link))
+                .for_each(|it| it.set(link));
         };
         let mut platform = deployment.nodes()[leader].platform().await?;
         platform.raise_flags(Fresh::next().flag()).await?;

@@ -166,7 +166,7 @@ fn only_its_feed_and_consortium_and_only_headers() {
     let mut desk = Desk::new();
     let empty = FeedHead::empty();
     let elsewhere = record(&empty, 1, |context| {
-        context.consortium = ConsortiumId([1; 32])
+        context.consortium = ConsortiumId([1; 32]);
     });
     assert_eq!(desk.header(&elsewhere), refused("WRONG_CONSORTIUM"));
     let other_feed = record(&empty, 1, |context| context.feed = feed(2));

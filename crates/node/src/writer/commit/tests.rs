@@ -63,7 +63,7 @@ async fn two_steps() -> TwoSteps {
         max_uncommitted: MAX_UNCOMMITTED,
     };
     let (mut pipeline, end) = spawn(MemoryLedger::default(), disk, move |key| {
-        ran.send(key).expect("heard")
+        ran.send(key).expect("heard");
     })
     .expect("a thread");
     for key in [1, 2] {

@@ -160,7 +160,7 @@ fn a_write_waits_if_it_touches_a_severe_flag_although_no_measure_changes() {
         (repaid(1, "L-4"), true),
         (
             flag("", |it| {
-                (it.applied_measure, it.case_ref) = (Measure::Review, None)
+                (it.applied_measure, it.case_ref) = (Measure::Review, None);
             }),
             false,
         ),

@@ -120,9 +120,9 @@ fn first_since(
     while first - earlier > 1 {
         let middle = earlier + (first - earlier) / 2;
         if is_earlier(middle)? {
-            earlier = middle
+            earlier = middle;
         } else {
-            first = middle
+            first = middle;
         }
     }
     Ok(first)

@@ -163,7 +163,7 @@ mod tests {
         step(&mut ledger, 1, erase);
         for (number, left) in [(1, Some(2)), (2, None)] {
             step(&mut ledger, 2, |work| {
-                destruction_done(number, work).unwrap()
+                destruction_done(number, work).unwrap();
             });
             assert_eq!(destruction_begun(&ledger).unwrap(), left);
         }

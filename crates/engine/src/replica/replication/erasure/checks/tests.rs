@@ -70,7 +70,7 @@ impl Member {
     fn scan(&mut self, on: u16) -> usize {
         let mut loans = std::mem::take(&mut self.loans);
         self.step(on, |_, work| {
-            loans.step(Span::from_days(1_800), work).unwrap()
+            loans.step(Span::from_days(1_800), work).unwrap();
         });
         self.loans = loans;
         self.step(on, |checks, work| {
@@ -190,7 +190,7 @@ fn a_deleted_application_loses_its_checks_even_if_they_arrive_late() {
     };
     let mut member = Member::with(&[unrecorded, check(2), other.clone()]);
     let purged = member.step(5, |checks, work| {
-        checks.delete_application((TAG, ID), None, work).unwrap()
+        checks.delete_application((TAG, ID), None, work).unwrap();
     });
     assert_eq!(purged, 2);
     let late = [
@@ -205,7 +205,7 @@ fn a_deleted_application_loses_its_checks_even_if_they_arrive_late() {
     member.step(7, |checks, work| checks.store(&late, work));
     assert_eq!(member.scan(7), 3);
     member.step(7, |_, work| {
-        forget_checks(&[(TAG, ID, day(6))], work).unwrap()
+        forget_checks(&[(TAG, ID, day(6))], work).unwrap();
     });
     assert_eq!(
         CheckRow::under(&member.ledger, &TAG.0).unwrap(),
@@ -253,7 +253,7 @@ fn a_loan_loses_the_summary_with_its_application_or_its_grant_date() {
         member.grant(granted);
         if is_deleted {
             member.step(4, |checks, work| {
-                checks.delete_application((TAG, ID), None, work).unwrap()
+                checks.delete_application((TAG, ID), None, work).unwrap();
             });
         }
         member.scan(50);
@@ -392,7 +392,7 @@ fn a_check_without_the_document_counts_for_a_loan_only_by_its_number() {
         (1, Some(answered(1, 2).summary))
     );
     member.step(91, |checks, work| {
-        checks.delete_application((PHONE, id), None, work).unwrap()
+        checks.delete_application((PHONE, id), None, work).unwrap();
     });
     assert_eq!(member.summary(), None);
     assert_eq!(

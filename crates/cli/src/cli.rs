@@ -5,7 +5,7 @@ use std::future::Future;
 
 use anyhow::Context as _;
 use clap::error::ErrorKind;
-use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{ArgMatches, Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use interlock_client::NodeAddress;
 use tokio::runtime;
 use tokio::signal::unix::{SignalKind, signal};
@@ -29,6 +29,14 @@ use crate::screen;
     arg_required_else_help = true
 )]
 pub(crate) struct Cli {
+    #[command(flatten)]
+    options: ProgramOptions,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, Args)]
+struct ProgramOptions {
     /// Output format: text, or JSON with one document per line.
     #[arg(
         short = 'o',
@@ -42,8 +50,6 @@ pub(crate) struct Cli {
     /// The node to connect to, for commands that accept --node.
     #[arg(long = NODE_OPTION, value_name = "ADDR")]
     node: Option<NodeAddress>,
-    #[command(subcommand)]
-    command: Command,
 }
 
 #[derive(Debug, Subcommand)]
@@ -70,9 +76,19 @@ impl Cli {
     /// When it is not understood, or help is asked for.
     pub(crate) fn read(words: impl Iterator<Item = OsString>) -> Result<Self, clap::Error> {
         let words = commands::with_current_names(words.collect());
-        // Laying out the help takes longer than many commands, and only an error can show it.
-        Self::parse_with(Self::command(), &words)
+        // Building every command and its help takes longer than many commands run, and only an
+        // error can show the difference.
+        Self::parse_with(Self::command_for(&words), &words)
             .or_else(|_| Self::parse_with(Self::command_with_help(), &words))
+    }
+
+    /// The command tree with only the group of commands that `words` needs.
+    fn command_for(words: &[OsString]) -> clap::Command {
+        let program = ProgramOptions::augment_args(clap::Command::new("interlock"));
+        match commands::first_command_word(words) {
+            Some(name) => commands::with_group_of(name, program),
+            None => program,
+        }
     }
 
     /// The command tree, with its help laid out for the terminal.
@@ -84,7 +100,7 @@ impl Cli {
     fn parse_with(mut program: clap::Command, words: &[OsString]) -> Result<Self, clap::Error> {
         let matches = program.try_get_matches_from_mut(words)?;
         let cli = Self::from_arg_matches(&matches).map_err(|error| error.format(&mut program))?;
-        if cli.node.is_some() && !asks_a_node(&program, &matches) {
+        if cli.options.node.is_some() && !asks_a_node(&program, &matches) {
             let message = "unexpected argument '--node': this command does not connect to a node";
             return Err(program.error(ErrorKind::UnknownArgument, message));
         }
@@ -96,13 +112,13 @@ impl Cli {
     /// # Errors
     /// Whatever kept it from being done; [`exit::report`] knows how the program ends then.
     pub(crate) fn run(self) -> anyhow::Result<Exit> {
-        if self.format == Format::Human
+        if self.options.format == Format::Human
             && let Err(why) = screen::write_for_people()
         {
             say(&format!("interlock: {why}: times are shown in UTC"));
         }
-        let mut output = Output::new(self.format);
-        if let Some(address) = self.node {
+        let mut output = Output::new(self.options.format);
+        if let Some(address) = self.options.node {
             ask_by_default(address);
         }
         let exit = match self.command {
@@ -174,7 +190,10 @@ mod tests {
             "interlock -o json --node=unix:a flag list --live",
             "interlock --node unix:a status --node unix:b",
         ] {
-            assert!(read(line).is_ok_and(|cli| cli.node.is_some()), "{line}");
+            assert!(
+                read(line).is_ok_and(|cli| cli.options.node.is_some()),
+                "{line}"
+            );
         }
         for line in [
             "interlock --node unix:a policy check a.toml",
@@ -182,6 +201,17 @@ mod tests {
         ] {
             let error = read(line).expect_err(line).to_string();
             assert!(error.contains("--node"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_command_is_built_without_the_other_groups() {
+        let whole = Cli::command();
+        for command in whole.get_subcommands() {
+            let name = command.get_name();
+            let part = Cli::command_for(&["interlock", "-o", "json", name].map(OsString::from));
+            assert!(part.find_subcommand(name).is_some(), "{name}");
+            assert!(part.get_subcommands().count() < whole.get_subcommands().count());
         }
     }
 

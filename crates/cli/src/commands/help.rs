@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use clap::builder::Styles;
-use clap::{Command, Subcommand as _};
+use clap::{Command, Subcommand};
 
 use super::{
     GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
@@ -12,35 +12,30 @@ use super::{
 };
 use crate::manual;
 
-/// Adds a group's commands to a command.
-type AddCommands = fn(Command) -> Command;
+/// The commands under one heading.
+struct Group {
+    heading: &'static str,
+    has_command: fn(&str) -> bool,
+    add_commands: fn(Command) -> Command,
+}
 
-/// Each group's heading and commands.
-const GROUPS: [(&str, AddCommands); 6] = [
-    (
-        "Lending platforms: look up and report borrowers",
-        PlatformCommand::augment_subcommands,
-    ),
-    (
-        "Reviewers: examine and correct decisions",
-        ReviewerCommand::augment_subcommands,
-    ),
-    (
-        "Operators: run a node",
-        OperatorCommand::augment_subcommands,
-    ),
-    (
-        "Consortium: agree on members and rules",
-        GovernanceCommand::augment_subcommands,
-    ),
-    (
-        "Simulation: test policies before you adopt them",
-        SimulationCommand::augment_subcommands,
-    ),
-    (
-        "Shell: set up this program",
-        ProgramCommand::augment_subcommands,
-    ),
+impl Group {
+    const fn of<T: Subcommand>(heading: &'static str) -> Self {
+        Self {
+            heading,
+            has_command: T::has_subcommand,
+            add_commands: T::augment_subcommands,
+        }
+    }
+}
+
+const GROUPS: [Group; 6] = [
+    Group::of::<PlatformCommand>("Lending platforms: look up and report borrowers"),
+    Group::of::<ReviewerCommand>("Reviewers: examine and correct decisions"),
+    Group::of::<OperatorCommand>("Operators: run a node"),
+    Group::of::<GovernanceCommand>("Consortium: agree on members and rules"),
+    Group::of::<SimulationCommand>("Simulation: test policies before you adopt them"),
+    Group::of::<ProgramCommand>("Shell: set up this program"),
 ];
 
 /// The commands of the recommended set-up. With the lines around it, it fits a terminal of 80 by 24.
@@ -72,9 +67,8 @@ or the INTERLOCK_NODE environment variable; the default is the local node.
 
 /// Each group's heading and the commands that are shown, in order.
 pub(super) fn groups() -> Vec<(&'static str, Vec<Command>)> {
-    let shown = |add: AddCommands| {
-        let group = add(Command::new(""));
-        group
+    let shown = |group: &Group| {
+        (group.add_commands)(Command::new(""))
             .get_subcommands()
             .filter(|command| !command.is_hide_set())
             .cloned()
@@ -82,8 +76,16 @@ pub(super) fn groups() -> Vec<(&'static str, Vec<Command>)> {
     };
     GROUPS
         .iter()
-        .map(|(heading, add)| (*heading, shown(*add)))
+        .map(|group| (group.heading, shown(group)))
         .collect()
+}
+
+/// Adds the group that has the command `name`, if there is one.
+pub(crate) fn with_group_of(name: &str, program: Command) -> Command {
+    match GROUPS.iter().find(|group| (group.has_command)(name)) {
+        Some(group) => (group.add_commands)(program),
+        None => program,
+    }
 }
 
 /// The template of the page: clap fills in what is in braces.

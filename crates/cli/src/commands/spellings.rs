@@ -63,6 +63,11 @@ pub(crate) fn with_current_names(mut words: Vec<OsString>) -> Vec<OsString> {
     words
 }
 
+/// The word that names the command or its group.
+pub(crate) fn first_command_word(words: &[OsString]) -> Option<&str> {
+    words[*command_words(words).first()?].to_str()
+}
+
 /// The positions of the first two words that may name a command.
 fn command_words(words: &[OsString]) -> Vec<usize> {
     let mut places = Vec::new();

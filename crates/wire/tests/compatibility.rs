@@ -6,12 +6,13 @@ use std::collections::BTreeMap;
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 
-const RELEASED: [&[u8]; 5] = [
+const RELEASED: [&[u8]; 6] = [
     include_bytes!("../../../tests/released/6e89e7c/api.binpb"),
     include_bytes!("../../../tests/released/c1959f6/api.binpb"),
     include_bytes!("../../../tests/released/2d1d4d7f/api.binpb"),
     include_bytes!("../../../tests/released/0ac3781c/api.binpb"),
     include_bytes!("../../../tests/released/42095e34/api.binpb"),
+    include_bytes!("../../../tests/released/4a2fdde6/api.binpb"),
 ];
 
 /// What a program may rely on, by name: methods with their types, fields by number with their name and type, values of

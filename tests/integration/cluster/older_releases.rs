@@ -2,14 +2,16 @@
 
 use super::ci::membership::{into_a_cluster_and_out_again, with_rules};
 use super::fixture::Cluster;
-use crate::released::releases::{RELEASE_0AC3781C, RELEASE_6E89E7C, RELEASE_C1959F6};
+use crate::released::releases::{
+    RELEASE_0AC3781C, RELEASE_6E89E7C, RELEASE_42095E34, RELEASE_C1959F6,
+};
 use crate::support::node::{Node, program_at};
 use crate::support::process::Process;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn an_older_node_keeps_its_data_in_a_cluster_and_after_it() {
-    for release in [RELEASE_C1959F6, RELEASE_0AC3781C] {
+    for release in [RELEASE_C1959F6, RELEASE_0AC3781C, RELEASE_42095E34] {
         let Some(released) = release.program() else {
             return;
         };

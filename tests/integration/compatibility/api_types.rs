@@ -7,7 +7,7 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 use serde_json::{Value, json};
 use tonic_prost::prost::Message as _;
 
-const RELEASED: &[u8] = include_bytes!("../../released/42095e34/api.binpb");
+const RELEASED: &[u8] = include_bytes!("../../released/4a2fdde6/api.binpb");
 const PACKAGE: &str = "interlock.v1";
 /// The one enum that may grow, as its released comment says.
 const OPEN_ENUM: &str = ".interlock.v1.DiagnosticCode";

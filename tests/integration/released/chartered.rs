@@ -12,7 +12,7 @@ use super::counter::{Counter, DUMP, has_drained};
 use super::data::{Answers, compare_or_record};
 use super::fixture::Released;
 use super::pending_changes::approve;
-use super::releases::EXTENDED_42095E34;
+use super::releases::{EXTENDED_42095E34, Release};
 use super::versioned_node::VersionedNode;
 use crate::eventually;
 use crate::support::commands::cli;
@@ -44,13 +44,14 @@ async fn a_draft_is_adopted_with_its_stored_votes() {
 
 mod ci {
     use crate::released::fixture::{Released, program_under_test};
-    use crate::released::releases::EXTENDED_42095E34;
+    use crate::released::releases::{EXTENDED_42095E34, NEWEST_RELEASE};
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
     async fn work_continues_and_the_nodes_restore_a_lost_counter() {
         let release = &EXTENDED_42095E34;
-        super::continue_work(&Released::unpack(release), &program_under_test(release)).await;
+        let counter = program_under_test(release);
+        super::continue_work(&Released::unpack(release), &counter, &NEWEST_RELEASE).await;
     }
 }
 
@@ -60,7 +61,8 @@ async fn work_continues_with_a_counter_that_is_not_upgraded() {
     let Some(program) = EXTENDED_42095E34.program() else {
         return;
     };
-    continue_work(&Released::unpack(&EXTENDED_42095E34), &program).await;
+    let released = Released::unpack(&EXTENDED_42095E34);
+    continue_work(&released, &program, &EXTENDED_42095E34).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -78,14 +80,15 @@ async fn work_continues_after_a_restore() {
     await_loans(bolt, 1).await;
 }
 
-async fn continue_work(released: &Released<'_>, counter_program: &Path) {
+/// Bolt runs the program of `peer`, if that is available.
+async fn continue_work(released: &Released<'_>, counter_program: &Path, peer: &Release) {
     let release = &EXTENDED_42095E34;
     assert!(Feature::PackedLoans.is_in(store_format(&released.path("coil/data"))));
     let [acme, bolt, coil] = &mut released.start().await;
     // Until coil is back, the database stays as the released program left it.
     coil.node.terminate().await;
     let counter = Counter::start(released, counter_program, release.now).await;
-    if let Some(program) = release.program() {
+    if let Some(program) = peer.program() {
         bolt.upgrade(&program).await;
     }
     has_drained(acme).await;

@@ -10,14 +10,24 @@ use super::continuing::assert_coverage;
 use super::counter::{self, Counter};
 use super::fixture::{MEMBERS, Released, records_answers};
 use super::releases::{
-    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, EXTENDED_42095E34, RELEASE_0AC3781C, RELEASE_2D1D4D7F,
-    RELEASE_42095E34, Release,
+    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, EXTENDED_4A2FDDE6, EXTENDED_42095E34, RELEASE_0AC3781C,
+    RELEASE_2D1D4D7F, RELEASE_42095E34, Release,
 };
 use super::versioned_node::run;
 use crate::support::governed::word;
 
 /// After the last phase of the single nodes, and before the time of the recorded answers.
 const CLUSTER_TIME: &str = "2090-01-01T06:30:00Z";
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
+async fn release_4a2fdde6() {
+    let Some(program) = EXTENDED_4A2FDDE6.program() else {
+        return;
+    };
+    let released = Released::unpack(&EXTENDED_42095E34);
+    write_single_nodes(&released, &EXTENDED_4A2FDDE6, &program).await;
+}
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
@@ -87,9 +97,10 @@ async fn write_single_nodes(released: &Released<'_>, extended: &Release, program
             .iter_mut()
             .filter(|node| servers.contains(&node.name.as_str()))
             .collect();
+        let is_alone = running.len() == 1;
         for node in &mut running {
             node.reconfigure(|config| config["clock"]["stands_at"] = (*time).into());
-            node.forced = servers.len() == 1;
+            node.forced = is_alone;
             node.start_program(program);
             node.answers().await;
         }

@@ -3,6 +3,7 @@
 //!
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
+mod added_fields;
 mod charter_conflicts;
 mod chartered;
 mod cluster_data;

@@ -131,7 +131,7 @@ pub(super) const EXTENDED_0AC3781C: Release = Release {
     ..RELEASE_0AC3781C
 };
 
-pub(super) const RELEASE_42095E34: Release = Release {
+pub(crate) const RELEASE_42095E34: Release = Release {
     commit: "42095e34",
     directory: "42095e34",
     newest_rules: 4,
@@ -166,17 +166,35 @@ pub(super) const EXTENDED_42095E34: Release = Release {
     ..RELEASE_42095E34
 };
 
-/// The only release whose program runs in `scripts/test ci`.
-pub(crate) const NEWEST_RELEASE: Release = RELEASE_42095E34;
+/// That data after coil has upgraded, and has written the fields that 0.4.0 lacks.
+pub(super) const EXTENDED_4A2FDDE6: Release = Release {
+    commit: "4a2fdde6",
+    directory: "4a2fdde6/extended",
+    now: "2090-01-02T07:00:00Z",
+    queries: &[
+        ("coil", "loan show cents paidup ringA running"),
+        ("coil", "imports list"),
+        ("coil", "review approvals"),
+        ("coil", "charter review"),
+        ("coil", "explain --passport USA-running1"),
+        ("coil", "report results --until 2090-01-03"),
+        ("coil", "export checks"),
+        ("acme", "export checks"),
+    ],
+    ..EXTENDED_42095E34
+};
+
+/// The only release whose program runs in `scripts/test ci`. It has no new format, so it has only extended data.
+pub(crate) const NEWEST_RELEASE: Release = EXTENDED_4A2FDDE6;
 
 /// Makes one test per release of each named `async fn(&Release)`. The first word selects the releases and the tiers:
 ///
-/// - `data`: the newest release's data and extended data in `scripts/test`, and the rest in `full`.
+/// - `data`: the newest data and the newest extended data in `scripts/test`, and the rest in `full`.
 /// - `programs`: the newest release in `scripts/test ci`, and the older ones in `full`.
 /// - `programs_since_0_2`: the same, without the releases before 0.2.0.
 /// - `programs_before_0_2`: only those, in `full`.
 /// - `programs_0_2_and_0_3`: these two, in `full`.
-/// - `programs_since_0_4`: the newest release, in `scripts/test ci`.
+/// - `programs_since_0_4`: the same as `programs`, without the releases before 0.4.0.
 macro_rules! test_each_release {
     ($selection:ident: $($test:ident),+ $(,)?) => {$(
         mod $test {
@@ -190,8 +208,9 @@ macro_rules! test_each_release {
         test_each_release!(programs_0_2_and_0_3 $test);
         test_each_release!(full extended_2d1d4d7f, EXTENDED_2D1D4D7F, $test);
         test_each_release!(full extended_0ac3781c, EXTENDED_0AC3781C, $test);
+        test_each_release!(full extended_42095e34, EXTENDED_42095E34, $test);
         test_each_release!(@ release_42095e34, RELEASE_42095E34, super::$test);
-        test_each_release!(@ extended_42095e34, EXTENDED_42095E34, super::$test);
+        test_each_release!(@ extended_4a2fdde6, EXTENDED_4A2FDDE6, super::$test);
     };
     (programs $test:ident) => {
         test_each_release!(programs_before_0_2 $test);
@@ -210,6 +229,7 @@ macro_rules! test_each_release {
         test_each_release!(programs_since_0_4 $test);
     };
     (programs_since_0_4 $test:ident) => {
+        test_each_release!(full release_42095e34, RELEASE_42095E34, $test);
         mod ci {
             super::test_each_release!(
                 @ #[ignore = "needs a released program: runs in `scripts/test ci`"]

@@ -1,4 +1,4 @@
-//! An exhaustive match on every hand-written enum of the 0.4.0 client that allows one. A new variant fails the build.
+//! An exhaustive match on every hand-written enum of the 0.5.0 client that allows one. A new variant fails the build.
 //! `api_types` checks the generated enums of `v1` against the released descriptors.
 
 use interlock_client::{self as client, explanation, view};

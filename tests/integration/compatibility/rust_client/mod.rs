@@ -1,4 +1,4 @@
-//! Rust code that was written for the 0.3.0 or 0.4.0 client must still compile and work. If `backend` or `enums` fails, change
+//! Rust code that was written for a client since 0.3.0 must still compile and work. If `backend` or `enums` fails, change
 //! the client and not them.
 
 mod backend;
@@ -14,7 +14,7 @@ use crate::soon;
 use crate::support::node::program;
 use crate::support::process::{Process, reserve_address};
 
-/// The public structs and enums of the 0.4.0 client that lack `#[non_exhaustive]`.
+/// The public structs and enums of the 0.5.0 client that lack `#[non_exhaustive]`.
 const RELEASED_TYPES: &str = include_str!("released_types.txt");
 
 #[tokio::test]

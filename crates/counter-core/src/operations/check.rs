@@ -30,7 +30,7 @@ impl Call {
             .application
             .as_ref()
             .expect("the request was validated");
-        self.admit("CHECK", person, rows)?;
+        self.charge_and_log("CHECK", person, rows)?;
 
         let earlier = self.entries_of_case(person, draft, rows);
         let (subject, application, is_known) = self.record(draft, &earlier, rows);

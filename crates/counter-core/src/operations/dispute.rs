@@ -39,7 +39,7 @@ impl Call {
         response: &mut CallResponse,
     ) -> Result<(), Status> {
         let person = identifiers(request.person.as_ref());
-        self.admit("DISPUTE", person, rows)?;
+        self.charge_and_log("DISPUTE", person, rows)?;
 
         let dispute = EntryDispute {
             token: request.token.clone(),

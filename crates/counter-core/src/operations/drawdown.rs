@@ -38,7 +38,7 @@ impl Call {
         let linked: Vec<_> = links.map(|it| it.linked.clone()).collect();
         tied.extend(linked);
 
-        self.admit("DRAWDOWN", asked, rows)?;
+        self.charge_and_log("DRAWDOWN", asked, rows)?;
 
         // Any other identifier loses its pseudonyms, but keeps its place, because the answer refers
         // to identifiers by index. The answer is partial if its activity would have been counted.

@@ -290,7 +290,7 @@ impl Call {
 
     /// Charges a question about other lenders' entries to the member's daily budget, and logs it
     /// under the name `call`.
-    fn admit(
+    fn charge_and_log(
         &self,
         call: &str,
         person: &[Identifier],

@@ -251,7 +251,7 @@ pub(super) fn queue(
     }
 
     loan.lift_bar(number, row, work)?;
-    let counted = loan.note_closes(row, reader(feeds, work).assess(number, row)?);
+    let counted = loan.note_closes(row, reader(feeds, work).assess_default(number, row)?);
     row.counted = Some(counted);
     row.number = Some(number.to_owned());
 
@@ -458,7 +458,7 @@ pub(super) fn reassess(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let key = loan_key(row.number());
-    let counted = Some(reader(feeds, work).assess(row.number(), &row)?);
+    let counted = Some(reader(feeds, work).assess_default(row.number(), &row)?);
     if counted == row.counted {
         return Ok(());
     }
@@ -486,7 +486,7 @@ impl EvidenceReader<'_> {
 
     /// Finds from a loan's flags whether it has a default that counts, and whether this member has
     /// agreed that it is not the borrower's.
-    fn assess(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
+    fn assess_default(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
         let history = self.history(row.borrower().into_iter().flat_map(|it| it.all))?;
         let flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));

@@ -47,7 +47,7 @@ impl Planner<'_> {
         if self.reader.is_trustee() {
             restrict_to_trustee(number, loan, history, &mut derived)?;
         }
-        let simulated = self.split_simulated(&mut derived);
+        let simulated = self.remove_unsigned(&mut derived);
         loan.withhold_resent(&trusted, history, &mut derived);
         if !is_changed && !is_waiting {
             self.restrict_repeat(&mut derived);
@@ -126,7 +126,7 @@ impl Planner<'_> {
 
     /// Removes the statements that are not signed in simulated mode or with a counter. Returns the
     /// current flag if it is among them.
-    fn split_simulated(&self, derived: &mut Derived) -> Option<Statement> {
+    fn remove_unsigned(&self, derived: &mut Derived) -> Option<Statement> {
         if self.settings.mode == Mode::Simulated || self.settings.uses_counter {
             derived.statements.retain(|it| !is_activity(it));
         }

@@ -40,8 +40,8 @@ impl Call {
 
         self.charge_and_log("DRAWDOWN", asked, rows)?;
 
-        // Any other identifier loses its pseudonyms, but keeps its place, because the answer refers
-        // to identifiers by index. The answer is partial if its activity would have been counted.
+        // An identifier that is not in `tied` loses its pseudonyms, but keeps its place, because the
+        // answer refers to identifiers by index. The answer is partial if its activity would count.
         let mut person = asked.to_vec();
         let mut is_partial = rows.is_partial();
         for identifier in &mut person {

@@ -148,7 +148,8 @@ impl LoansService {
         let loans = counted_loans(self, &reports);
         self.write.bar_erased_loans(loans.clone()).await?;
 
-        // Before the reports are stored, note which of them end a loan that is running at the counter.
+        // Find the reports that end a loan which is running at the counter. Do it now, because the
+        // commit soon closes this node's copies of those entries.
         let counter_and_ending = match self.counter() {
             Ok(Some(counter)) if !is_backfill => {
                 let context = &self.counter_context;

@@ -1,4 +1,4 @@
-//! The one function through which the API writes: [`WriteContext::submit`]. A safeguard that belongs to
+//! The function through which every requested write passes: [`WriteContext::submit`]. A safeguard that belongs to
 //! every write goes there. Handlers have no other way to the writer, because only this module holds its handle.
 
 mod engine;

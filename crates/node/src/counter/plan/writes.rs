@@ -2,7 +2,8 @@
 //!
 //! Writes are deferred only during a *replay*: this node has lost commits, and its backend resends the
 //! calls of that period. The counter has already seen their outcome, so a resent write could undo a
-//! later one. A deferred write waits until the operator acknowledges the loss.
+//! later one. A deferred write waits until the operator acknowledges the loss, unless a later
+//! write cancels it or a check of its application releases it.
 
 use std::collections::BTreeSet;
 

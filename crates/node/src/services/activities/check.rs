@@ -1,5 +1,5 @@
 //! `CheckApplication` records an application, and answers with the measure that applies once it is counted.
-//! `CheckDrawdown` takes the same path, but names a running loan and records nothing.
+//! `CheckDrawdown` takes the same path, but names a running loan and records no application.
 //!
 //! This file has the steps that are the same with and without a counter. `counter/check.rs` and `feeds.rs`
 //! have the rest.
@@ -44,6 +44,7 @@ pub(super) struct ApplicantRows {
 }
 
 impl Application {
+    /// A drawdown is represented as an application of the kind `Granted`.
     pub(super) fn is_drawdown(&self) -> bool {
         self.activity.kind == ActivityKind::Granted
     }

@@ -20,7 +20,8 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::Refused => v1::LoanResult::Refused,
     };
 
-    // The response has one code. The caveat has priority; other warnings only add to the text.
+    // The response has one code: that of the caveat, or else of the similar cases, the gap or the
+    // first warning. The remaining warnings only add to the text.
     let mut further: Vec<_> = outcome
         .further_warnings()
         .map(|it| describe(it, groups))

@@ -49,6 +49,9 @@
 //! report's age rules that out. If the quota is used up, a first or more severe flag is held or
 //! refused, while an equal or milder one waits. A late report normally gets only a history
 //! flag. When a later report says that the loan is paid, the open flags are cured.
+//!
+//! A shared loan is also queued for the counter, where it stays a running loan. It becomes a default
+//! there only from 90 days overdue or when written off, and only while its flag counts.
 
 mod activity;
 mod audit;

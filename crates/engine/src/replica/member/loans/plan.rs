@@ -207,6 +207,7 @@ impl<'a> Planner<'a> {
             main,
         };
 
+        // Each outcome shows the borrower's measure before and after the loan's statements.
         let history = read_history_and_add_tags(number, &mut loan, self.reader)?;
         let borrower_tags = self.borrower_tags(&loan, main, &history)?;
         let borrower = borrower_tags.evidence(&history);
@@ -237,6 +238,7 @@ impl<'a> Planner<'a> {
         }
         self.note_changes(&planned, &history);
 
+        // An unchanged loan costs no write, which keeps a nightly list cheap.
         let confirms_import = || self.may_confirm_import() && planned.loan.confirms_import();
         if planned.is_change || planned.is_unsent || confirms_import() {
             if let Some(former_before) = former_before {
@@ -353,8 +355,8 @@ impl<'a> Planner<'a> {
         let derived = &planned.derived;
         let accepted = &mut planned.reports.accepted;
 
-        // If the loan goes to the counter, one report must count as stored. Without a new state, that
-        // is the first repeat of the current one.
+        // If the counter needs the loan even without a change, one report must count as stored.
+        // Without a new state, that is the first repeat of the current one.
         let is_new_state = |it: &Merged| !it.is_past && it.result == LoanResult::Stored;
         let mut needs_stored =
             planned.is_unsent && !accepted.iter().any(|(_, it)| is_new_state(it));

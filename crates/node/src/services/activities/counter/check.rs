@@ -103,6 +103,7 @@ impl CounterSharing<'_> {
                 .identifiers
                 .get(identifier)
                 .is_some_and(|it| !it.is_document());
+            // Only the review of a shared identifier has no end. A rule's measure is not capped here.
             let measure = if is_shared && until.is_none() {
                 measure.min(cap)
             } else {

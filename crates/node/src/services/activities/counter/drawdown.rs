@@ -13,7 +13,7 @@ use crate::services::read_store;
 
 impl CounterSharing<'_> {
     /// Asks for the counts on the borrower of loan `number`. The counter answers only if it has that loan
-    /// as running, and records nothing.
+    /// as running, and records no application.
     pub(super) async fn ask_drawdown(
         &self,
         number: &str,

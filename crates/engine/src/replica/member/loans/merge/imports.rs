@@ -32,7 +32,7 @@ impl MergedLoan {
     }
 
     /// Notes whether the reported states, and their documents, came from an import or a back-fill.
-    /// A state loses its import mark when anything else reports it too.
+    /// A reported state loses its import mark unless `import` is among those that the mark names.
     pub(in crate::replica::member::loans) fn mark_states(
         &mut self,
         number: &str,

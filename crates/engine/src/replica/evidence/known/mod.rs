@@ -190,6 +190,11 @@ impl History<'_> {
 
     /// This member's flags that match `filter`, in the order of statements.
     pub(crate) fn own_flags(&self, filter: impl Fn(&KnownFlag<'_>) -> bool) -> Vec<KnownFlag<'_>> {
+        self.own_flags_matching(&filter)
+    }
+
+    /// Not generic, because each of its forty callers would compile the sort again.
+    fn own_flags_matching(&self, filter: &dyn Fn(&KnownFlag<'_>) -> bool) -> Vec<KnownFlag<'_>> {
         let flags = self.tags.iter().flat_map(TagHistory::flags);
         let mut flags: Vec<_> = flags.filter(|it| it.is_own() && filter(it)).collect();
         flags.sort_by_key(|it| it.placed.position);

@@ -273,6 +273,7 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
 }
 
 #[tokio::test]
+#[ignore = "an older release: runs in `scripts/test full`"]
 async fn a_released_backup_restores_everything_that_the_node_had() {
     let release = &RELEASE_6E89E7C;
     if records_answers() {

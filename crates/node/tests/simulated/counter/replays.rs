@@ -13,6 +13,7 @@ fn no_replay_of_four_calls_changes_where_a_reported_loan_counts() {
 }
 
 #[test]
+#[ignore = "a repeated variant: runs in `scripts/test full`"]
 fn no_replay_of_four_calls_changes_where_a_recorded_loan_counts() {
     replay_all_histories(Step::Record);
 }

@@ -138,7 +138,17 @@ fn later_reports_get_their_own_flag_when_the_covering_report_was_wrong() {
 
 #[test]
 fn the_same_flags_count_as_without_the_setting() {
-    for seed in 0..200 {
+    compare_settings(0..50);
+}
+
+#[test]
+#[ignore = "more seeds: scripts/test full"]
+fn the_same_flags_count_as_without_the_setting_with_more_seeds() {
+    compare_settings(50..200);
+}
+
+fn compare_settings(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
         let (mut dice, mut log) = (Dice::new(seed), Vec::new());
         let mut lenders =
             [LoanSettings::default(), every(6)].map(|it| Lender::new(3).configured(it));

@@ -61,7 +61,17 @@ fn each_status_derives_its_statements() {
 
 #[test]
 fn delivery_order_duplicates_and_batching_do_not_matter() {
-    for seed in 0..1_000 {
+    compare_deliveries(0..250);
+}
+
+#[test]
+#[ignore = "more seeds: scripts/test full"]
+fn delivery_order_duplicates_and_batching_do_not_matter_with_more_seeds() {
+    compare_deliveries(250..1_000);
+}
+
+fn compare_deliveries(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
         let mut dice = Dice::new(seed);
         let (mut reports, mut person) = (Vec::new(), 1);
         for as_of in (1..=6).map(|month| month * 25) {

@@ -210,6 +210,7 @@ impl Access {
         if !is_optional_stream {
             take_call(&token)?;
         } else if token.shown.streams > 0 {
+            // It would use up one of the token's streams, and could displace a follower.
             let why =
                 "a token with a stream limit cannot open an optional stream: make separate calls";
             return Err(refusal(ErrorReason::TooManyStreams, why));

@@ -53,6 +53,7 @@ struct Queue {
 
 impl Queue {
     fn push(&mut self, mut row: CheckRow) {
+        // The time is part of the row's key, so simultaneous checks must not share one.
         if let Some(at) = &mut row.answered_at {
             *at = (*at).max(self.last_answered_at + 1);
             self.last_answered_at = *at;

@@ -172,6 +172,7 @@ impl<N: Network> Candidate<N> {
         let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
         let node = self.node.clone();
         let mut store = self.handles.read.store.clone();
+        // The replica journals the loss in its first step, and so commits the alarm for the whole cluster.
         if let Some(discarded) = &self.cluster.view().discarded {
             store = discarded.raised_in(&store, node.clock.now())?;
         }

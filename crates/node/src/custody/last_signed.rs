@@ -92,6 +92,7 @@ impl LastSigned {
         lock(&file, path)?;
 
         let mut bytes = Vec::new();
+        // One byte more than the file should have, so that a longer file is found to be damaged.
         let most = (SLOTS * SLOT_BYTES + 1) as u64;
         (&file).take(most).read_to_end(&mut bytes).map_err(failed)?;
         let damaged = || LastSignedError::Damaged {
@@ -101,6 +102,7 @@ impl LastSigned {
             return Err(damaged());
         }
 
+        // A write that broke off leaves one slot invalid. The other then has the previous record.
         let slots: Vec<Slot> = bytes.chunks(SLOT_BYTES).filter_map(Slot::read).collect();
         let mut this = Self {
             path: path.to_owned(),

@@ -20,7 +20,7 @@ const TRANSPORT_KEY_RETRY: Duration = Duration::from_secs(3_600);
 /// How long before now a transport key is valid already: if the two clocks differ, the peers must
 /// connect to find that out. With its life, that is as long as a signer allows (`MAX_BINDING`).
 const TRANSPORT_KEY_BEFORE: Span = Span::from_days(10);
-/// How often to look for a jump of the clock, and the smallest one that calls for a new key.
+/// How often to look for a jump of the clock, and the smallest jump that requires a new key.
 const JUMP_CHECK: Duration = Duration::from_secs(2);
 const MIN_JUMP: Span = Span::from_days(1);
 

@@ -119,8 +119,7 @@ impl Bucket {
     /// Takes tokens, and returns whether the bucket is overdrawn then.
     fn charge(&mut self, tokens: u64, now: Duration) -> bool {
         self.fill(now);
-        // The debt is bounded: frames that were under way at the same time need not be paid for
-        // ever.
+        // The debt is capped, so that frames that were in flight together do not take for ever to pay off.
         let least = -millionths(self.burst);
         self.level = self.level.saturating_sub(millionths(tokens)).max(least);
         self.level < 0

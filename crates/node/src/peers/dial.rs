@@ -256,6 +256,7 @@ async fn push_until_closed(
         let _ = context.writer.submit(compared).await;
     }
 
+    // Held until the writer has been told, so that it sees streams open and close in the right order.
     let changing = context.links.changing.lock().await;
     if !context
         .links

@@ -360,18 +360,21 @@ impl PeerEffects {
                 };
                 self.push(to, &push_frame::Kind::Frontier(frontier));
             }
+
             Effect::SpreadForks { to, proofs } => {
                 for some in proofs.chunks(MAX_PROOFS_A_FRAME) {
                     let proofs = some.iter().map(|proof| proof.to_vec()).collect();
                     self.push(to, &push_frame::Kind::Forks(peer::Forks { proofs }));
                 }
             }
+
             Effect::Pull { from, ranges } => {
                 if self
                     .pulls
                     .try_send(PullTask::Records(from, ranges))
                     .is_err()
                 {
+                    // The replica runs one pull per peer at a time, so it must learn that this one never started.
                     self.writer.try_submit(Input::PullEnded {
                         from,
                         ended: PullEnd::Failed,
@@ -397,6 +400,7 @@ impl PeerEffects {
                         .try_submit(Input::ContentPulled { from, answer });
                 }
             }
+
             Effect::FetchCharters { from, version } => {
                 // If the queue is full, the peer's next frontier causes another try.
                 let _ = self.pulls.try_send(PullTask::Charters(from, version));
@@ -405,6 +409,7 @@ impl PeerEffects {
                 // If the queue is full, the replica offers them again.
                 let _ = self.pulls.try_send(PullTask::OfferCharters(to, version));
             }
+
             Effect::Refuse {
                 peer,
                 feed,
@@ -421,10 +426,12 @@ impl PeerEffects {
                 };
                 self.links.refuse(peer, code, detail, cost);
             }
+
             Effect::MailboxChanged(mailbox) => drop(self.links.mailbox.send_replace(mailbox)),
             Effect::RatePeer { peer, new, stale } => {
                 self.links.admission.charge_records(peer, new, stale);
             }
+
             Effect::CharterChanged(charters) => {
                 log_charter_change(&charters);
                 self.charters.send_replace(charters);
@@ -434,6 +441,7 @@ impl PeerEffects {
                 rules = charter.rules,
                 "{charter}; look-ups continue with the records that this node has"
             ),
+
             // The writer replies to callers, and the destroyer destroys.
             Effect::Written { .. }
             | Effect::CharterApplied { .. }

@@ -64,8 +64,10 @@ deref_to_read_context!(OperatorService);
 impl Operator for OperatorService {
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Reply<v1::GetStatusResponse> {
         Caller::require()?;
+
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let charters = self.charters.now();
+
         let (not_signing, not_signing_diagnostic) =
             sentence_and_code(self.signing_problem(&report, &self.links).as_ref());
         let (not_listening, not_listening_diagnostic) =

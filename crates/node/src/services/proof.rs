@@ -117,6 +117,7 @@ impl Proof for ProofService {
             subject: Some(subject),
             detail: detail.to_owned().into(),
         };
+        // The export must be in the audit log before any of it is sent.
         self.write.submit(&origin, Disclosure(entry)).await?;
         logged.answered(self.now(), once(apply));
 

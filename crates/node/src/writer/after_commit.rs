@@ -128,7 +128,7 @@ fn publish<F: PartialEq>(
     });
 }
 
-/// Sends a result to its caller. One that has gone away has its write all the same.
+/// Sends a result to its caller. If the caller has gone, its write still stands.
 fn reply<T>(caller: Option<oneshot::Sender<T>>, result: T) {
     if let Some(caller) = caller {
         let _ = caller.send(result);

@@ -14,9 +14,9 @@ use super::queue::{MAX_BATCH_STATEMENTS, is_bulk};
 pub const MAX_WAIT: Duration = Duration::from_secs(5);
 /// The shortest and the longest time after which a refused caller is told to try again.
 const RETRY_AFTER: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(30)];
-/// How long a full step is taken to last until some have been measured.
+/// The assumed duration of a full step, until some have been measured.
 const FIRST_FULL_STEP: Duration = Duration::from_millis(25);
-/// How much a step changes the estimate of a full step's duration: one part in so many.
+/// A step's weight in the estimate of a full step's duration is one divided by this.
 const FULL_STEP_PARTS: u64 = 4;
 /// The same for a short step that had room for more: it says little about full ones.
 const SHORT_STEP_PARTS: u64 = 64;
@@ -154,7 +154,7 @@ impl Backlog {
         self.wait_behind(self.statements.load(Ordering::Relaxed))
     }
 
-    /// Nobody knows when the running step ends: it counts as long again as it has lasted.
+    /// Estimates the wait. The running step's end is unknown, so it is assumed to be half done.
     fn wait_behind(&self, statements: u64) -> Duration {
         let running = self.running().unwrap_or(0);
         let full_step = self.full_step.load(Ordering::Relaxed);

@@ -59,7 +59,7 @@ pub struct StoreDisk {
     pub last_commit: LastCommitFile,
     /// Measures the commits.
     pub meters: WriterMeters,
-    /// Tells a watchdog that the node gets on.
+    /// Tells a watchdog that the node is making progress.
     pub progress: Progress,
     /// Tells when to give up on a full disk.
     pub shutdown: Shutdown,
@@ -109,8 +109,8 @@ impl<T: Sync> Disk<T> for StoreDisk {
     }
 
     fn max_uncommitted(&self) -> usize {
-        // A signer with a memory signs the next record only after the last one, which must not get
-        // lost.
+        // A signer that remembers its last record signs only that record's successor, so the record must
+        // be on disk first.
         if self.last_signed.signer_remembers() {
             0
         } else {
@@ -126,7 +126,7 @@ struct Uncommitted<T> {
     after: T,
 }
 
-/// How the thread that commits ends: well, once every step is on disk.
+/// The result of the thread that commits: `Ok` once every step is on disk.
 pub type CommitThreadResult = oneshot::Receiver<anyhow::Result<()>>;
 
 /// The writer's end: hands steps to the thread that commits.
@@ -138,8 +138,8 @@ pub struct CommitPipeline<L, T> {
 }
 
 /// Starts the thread that commits. It ends when its [`CommitPipeline`] is dropped, or with an error
-/// when the disk fails. `ledger` reads what is on disk; `after_commit` is called for each step that
-/// is.
+/// when the disk fails. `ledger` reads what is on disk; `after_commit` runs for each step once that
+/// step is on disk.
 ///
 /// # Errors
 /// When the thread cannot be started.

@@ -67,7 +67,7 @@ impl Mirror {
 }
 
 impl MirrorQueue {
-    /// The next input. Calls for a report are answered meanwhile.
+    /// The next input. Requests for a report are answered meanwhile.
     pub(crate) async fn next(&mut self) -> Option<Delegated> {
         loop {
             match self.queue.recv().await? {

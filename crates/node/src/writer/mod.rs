@@ -61,11 +61,11 @@ pub use view::WriterView;
 
 /// How often the replica gets a tick.
 const TICK: Duration = Duration::from_millis(100);
-/// How often the state is reported at least, for those who cannot wait until a step ends.
+/// The longest interval between reports of the state, for readers that cannot wait until a step ends.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
-/// Makes the writer's queue. The handle exists before the writer, because what the writer needs
-/// holds one.
+/// Makes the writer's queue. The handle is made before the writer, because the writer's own parts hold
+/// a handle.
 pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) {
     let at = clock.now();
     let (sender, queue) = queue::channel(replica.limits().queued_commands);
@@ -128,7 +128,7 @@ pub struct WriterQueue {
 pub struct WriterParts {
     /// Runs the replica's effects on peers.
     pub peers: PeerEffects,
-    /// Woken when a step has queued a purge, except in a cluster, where each copy sees to that.
+    /// Woken when a step has queued a purge. `None` in a cluster, where each node's local copy does that.
     pub destructions: Option<PurgeHandle>,
     /// Removed once the replica has confirmed the head of its feed.
     pub unconfirmed: Option<UnconfirmedMarker>,
@@ -374,6 +374,7 @@ impl Writer {
             self.withholding.update(&self.replica, clock);
         }
 
+        // Subjects that wait to be re-evaluated need a step even without input.
         let idle = inputs.is_empty() && !self.replica.is_revisiting();
         if idle && committed.is_empty() && report_callers.is_empty() {
             return Ok(());
@@ -439,6 +440,8 @@ impl Writer {
         };
         self.pipeline.commit(changes.clone(), signed, after).await?;
 
+        // Once the earliest timer is due, only the ledger knows the next. Until then, only a timer set in this
+        // step can be earlier, and the first key is the earliest because keys sort by time.
         if self.due.is_some_and(|due| due <= at) {
             self.due = self.replica.next_due(self.pipeline.ledger())?;
         } else {

@@ -1,4 +1,4 @@
-//! Whether the writer gets on, for a watchdog that would otherwise restart the node.
+//! Whether the writer is making progress, for a watchdog that would otherwise restart the node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -3,8 +3,8 @@
 //! There are three lanes: the platform's single writes, such as application checks; records of other
 //! members and the node's own work; and the platform's batches. Each keeps its order. Steps take equally
 //! many statements from each, so a single write overtakes queued batches, and no lane starves. A divided
-//! write stays at the head of its lane, and adds one part to each step. Calls for a report never queue
-//! behind a command.
+//! write stays at the head of its lane, and adds one part to each step. Requests for a report never
+//! queue behind a command.
 //!
 //! Bulk previews wait in a fourth lane, and each takes a step of its own. Whatever one has delayed goes
 //! before the next, so no command waits for more than one.
@@ -21,7 +21,7 @@ use super::report::Report;
 
 /// A step that has this many statements takes no further command, so that timers are not delayed.
 pub const MAX_BATCH_STATEMENTS: usize = 512;
-/// How many calls for a report are queued.
+/// How many requests for a report can be queued.
 const MAX_REPORT_CALLS: usize = 64;
 
 /// Waits for a report.

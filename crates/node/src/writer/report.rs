@@ -48,7 +48,7 @@ pub struct Report {
     pub quota: Option<QuotaUse>,
     /// How many customers the platform has named.
     pub customers: CustomerCountsRow,
-    /// How the brake is.
+    /// The state of the brake.
     pub brake: BrakeState,
     /// Commits that the store has lost, until an operator acknowledges it.
     pub loss: Option<LossRow>,

@@ -75,7 +75,7 @@ impl WriterView {
         self.is_mirror
     }
 
-    /// Tells whether the writer gets on.
+    /// Tells whether the writer is making progress.
     pub const fn progress(&self) -> &Progress {
         &self.progress
     }
@@ -110,7 +110,7 @@ impl WriterView {
         self.freshness.borrow().clone()
     }
 
-    /// The time by which the node goes when its clock shows `clock`.
+    /// The time that the node uses when its clock shows `clock`.
     pub fn time(&self, clock: Time) -> Time {
         self.freshness.borrow().clock.time(clock)
     }

@@ -74,6 +74,7 @@ impl Resolver {
         );
         folded.make_ascii_uppercase();
 
+        // Without a borrower, the text is compared with everyone in a batch, and short numbers match by chance.
         let least = if borrower.is_none() && self.is_batch() {
             MIN_UNIQUE_LENGTH
         } else {
@@ -81,6 +82,7 @@ impl Resolver {
         };
         let found = given.range(least..).rev().find_map(|(length, sorted)| {
             let position = |part| sorted.binary_search_by(|it| self.digits(it).cmp(part)).ok();
+            // A short number counts only if it is this borrower's own: another person's may match by chance.
             let owner = if *length < MIN_UNIQUE_LENGTH {
                 borrower
             } else {
@@ -92,6 +94,7 @@ impl Resolver {
             found.find(|value| owner.is_none_or(|owner| self.belongs_to(value, owner)))
         });
 
+        // Customers and tags come without raw values, so their numbers can be found only by tagging the text.
         found.map(Normalised::id_type).or_else(|| match borrower {
             Some(it) if it.by_tag || it.customer.is_some() => self.find_by_tags(&folded, least, it),
             Some(_) => None,

@@ -271,6 +271,7 @@ impl Resolver {
             return None;
         }
 
+        // Many people share a placeholder, so it is dropped if there is a real identifier.
         if read
             .iter()
             .any(|identifier| identifier.placeholder.is_none())

@@ -194,6 +194,7 @@ impl CaseworkService {
             decision.customers = references
                 .map(|it| person.of_customer(it, &self.required_peppers()))
                 .collect();
+            // A phone, card or device can look unrestricted while its customer is locked, so list its customers.
             if decision.customers.is_empty() {
                 decision.customers = self.customers_sharing(&profile, at)?;
             }
@@ -209,6 +210,7 @@ impl CaseworkService {
             disputes: found.disputes,
             follow_ups: found.follow_ups,
             activities: found.activities,
+            // One more than is listed, so that `keep_latest` can report the truncation.
             loans: search.numbered_loans(self, MAX_LISTED + 1)?,
             audit_head,
             preferred_identifier: preferred_identifier(borrower, &evidence),
@@ -224,6 +226,7 @@ impl CaseworkService {
             ..Default::default()
         };
 
+        // `|` instead of `||`, because every list must be sorted and cut.
         case.truncated = keep_counting_and_latest(&mut case.flags)
             | keep_latest(&mut case.disputes, |it| it.since)
             | keep_latest(&mut case.follow_ups, |it| it.at)

@@ -182,6 +182,7 @@ impl Endings {
                     }
                 }
 
+                // Judging serves the daily lock counts and the remedies for customers. Other endings affect neither.
                 if to < from
                     && from >= MILDEST_RESTRICTION
                     && (lock_day.is_some() || !context.references(subject)?.is_empty())

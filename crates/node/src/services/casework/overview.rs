@@ -108,6 +108,7 @@ impl CaseworkService {
         drop(endings);
 
         let (audit, of_audit) = self.summaries.audit.read(self).await?;
+        // An incomplete audit index may lack an earlier mark. The journal only has to reach this measure.
         if of_audit == Progress::Behind || (found.is_none() && of_journal == Progress::Behind) {
             let why = "the node is still reading its journal and audit log";
             return Err(refusal_for_now(

@@ -89,6 +89,7 @@ impl CaseworkService {
             effect: Some(self.effect(&effect, !caller.may_look_up())),
             ..Default::default()
         };
+        // The write's record can be dated slightly ahead of the clock, and would not count yet at `now`.
         let then = state.at.map_or(now, |at| at.max(now));
         let disputed = drafts.iter().find_map(|draft| match &draft.statement {
             Statement::Dispute(dispute) => Some(dispute.flag),
@@ -101,6 +102,7 @@ impl CaseworkService {
         if shows_decisions && let Some(borrower) = borrower {
             let before = decision_on(self, borrower.clone(), now).await?;
             let view = View::new(&caller, &texts, &borrower);
+            // A form previews each of its choices, which would fill the look-up log with copies of one entry.
             if !self.summaries.views.covers(&view, before.apply, now) {
                 let subject = std::iter::once(Some(borrower.preferred().current));
                 let logged = self.lookup_log.begin(&caller, texts, subject)?;

@@ -37,6 +37,7 @@ impl CaseworkService {
             "page",
             after.ok_or("expected a token from the previous page"),
         );
+        // The appended zero byte makes the page start just after the last key of the previous one.
         let from = [violations.finish(after)?, vec![0]].concat();
         let texts = (purpose, String::new());
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;

@@ -33,7 +33,8 @@ use crate::services::{
 pub(in crate::services) const MAX_WAITING: usize = 64;
 /// How many journal entries are read at once.
 const ENTRIES_AT_ONCE: usize = 256;
-/// After how long without a message a client gets a heartbeat, also if the journal goes on with what it did not ask for.
+/// How long a client goes without a message before it gets a heartbeat. Entries that it has filtered out
+/// do not count as messages.
 const HEARTBEAT: Duration = Duration::from_secs(5);
 
 /// How many pages of the journal are kept.
@@ -452,7 +453,7 @@ impl From<BadCursor> for Status {
     fn from(error: BadCursor) -> Self {
         let reason = match error {
             BadCursor::Malformed => ErrorReason::BadCursor,
-            // Released clients recover from no reason that they do not know.
+            // Released clients recover only from reasons that they know, so `Trimmed` reuses this one.
             BadCursor::OtherStore | BadCursor::Trimmed { .. } => ErrorReason::CursorOfOtherStore,
             BadCursor::InFuture { .. } => ErrorReason::CursorInFuture,
         };

@@ -80,6 +80,7 @@ impl ReadContext {
         let log = self.lookup_log.clone();
         Ok(stream(MAX_QUEUED, async move |sender| {
             let send_all = async {
+                // The reader waits for this empty first message, which shows that the log can be read.
                 send(&sender, ReadLookupsResponse::default()).await?;
                 log.flush().await;
                 let since = if with_since {

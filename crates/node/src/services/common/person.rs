@@ -176,7 +176,7 @@ pub(in crate::services) fn required(
     origin: &Origin,
     violations: &mut Violations,
 ) -> Option<Actor> {
-    // Who has a token may say which person it was, and no more.
+    // A caller with a token can add a person's name, but cannot replace the token's.
     let (by, note) = match (origin.caller.name(), by) {
         (None, by) => (by.to_owned(), ""),
         (Some(name), "") => (name.to_owned(), ""),

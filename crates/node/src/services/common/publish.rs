@@ -140,8 +140,8 @@ impl WriteContext {
         })
     }
 
-    /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
-    /// key under which that would be remembered.
+    /// Writes statements that the node has derived from a request. Returns `None` if there is nothing to write,
+    /// and no idempotency key under which to remember that.
     pub(in crate::services) async fn publish_some(
         &self,
         origin: &Origin,

@@ -416,7 +416,7 @@ pub(in crate::services) fn measure_account(account: &MeasureScore) -> v1::Measur
     }
 }
 
-/// The acts of people that are stored for a subject.
+/// The manual actions that are stored for a subject.
 pub(in crate::services) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart {
     let one = |kind: ActKind, row: Option<&ActRow>| {
         row.filter(|row| !row.ended).map(|row| local_act(kind, row))
@@ -502,7 +502,7 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
     refusal(reason, refused)
 }
 
-/// The status for a person's act that was refused.
+/// The status for a manual action that was refused.
 pub(in crate::services) fn act_refused(refused: &ActionError, now: Time) -> Status {
     let reason = match refused {
         ActionError::Publish(refused) => return publish_refused(refused, now),

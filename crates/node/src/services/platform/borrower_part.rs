@@ -113,6 +113,7 @@ impl ReadContext {
                     measure: responses::measure_number(next),
                 }),
             activities: met_rules(&reports),
+            // An override sets the measure whatever the flags say, so a repayment would not ease it.
             repayment_helps: !is_overridden && reports.repayment_helps(),
             disputes,
             disputable_flags: disputable_flags.take(MAX_DISPUTABLE_FLAGS).collect(),

@@ -53,6 +53,7 @@ impl ReadContext {
                     || activities.iter().any(|rule| rule.lenders > 0)
             });
         let counter = self.uses_counter().then(v1::CounterPart::default);
+        // With a counter, the feeds show only the rules that activity from before the switch still meets.
         let rules = explanation
             .activities
             .iter()

@@ -24,7 +24,7 @@ use crate::writer::Freshness;
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
 /// can share it.
 pub(super) struct ReadPoint {
-    /// What is decided after this entry is told to those who go on from the cursor.
+    /// A watch that resumes from this cursor gets everything that is decided after it.
     cursor: Cursor,
     /// Formatted for the first full answer.
     cursor_text: OnceLock<String>,
@@ -179,11 +179,13 @@ pub(super) async fn answer_lookup(
     let resolver = context.resolver(names).await?;
     let mut people = read_people(&resolver, &mut request)?;
 
+    // Taken before the store is read, so that a watch from its cursor misses no later change.
     let point = point.get_or_init(|| ReadPoint::now(context));
     if context.sandbox.disturbs_lookups() {
         let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
         Box::pin(context.sandbox.disturb(&tags)).await?;
     }
+    // This only reserves room in the log, so that a look-up that must be logged is refused before it is read.
     let logged = context.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
 
     // Released clients would read unknown activity as none.

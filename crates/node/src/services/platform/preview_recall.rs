@@ -1,4 +1,4 @@
-//! `PreviewRecall`: what a recall would come to, some subjects at a time.
+//! `PreviewRecall`: computes the effect of a recall, one batch of subjects at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;

@@ -35,7 +35,8 @@ pub(super) struct LookupAnswers {
     questions: Option<Streaming<v1::StreamLookupRequest>>,
     /// Questions that were taken together, and then the stream's error if it had one.
     group: VecDeque<Result<v1::StreamLookupRequest, Status>>,
-    /// Theirs. It is set only after all of them have arrived, so each sees the writes that preceded it.
+    /// The read point of that group. It is set only after all of its questions have arrived, so each sees
+    /// the writes that preceded it.
     point: Arc<OnceLock<ReadPoint>>,
     must_flush: bool,
     in_flight: JoinSet<v1::StreamLookupResponse>,
@@ -143,7 +144,7 @@ impl Stream for LookupAnswers {
             let is_over = this.questions.is_none() && this.group.is_empty();
             match this.in_flight.poll_join_next(cx) {
                 Poll::Ready(Some(Ok(answer))) => return Poll::Ready(Some(Ok(answer))),
-                // The runtime ends.
+                // The runtime is shutting down.
                 Poll::Ready(Some(Err(_))) => return Poll::Ready(Some(Err(shutting_down()))),
                 Poll::Ready(None) if is_over => return Poll::Ready(None),
                 Poll::Ready(None) | Poll::Pending => {}

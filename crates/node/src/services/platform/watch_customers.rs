@@ -46,8 +46,8 @@ pub(super) fn measure_of(number: i32) -> Measure {
     measure.unwrap_or(Measure::None)
 }
 
-/// The events of a page that are about customers, with the numbers of their entries. What to enforce is that of now: an
-/// event that comes late does not bring back what is over.
+/// The events of a page that are about customers, with the numbers of their entries. Each carries the
+/// customer's current measure, so that a late event does not bring back one that has ended.
 pub(super) fn customers_events(
     context: &ReadContext,
     filter: &Filter,

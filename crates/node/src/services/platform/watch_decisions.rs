@@ -123,6 +123,7 @@ async fn send_decisions(
         if let Err(ended) = wait_for_records(context, sender).await {
             return ended;
         }
+        // Read again, because the state will include the records that arrived during the wait.
         start = *context.writer.watch_journal().borrow();
     }
 
@@ -133,6 +134,7 @@ async fn send_decisions(
             Ok(sent) => subjects = sent,
             Err(status) => return Some(status),
         }
+        // The node may have degraded while the state was read.
         match verdict_after_read(context).await {
             Ok(later) => verdict.add_reasons(&later.reasons),
             Err(status) => return Some(status),
@@ -218,8 +220,8 @@ fn state_end(
     }
 }
 
-/// Waits until the node has the records that others have, for a limited time. Its store may be new or an old copy, and
-/// whoever compares customers with a state that lacks a lock would open it.
+/// Waits, for a limited time, until the node has caught up with its peers. Its store may be new or an old
+/// copy, and a follower would lift every customer's lock that the state lacks.
 ///
 /// # Errors
 /// When the stream ends meanwhile, with its status, if there is somebody to read it.

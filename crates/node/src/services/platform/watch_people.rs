@@ -234,6 +234,7 @@ impl Watched {
             SubjectTag::from_slice(&decision.subject).unwrap_or(tag),
             before,
         ));
+        // Entries on several of the person's tags can lead to the same measure, which is sent only once.
         if self.sent.replace((subject, to)) != Some((subject, to)) {
             let event = entry_event(entry, filter, applied_event(subject, [from, to], at));
             events.extend(event.map(|event| v1::DecisionEvent {

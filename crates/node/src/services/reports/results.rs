@@ -74,6 +74,7 @@ pub(super) async fn send(
     criteria: BadLoanCriteria,
 ) -> Result<Part, Status> {
     let context = &scanner.context;
+    // Checks are stored in the background, and the scan below reads only the store.
     context.checks.flush(&context.writer).await;
     let now = context.now();
     let retention = context.charters.now().limits_at(now).retention;

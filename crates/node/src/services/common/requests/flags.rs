@@ -29,14 +29,14 @@ impl From<FieldPath<'_>> for String {
 #[derive(Debug)]
 pub(in crate::services) struct FlagStatements {
     pub statements: Vec<Draft>,
-    /// The places of those that are malformed, and what is wrong; none where one makes the whole request wrong.
+    /// The index and error of each malformed flag. Empty unless the request is `partial`.
     pub malformed: Vec<(usize, InvalidItem)>,
 }
 
-/// What this node asks of flags.
+/// This node's requirements for flags.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::services) struct FlagRules {
-    /// When a flag's ground was observed at the latest: other clocks may be a little ahead.
+    /// The latest `observed_at` that is accepted. Other clocks may be slightly ahead.
     pub latest: Time,
     /// Whether it needs the reference of the notice that the borrower got.
     pub needs_notice: bool,
@@ -143,6 +143,7 @@ fn flag(
     let id_type = match (known, draft.id_type()) {
         (Some(Some(of_identifier)), v1::IdType::Unspecified) => Some(of_identifier),
         (Some(Some(of_identifier)), given) => {
+            // A residence permit can normalise to an ID_NUMBER, so the type as given is accepted too.
             if given != given_as && IdType::try_from(given) != Ok(of_identifier) {
                 violations.add(
                     at("id_type"),
@@ -248,6 +249,7 @@ fn flag(
         case_ref: non_empty(&draft.case_ref),
         derived_from: derived_from?,
     });
+    // Encoding applies the record format's own limits, including the statement's total size.
     violations.check(field, statement.encode())?;
     Some((statement, vec![identifier]))
 }

@@ -36,7 +36,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
         flags: Vec::with_capacity(statements.len()),
         activities: Vec::new(),
     };
-    // Of most subjects there are flags and nothing else.
+    // Most subjects have only flags.
     let others: Vec<&PositionedStatement> = statements
         .iter()
         .filter(|placed| !matches!(placed.statement, Statement::Flag(_)))
@@ -107,6 +107,7 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
             }
         }
 
+        // Disputes, answers and receipts refer to their targets by index, so they are added last.
         for placed in &others {
             add(&mut evidence, placed, &references, &places);
         }

@@ -106,7 +106,7 @@ impl<T> Default for Ids<T> {
     }
 }
 
-/// A flag, and what befell it by name. Its issuer is its position's member.
+/// A flag, with the effects of the statements that name it. Its issuer is its position's member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flag {
     /// Where it stands among statements.
@@ -117,7 +117,7 @@ pub struct Flag {
     pub reason: Reason,
     /// Which of its issuer's cases it is about; having none is a case too.
     pub case: Option<String>,
-    /// How grave it is.
+    /// How severe it is.
     pub severity: Severity,
     /// How sure its issuer is, 1 to 100 percent.
     pub confidence: u8,

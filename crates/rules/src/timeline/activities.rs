@@ -1,4 +1,4 @@
-//! Borrowing everywhere at once: which measure a subject's activities bring about, and when.
+//! Borrowing from many lenders at once: which measure a subject's activities trigger, and when.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +66,7 @@ pub(super) struct Activities<'a> {
     ends: Vec<Option<Time>>,
 }
 
-/// How it stands with one rule at an instant.
+/// The state of one rule at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ActivityAccount {
     /// The rule.
@@ -105,7 +105,7 @@ impl<'a> Activities<'a> {
         }
     }
 
-    /// Every change of the measure that the activities bring about, in order of time.
+    /// Every change of the measure that the activities trigger, in order of time.
     pub(super) fn steps(&self) -> Vec<(Time, Measure)> {
         let mut changes: BTreeMap<Time, Vec<(usize, bool)>> = BTreeMap::new();
         let mut measures = Vec::new();
@@ -227,7 +227,7 @@ impl<'a> Activities<'a> {
         (lenders.get(policy), *rule, counted)
     }
 
-    /// How it stands with every rule of the policy at `at`.
+    /// The state of every rule of the policy at `at`.
     pub(super) fn accounts(&self, at: Time) -> Vec<ActivityAccount> {
         let policy = self.setting.policies.at(at);
         let accounts = policy.activities.iter().map(|rule| {
@@ -369,7 +369,7 @@ pub fn activity_accounts(
     Activities::new(setting, evidence).accounts(at)
 }
 
-/// The dispute that settles an activity for good.
+/// The dispute that settles an activity permanently.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ActivityDispute {
     /// Since when it is open.

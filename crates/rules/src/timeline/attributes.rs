@@ -101,6 +101,7 @@ pub fn attributes(
         found.add_tag(&Scales::new(setting, evidence), at);
     }
 
+    // The tags' activities are merged, so that a lender that appears under several counts once.
     let of_documents = tags
         .iter()
         .flat_map(|it| &it.activities)
@@ -205,7 +206,8 @@ struct Findings {
     points: u64,
     history: Vec<Arrears>,
     fraud: BTreeSet<MemberId>,
-    /// The most open under one tag, because a dispute is repeated under a loan's other tags, and on its history.
+    /// The highest count of open disputes under any one tag. A sum would be too high, because a dispute is
+    /// repeated under a loan's other tags and on its history.
     disputes: BTreeMap<Identity, u32>,
     is_victim: bool,
 }
@@ -256,6 +258,7 @@ impl Findings {
             }
         }
         let peers = Peers::at(scales, policy, at);
+        // The rules never sum points across tags, so the highest total stands for the person.
         self.points = self
             .points
             .max(tally.sum(policy, Measure::Observe, &peers).points);

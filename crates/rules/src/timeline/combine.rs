@@ -1,4 +1,4 @@
-//! The announced measure: the greater of what the flags and what the activities bring about.
+//! The announced measure: the more severe of those that the flags and the activities trigger.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use super::walk::FlagTransition;
 use super::{EvaluationContext, Transition};
 use crate::evidence::Evidence;
 
-/// All changes; `flags` are those that the flags bring about.
+/// All changes; `flags` are those that the flags trigger.
 pub(super) fn all(
     setting: &EvaluationContext<'_>,
     evidence: &Evidence,
@@ -18,7 +18,7 @@ pub(super) fn all(
     combine(setting, evidence, (None, Measure::None), flags)
 }
 
-/// The changes after `at`, where the flags had brought about `measure` by then, and `flags` are their changes since.
+/// The changes after `at`. The flags had triggered `measure` by then, and `flags` are their later changes.
 pub(super) fn after(
     setting: &EvaluationContext<'_>,
     evidence: &Evidence,
@@ -76,7 +76,8 @@ fn combine(
 
         let from = flags_before.max(activities_before);
         let to = by_flags.max(by_activities);
-        // The flags matter where they reach the greater of the two, and the activities likewise.
+        // Flags and activities each explain a change only if they reach its more severe measure: the new
+        // one at `at` for a rise, the old one just before `at` for a fall.
         let (reached, counted) = if to > from {
             (by_flags == to, (by_activities == to).then_some(at))
         } else {

@@ -14,7 +14,7 @@ use crate::policy::Rule;
 pub struct Explanation {
     /// One for each of the evidence's flags, in their order.
     pub flags: Vec<FlagScore>,
-    /// One for each measure that has a rule, the gravest first.
+    /// One for each measure that has a rule, the most severe first.
     pub measures: Vec<MeasureScore>,
     /// One for each of the policy's rules about activities, in their order.
     pub activities: Vec<ActivityAccount>,
@@ -37,7 +37,7 @@ pub struct FlagScore {
     pub dispute: Option<(Time, Time)>,
 }
 
-/// What comes together for one measure.
+/// The totals for one measure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MeasureScore {
     /// The measure.
@@ -46,7 +46,7 @@ pub struct MeasureScore {
     pub points: u64,
     /// How many groups are witnesses.
     pub issuers: u64,
-    /// How many in a thousand peers act at least so.
+    /// How many in a thousand peers apply this measure or a more severe one.
     pub peer_permille: u64,
     /// Its rules.
     pub rules: Vec<RuleEvaluation>,

@@ -41,7 +41,7 @@ pub struct MeasureTotals {
     pub points: u64,
     /// How many groups are witnesses.
     pub issuers: u64,
-    /// How many in a thousand peers act at least so.
+    /// How many in a thousand peers apply this measure or a more severe one.
     pub peer_permille: u64,
 }
 

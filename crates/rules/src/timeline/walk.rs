@@ -10,7 +10,7 @@ use super::weigh::{Scales, Weight};
 use crate::evidence::Evidence;
 use crate::policy::Policy;
 
-/// A change of the measure that the flags bring about.
+/// A change of the measure that the flags trigger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct FlagTransition {
     pub at: Time,
@@ -27,7 +27,7 @@ pub(super) struct Touched {
     pub everything: bool,
 }
 
-/// Where a walk begins: at the beginning of time, or later with what the flags had brought about by then.
+/// Where a walk begins: at the beginning of time, or later with the measure that the flags had triggered by then.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Start {
     Beginning,
@@ -87,7 +87,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
 
     for (index, (flag, fate)) in evidence.flags.iter().zip(&fates.flags).enumerate() {
         let mut touch = |at: Option<Time>| {
-            // Before its time a flag is nothing, and what happens there is settled at its time.
+            // A flag has no weight before its own time. Earlier events are taken into account at that time.
             if let Some(at) = at.filter(|at| *at >= flag.position.time) {
                 points.entry(at).or_default().flags.push(index);
             }
@@ -96,6 +96,7 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
         touch(Some(flag.position.time));
         touch(fate.counts_from);
         touch(fate.end);
+        // Any of the policies may be in force by the time that the flag reaches these ages.
         for reason in setting
             .policies
             .all()
@@ -119,13 +120,14 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
         }
     }
 
+    // A receipt changes no flag's weight, but can change whether a rule about peers is met.
     for receipt in &evidence.receipts {
         points.entry(receipt.position.time).or_default();
     }
     points
 }
 
-/// The instant `span` after `at`, if it can be written; what lies beyond never comes.
+/// The instant `span` after `at`. `None` if it is out of range, and so is never reached.
 fn after(at: Time, span: interlock_record::Span) -> Option<Time> {
     Time::from_micros(at.micros() + span.micros())
 }

@@ -20,7 +20,7 @@ use crate::replica::step::interface::BrakeState;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;
 
-/// What is applied to somebody who waits, at least where it is decided: whatever was applied before stays.
+/// The most that is newly applied while the brake holds a measure. A more severe earlier measure stays.
 pub(super) const WHILE_BRAKED: Measure = Measure::Review;
 
 /// The brake's state.
@@ -138,7 +138,7 @@ impl Brake {
             self.set_count(before, count.saturating_sub(1), work);
         }
         self.set_count(at, self.window.get(&at).unwrap_or(&0) + 1, work);
-        // What is caught up on may be of some time before the latest.
+        // Measures that the node catches up on may date from before the latest one.
         let latest = self
             .window
             .range(..=work.now)

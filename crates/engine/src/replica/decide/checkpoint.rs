@@ -24,7 +24,7 @@ use crate::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_a
 const MIN_STATEMENTS: usize = 64;
 /// The most statements that all checkpoints have together.
 const MAX_STATEMENTS: usize = 131_072;
-/// A checkpoint is so much earlier than the latest statement, since others may be under way.
+/// How far a checkpoint lies before the latest statement, because earlier ones may still be in transit.
 const LATENESS: Span = Span::from_secs(2);
 
 /// From where the decision on a subject can go on.
@@ -36,7 +36,7 @@ struct Checkpoint {
     statements: Vec<PositionedStatement>,
     /// In each setting, the flags and activities among them that are over, but that other statements name.
     over: Vec<BTreeSet<StatementId>>,
-    /// In each setting, what the flags alone had brought about by then.
+    /// In each setting, the measure that the flags alone had triggered by then.
     by_flags: Vec<Measure>,
     /// How many statements it began with.
     began_with: usize,
@@ -194,8 +194,8 @@ impl Known {
         scope
     }
 
-    /// Where the decision goes on from a checkpoint: since when, and what the flags had brought about by then in the
-    /// setting with this index.
+    /// If the decision continues from a checkpoint: its time, and the measure that the flags had triggered
+    /// by then in the setting with this index.
     fn known_flags(&self, index: usize) -> Option<(Time, Measure)> {
         let checkpoint = self.checkpoint.as_ref()?;
         let by_flags = checkpoint
@@ -206,7 +206,7 @@ impl Known {
         Some((checkpoint.through, by_flags))
     }
 
-    /// Before when no change matters for decisions that go on from the checkpoint.
+    /// The time before which no change matters to decisions that continue from the checkpoint.
     pub(super) fn settled_before(&self, settings: &[EvaluationContext<'_>]) -> Option<Time> {
         let policies = settings.iter().flat_map(|setting| setting.policies.all());
         let notice = policies
@@ -226,7 +226,7 @@ impl Known {
         let Some((through, over)) = over.filter(|(_, over)| !over.is_empty()) else {
             return Cow::Borrowed(evidence);
         };
-        // What ended them may not be here.
+        // The statements that ended them may be missing from the checkpoint.
         let mut evidence = evidence.clone();
         let flags = evidence
             .flags
@@ -307,7 +307,7 @@ struct Needed {
     records: BTreeSet<(FeedId, u64)>,
     /// The latest of each member.
     receipts: BTreeSet<StatementId>,
-    /// Whether recalls say when a flag ended that is still here.
+    /// Whether recalls are needed, because they may say when a retained flag ended.
     recalls: bool,
 }
 
@@ -378,6 +378,7 @@ impl Needed {
                 Statement::Cure(_) if first.is_some_and(|first| first < placed.position) => {
                     needed.targets.insert(placed.id);
                 }
+                // Only each member's latest receipt counts.
                 Statement::Receipt(_) => _ = receipts.insert(placed.position.member, placed.id),
                 _ => {}
             }

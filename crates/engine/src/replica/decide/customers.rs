@@ -100,6 +100,8 @@ impl Decisions {
                 .filter_map(|rows| Some(apply(rows, rows.local.as_ref()?)))
                 .max()
                 .unwrap_or(to);
+            // The row has the journaled measure only while it differs from that of the tags. Otherwise the
+            // tags' own events have already shown it.
             let from = row.applied.map_or(by_tags, measure);
             let applied = (to != by_tags).then(|| to.number().into());
             let last_change = self.last_change((&profile, row), to, &policies, work);

@@ -36,6 +36,7 @@ impl DecisionDiff {
             .iter()
             .filter(|step| step.number > 0)
             .collect();
+        // Future transitions are journaled later, when the subject's timer fires.
         let past = new
             .transitions
             .iter()
@@ -47,6 +48,7 @@ impl DecisionDiff {
             same += 1;
         }
 
+        // Entries about measures are never edited, so a changed past is journaled as a revision.
         if let Some(wrong) = journaled.get(same) {
             let last = journaled
                 .last()
@@ -56,7 +58,7 @@ impl DecisionDiff {
                 .latest(now)
                 .map(|step| ids(&step.because))
                 .unwrap_or_default();
-            // What was journaled while the clock was ahead may still come.
+            // An entry that was journaled while the clock was ahead may be dated in the future.
             let at = wrong.at.min(now.micros());
             let decided = self.decided(own, last, now_is, at, because);
             if !mutated(Mutant::RevisionNotTold) {

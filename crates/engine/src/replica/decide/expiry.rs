@@ -48,6 +48,7 @@ pub(super) fn end_acts(
         }
 
         act.ended = end.is_some();
+        // Removal waits for a confirmed time, so that the action applies again if the clock is corrected.
         if end.is_some_and(|end| end <= work.horizon()) {
             *slot = None;
         }
@@ -70,6 +71,7 @@ pub(super) fn end_acts(
     let keep = |act: &mut ActRow, holds: &dyn Fn(&ActRow, Time) -> bool| {
         let taken_at = Time::from_micros(act.at).unwrap_or(now);
         act.ended = !holds(act, now.max(taken_at));
+        // An action that has ended only by an unconfirmed clock is kept, in case that clock is wrong.
         !act.ended
             || work
                 .trusted

@@ -117,7 +117,7 @@ impl ScopeRow {
         plain(self) == plain(other)
     }
 
-    /// Since when which measure, or a graver one, was announced at the last of these changes.
+    /// For each measure, since when it or a more severe one had been announced, as of the last of these changes.
     fn at_least_at_end(&self, earlier: Option<EarlierRow>) -> Vec<EffectiveRow> {
         let whole = Self {
             transitions: self.transitions.clone(),

@@ -143,6 +143,7 @@ impl Decisions {
         }
         let mut combined = self.combined((scope, &policies), &local, now);
         let last = combined.last_change.into_iter().chain(ended).max();
+        // A change of settings or a manual action takes effect now, not at a time in the timeline.
         let at = if at_once { now } else { last.unwrap_or(now) };
         let newly = Newly {
             from,
@@ -152,6 +153,7 @@ impl Decisions {
         };
         if self.brake.stops(self.settings.brake, &newly, work)? {
             local.braked = Some(now.micros());
+            // The brake holds back only what is new: a measure that applied before stays.
             local.while_braked = number(from.max(WHILE_BRAKED));
             combined = self.combined((scope, &policies), &local, now);
         }
@@ -354,7 +356,7 @@ impl Decisions {
         Ok(found)
     }
 
-    /// The open disputes of this member's own applications and loans. Others' are nobody else's business.
+    /// The open disputes of this member's own applications and loans. Those of other members are private.
     fn open_disputes_of_activities(
         &self,
         subject: SubjectTag,

@@ -250,6 +250,7 @@ impl Decisions {
             let protection: Vec<i64> = protection.into_iter().map(Time::micros).collect();
 
             let settled_before = known.settled_before(settings);
+            // Work that waits for later steps, such as a recall, may still change this subject's past.
             if !work.revisits {
                 self.checkpoints.keep(subject, known, settings, work.now);
             }
@@ -327,6 +328,7 @@ impl Decisions {
         let known = stored.decision.is_some();
         let mut old = stored.decision.unwrap_or_default();
         history::align(subject, &mut old, (&mut consortium, &mut own), work)?;
+        // Destroying old activities changes the past, but that must not be journaled as a revision.
         if work.aged.remove(&subject) {
             let new_own = own.as_ref().unwrap_or(&consortium);
             if let Some(old) = &mut old.own {
@@ -414,7 +416,8 @@ impl Decisions {
     }
 }
 
-/// Whether the ledger can drop a decision: there is no evidence and no local state but whose identifier it is.
+/// Whether the ledger can drop a decision: there is no evidence, and the local state only says which
+/// customers have the identifier.
 fn is_forgotten(
     decided: &DecisionRow,
     subject: SubjectTag,
@@ -466,7 +469,8 @@ impl ScopeRow {
                 }
             }));
 
-        // What was announced long before `after` says nothing of what is in force after it.
+        // An announcement older than the longest notice delay cannot affect what is in force after `after`,
+        // unless it is the last such one.
         let longest = policies
             .all()
             .map(|policy| policy.notice_delay)
@@ -489,7 +493,7 @@ impl ScopeRow {
             }));
     }
 
-    /// Takes the past of another decision for what was journaled: that it differs is no news.
+    /// Adopts the past transitions of `other` as already journaled, so that a difference causes no revision.
     fn take_past_of(&mut self, other: &Self, now: Time) {
         let journaled = |step: &&TransitionRow| step.number > 0;
         let numbers = self.transitions.iter().filter(journaled);

@@ -1,4 +1,4 @@
-//! Why a measure ended. Who cut a limit for a report that was wrong has something to make good.
+//! Why a measure ended. A lender that cut a limit because of a wrong report owes the borrower a remedy.
 
 use interlock_record::{
     CureKind, Flag, Measure, Outcome, Statement, StatementId, SubjectTag, Time, WithdrawCause,
@@ -45,7 +45,7 @@ pub fn ending_of(
     ending(ledger, charters, (subject, &row), (from, at))
 }
 
-/// Why the measure `from` ended at `at`; none where no decision ended it then, but a person.
+/// Why the measure `from` ended at `at`; `None` if a person ended it, and not a decision.
 ///
 /// # Errors
 /// [`LedgerError`].
@@ -106,7 +106,7 @@ impl From<WithdrawCause> for EndCause {
     }
 }
 
-/// Since when `least` or a graver measure was in force just before `at`.
+/// Since when `least` or a more severe measure was in force just before `at`.
 fn in_force_since(scope: &ScopeRow, least: Measure, at: Time) -> Option<Time> {
     let mut since = None;
     for step in scope

@@ -48,6 +48,7 @@ pub fn voided_effect(
     feed: FeedId,
     last: u64,
 ) -> Result<VoidedEffect, LedgerError> {
+    // A history finds only its reader's own flags and repayments, so read as the feed's member.
     let reader = EvidenceReader {
         member: feed.member,
         ..reader
@@ -70,6 +71,7 @@ pub fn voided_effect(
         let mut without = Vec::new();
         for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
             match why {
+                // If the feed has already ended, these no longer count, but the comparison needs them.
                 None | Some(Ineligible::FeedEnded) if is_voided(placed.position) => {
                     with.push(placed);
                 }

@@ -175,7 +175,7 @@ pub(crate) fn enforced_since(row: &DecisionRow, least: Measure, at: Time) -> Opt
 }
 
 /// When the decision fell below `from`, or will: later than `at` if staff lifted the measure first.
-/// `None` if the decision did not call for the measure, as with an override.
+/// `None` if the decision did not require the measure, as with an override.
 fn decided_end(scope: &ScopeRow, from: Measure, since: Option<Time>, at: Time) -> Option<Time> {
     if scope.announced(at) >= from {
         falls(scope, from).find(|fall| *fall > at)

@@ -34,7 +34,7 @@ pub(super) fn activity_case(member: MemberId, subject: SubjectTag, case: &str) -
 /// An activity of this member, by subject, kind and case number.
 pub(crate) type ActivityIdentity = (SubjectTag, ActivityKind, String);
 
-/// What makes the activity one with others; none: it has no case number, and is one by itself.
+/// The key by which repeats of an activity are recognised. `None` without a case number: it is then unique.
 pub(crate) fn identity_of(activity: &Activity) -> Option<ActivityIdentity> {
     Some((activity.subject, activity.kind, activity.case_ref.clone()?))
 }

@@ -31,7 +31,7 @@ use crate::replica::step::work::Work;
 /// Sealed case numbers, by the salts of their statements.
 pub(crate) type SealedCases = BTreeMap<[u8; SALT_BYTES], Vec<u8>>;
 
-/// Seals a case number, and opens a sealed one. A salt seals one number for ever, so the nonce is constant.
+/// Seals a case number, or opens a sealed one. A salt only ever seals one number, so the nonce is constant.
 pub(super) fn sealed(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
     let key = hash_of(b"interlock/activity-case-key/v1\0", salt);
     let mut bytes = case.to_vec();

@@ -90,6 +90,8 @@ impl Publisher {
             };
 
             let outcome = written.and_then(|it| it.outcomes.get(index as usize));
+            // A recall is followed by the flags that it restores. Only now is it known which were written,
+            // so this is where they are reduced to one entry per subject.
             if act == "RECALL" {
                 recall = Some(number);
             } else if recall == Some(number) {
@@ -152,8 +154,7 @@ fn target(statement: &Statement) -> Option<StatementId> {
     }
 }
 
-/// A short description of a statement. It has no text from the caller: the audit log is kept for
-/// good.
+/// A short description of a statement. It has no text from the caller, because the audit log is permanent.
 fn detail(statement: &Statement) -> String {
     match statement {
         Statement::Withdraw(withdraw) => {

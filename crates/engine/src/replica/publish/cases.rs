@@ -90,6 +90,7 @@ pub(crate) fn seal_cases(
             continue;
         }
 
+        // With batched rows, the number is stored in its record's row, which saves writing this one.
         if work.draft.is_batched() {
             sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
             continue;
@@ -136,7 +137,7 @@ fn replace(bytes: &mut Vec<u8>, statement: &Statement) -> bool {
     })
 }
 
-/// Whether this member has signed a case number itself: a digest of it would be another case.
+/// Whether this member has signed the case number in clear text. Its digest would then count as another case.
 fn was_signed(
     case: &str,
     subject: SubjectTag,
@@ -249,7 +250,7 @@ pub(crate) fn remove_sealed_under(salt: &[u8; SALT_BYTES], local: &mut LocalRow)
     local.notices.retain(|notice| notice.flag != flag);
 }
 
-/// What tells a flag by its salt without giving that away.
+/// Identifies a flag by its salt, without revealing the salt.
 fn digest_of(salt: &[u8; SALT_BYTES]) -> Vec<u8> {
     hash_of(b"interlock/notice-flag/v1\0", salt)[..16].to_vec()
 }
@@ -265,7 +266,7 @@ pub(super) fn hash_of(domain: &[u8], salt: &[u8; SALT_BYTES]) -> [u8; 32] {
     hash.finalize().into()
 }
 
-/// A salt seals one case number for ever, so the nonce is constant.
+/// A salt only ever seals one case number, so the nonce is constant.
 fn case_key(salt: &[u8; SALT_BYTES]) -> [u8; 32] {
     hash_of(b"interlock/case-key/v1\0", salt)
 }

@@ -47,6 +47,7 @@ impl Publisher {
                 return Ok(Err(PublishRefused::KeyReused));
             }
             PriorRequest::Done(row) => {
+                // A void record has no effect, so a retry of its request is executed again.
                 let is_voided = is_request_voided(
                     &row,
                     feeds.own.member,
@@ -65,7 +66,7 @@ impl Publisher {
         if let Some(why) = self.not_signing(feeds, work.now) {
             return Ok(Err(PublishRefused::NotSigning(why.to_string())));
         }
-        // Nothing to write is an answer too, which a repeated request gets again.
+        // An empty request with an idempotency key is accepted, so that a retry gets the same answer.
         if drafts.is_empty() && request.is_none() {
             return Ok(Err(SealError::StatementCount { got: 0 }.into()));
         }

@@ -12,7 +12,7 @@ use crate::replica::publish::fan_out::withdrawal;
 use crate::replica::step::interface::Write;
 
 impl<'a> EvidenceReader<'a> {
-    /// The withdrawals that an answer in the feeds calls for, beyond the flags that its dispute covers.
+    /// The withdrawals that an answer in the feeds requires, beyond the flags that its dispute covers.
     pub(crate) fn disowned_by_answer(
         self,
         answer: &Statement,
@@ -53,7 +53,7 @@ impl<'a> EvidenceReader<'a> {
         Ok(Vec::new())
     }
 
-    /// The withdrawals that an answer at the counter calls for.
+    /// The withdrawals that an answer at the counter requires.
     pub(crate) fn disowned_at_counter(
         self,
         write: &CounterWrite,

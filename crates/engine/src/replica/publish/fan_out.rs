@@ -344,6 +344,7 @@ fn on_linked_tags(
             copies.map(|it| withdrawal(it.id, withdraw.cause)).collect()
         }
         (Statement::Flag(flag), statement) => {
+            // Before policy version 3, a dispute covers all of the issuer's cases for that reason.
             let binds_all_cases = !is_withdrawal && !reader.policy().has_case_disputes();
             let is_copy = |other: &KnownFlag<'_>| {
                 let is_same_issuer_and_reason = other.placed.position.member
@@ -423,6 +424,7 @@ fn on_copies(
                         outcome: *outcome,
                     })]
                 }
+                // This tag has no open dispute that the answer could close, so its copies are withdrawn.
                 None if *outcome == Outcome::Upheld => live
                     .map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly))
                     .collect(),

@@ -200,12 +200,13 @@ impl Publisher {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         if !requests.is_empty() {
+            // No new record can be signed while an earlier one waits for its signature.
             self.retry_pending(feeds, work)?;
             prefetch(&requests, work)?;
         }
 
         let mut pack = Pack::default();
-        // The window of a quota may be long: it is looked at once.
+        // Computed only once, because the quota's window may be long.
         let mut quota_left = None;
         for PublishRequest {
             number,
@@ -230,6 +231,7 @@ impl Publisher {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
 
+            // A trustee may not sign cures, so its repayments become withdrawals before the checks.
             trustee::replace_repayments(&mut drafts, reader(feeds, work))?;
             routing::route(&mut drafts, reader(feeds, work))?;
             match self.check(&drafts, request.as_ref(), feeds, work)? {
@@ -247,6 +249,7 @@ impl Publisher {
                         }
                     };
 
+                    // Even a request that writes nothing can supply case numbers that a restore has lost.
                     keep_known_cases(&drafts, &part.skipped, feeds, work)?;
                     if part.statements.is_empty() {
                         let result = Ok(skip::answer(&part.skipped, request, work)?);
@@ -254,11 +257,13 @@ impl Publisher {
                         continue;
                     }
 
+                    // The copies are added first, so that their case numbers are replaced with digests too.
                     part.fan_out(&drafts, feeds, work)?;
                     let cases = seal_cases(&mut part.statements, false, feeds, work)?;
                     seal_notices(&drafts, &part.statements, work)?;
 
-                    // A record is held as a whole: what fits into the quota does not share one with what does not.
+                    // The breaker holds whole records, so flags within the quota never share one with flags
+                    // beyond it.
                     let is_held = part.flags > *left;
                     let is_apart = part.flags > 0 && pack.flag_count > 0 && is_held != pack.is_held;
                     if is_apart || !pack.has_room_for(&part.statements) {

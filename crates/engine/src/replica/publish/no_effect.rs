@@ -36,8 +36,8 @@ pub(crate) fn without_effect(
     let recalls: Vec<_> = recalls.collect();
     let has_cases = reader.policy().has_cases();
 
-    // Of flags with one identity, the last one counts; where cases are told apart, of each case the one
-    // that was observed last.
+    // Of flags with one identity, the last one counts. If the policy distinguishes cases, the flag of each
+    // case that was observed last counts.
     let mut order: Vec<_> = drafts.iter().enumerate().collect();
     order.sort_by_key(|(_, draft)| match &draft.statement {
         Statement::Flag(flag) if has_cases && flag.case_ref.is_some() => flag.observed_at,
@@ -61,6 +61,7 @@ pub(crate) fn without_effect(
                 } else {
                     let found = flag_in_vain(flag, draft, &recalls, reader)?
                         .or(outdated_restore(flag, draft, &recalls, reader)?);
+                    // A flag that is skipped itself must not displace another one of the request.
                     if found.is_none() {
                         last.insert(identity, index);
                     }
@@ -162,6 +163,7 @@ fn flag_in_vain(
         let is_older = !is_new
             && flag.observed_at < live.flag.observed_at
             && ((case.is_some() && live.has_case(case)) || is_at_most(flag, live.flag));
+        // A late flag that a recall matches is going to be withdrawn, so it blocks no other flag.
         if (is_over || is_older) && !reader.is_late_and_recalled(live.placed.id, recalls)? {
             let why = if is_over {
                 NoEffect::Expired
@@ -176,7 +178,8 @@ fn flag_in_vain(
         }
     }
 
-    // The consortium's rules settle an upheld dispute: whoever says that it is new gives a later time.
+    // `is_new` cannot override an upheld dispute: the consortium's rules use `observed_at`, so the caller
+    // must give a later time.
     let upheld = upheld_later(flag, &history);
     if upheld.is_some() || is_new {
         return Ok(upheld);

@@ -1,4 +1,4 @@
-//! What a recall would come to, before it is made.
+//! Previews the effect of a recall.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ const MARKER_SEARCH: SearchLimits = SearchLimits {
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 
-/// What a recall would come to on some subjects.
+/// The effect that a recall would have on some subjects.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct RecallPreview {
     /// How many flags it would take back, including those that only count as history.
@@ -43,7 +43,8 @@ pub struct RecallPreview {
     pub changes_evidence: bool,
     /// How many subjects would go from one announced measure to another.
     pub changes: BTreeMap<(Measure, Measure), u64>,
-    /// Flags that had stood before those that it takes back, are still true, and whose place nobody would take.
+    /// The flags to restore: they were in force before the recalled ones, are still true, and have no other
+    /// successor.
     pub replaced: Vec<(StatementId, Flag)>,
     /// Where to go on; none: that was all.
     pub next: Option<Vec<u8>>,
@@ -215,6 +216,8 @@ impl RecallPreview {
 
             let time = placed.position.time;
             let version = flag.rule_version.as_deref();
+            // Other nodes match a recall against the time of signing. A flag that was reported within the
+            // period but signed after it therefore needs its own withdrawal.
             let is_late = recall.to.is_some_and(|to| to <= time)
                 && reader
                     .delay(placed.id)?

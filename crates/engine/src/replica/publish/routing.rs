@@ -61,7 +61,7 @@ fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), 
 
 impl History<'_> {
     pub(crate) fn tag_for_flag(&self, identifier: &IdentifierTags, flag: &Flag) -> SubjectTag {
-        // Under any rules: moving to another tag would shake the dispute off.
+        // This holds under all rules versions: a flag on another tag would escape the dispute.
         let disputed = |on: &TagHistory<'_>| on.disputes_binding(flag).0 != DisputeState::Quiet;
         let holds_case = |on: &TagHistory<'_>| {
             self.follows_evidence()

@@ -181,6 +181,8 @@ impl Publisher {
                     );
 
                     may_be_signed |= why.may_have_signed();
+                    // The signer may remember a record of this batch, and would then refuse any other with
+                    // the same sequence number.
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
                         let record = *record;

@@ -29,7 +29,7 @@ pub(crate) struct SkippedStatement {
 pub(crate) struct QuotaRoom {
     /// How many may be raised now.
     pub left: u64,
-    /// How many of other requests are signed with them.
+    /// How many flags of other requests are signed with them.
     pub pending: u64,
 }
 
@@ -64,6 +64,7 @@ impl WrittenPart {
                 .min(fitting.len());
             let over = fitting.split_off(fits);
 
+            // The flags that fit use up quota too, which delays the time at which the rest has room.
             let pending = room.pending + fits as u64;
             let room_for = |flags: u64| feeds.room_at(work.now, (pending, flags));
             if over.len() == drafts.len() {
@@ -97,7 +98,7 @@ impl WrittenPart {
         Ok(Ok(part))
     }
 
-    /// Appends what the written statements call for on their borrowers' other tags.
+    /// Appends the statements that the written ones require on their borrowers' other tags.
     pub(crate) fn fan_out(
         &mut self,
         drafts: &[SaltedDraft],

@@ -104,6 +104,7 @@ impl<'a> Assembly<'a> {
             }
         }
 
+        // A second pass, because disputes, answers and receipts need the indices of their targets.
         for (index, line) in lines() {
             let position = line.position();
             match &line.kind {

@@ -69,7 +69,7 @@ pub(crate) fn recalled_subjects(
             let header = record.header();
             let feed = header.feed;
             let time = header.time;
-            // Times rise along a feed.
+            // Times rise along a feed, so none of its later records can match either.
             if record.position(0) > at || recall.to.is_some_and(|to| to <= time) {
                 next = end_of_prefix(&feed_key(feed));
                 continue 'rows;

@@ -137,6 +137,7 @@ impl ClockEvidence {
                 ..good
             };
         }
+        // If other clocks confirm this one, that outweighs the records and the earlier time below.
         if same > 0 && same >= ahead.max(behind) {
             return good;
         }
@@ -156,6 +157,7 @@ impl ClockEvidence {
             };
         }
 
+        // Without another group, nobody could ever confirm the clock.
         if before.abs() > limit && self.other_groups > 0 {
             let ahead = median.or(Some(before));
             return ClockStatus {

@@ -2,7 +2,7 @@
 
 use interlock_record::{Measure, StatementId, Time};
 
-/// Why a measure ended, in rising order of what a platform has to make good.
+/// Why a measure ended, in rising order of the remedy that a platform owes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EndCause {
     /// What it rested on became too old, or expired.
@@ -34,7 +34,7 @@ pub struct Ending {
     pub cause: EndCause,
     /// The flag that this is about, if it is one.
     pub flag: Option<StatementId>,
-    /// Since when that measure, or a graver one, had been in force; none: it never was.
+    /// Since when that measure, or a more severe one, had been in force; none: it never was.
     pub since: Option<Time>,
 }
 

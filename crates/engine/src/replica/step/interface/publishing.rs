@@ -139,7 +139,7 @@ pub struct IdempotencyKey {
 }
 
 impl IdempotencyKey {
-    /// A request in which everything is known that it names.
+    /// A key for a request that names nothing unknown.
     pub const fn new(key: String, digest: Digest) -> Self {
         Self {
             key,

@@ -73,7 +73,7 @@ pub fn read_journal(
     let end = number_key(end.unwrap_or(u64::MAX));
     let rows = ledger.range(Column::Journal, &number_key(from), &end, most)?;
 
-    // Only now, since the writer may have trimmed while the rows were read.
+    // Check the floor only after reading the rows, since the writer may have trimmed them meanwhile.
     let starts_at_from = rows
         .first()
         .is_some_and(|(key, _)| number_of_key(key) == Some(from));
@@ -208,6 +208,7 @@ impl StatementReader<'_> {
             }
         } else {
             let kind = kind_of(&row.code).ok_or_else(corrupt)?;
+            // The row has a subject only for kinds of statement that do not contain theirs.
             let named = SubjectTag::from_slice(&row.subject);
             let subject = named.or_else(|| subject_at(record, index));
             JournalEvent::Statement {

@@ -97,7 +97,7 @@ impl LoanState {
         }
     }
 
-    /// The severity of the flag that it calls for, if any.
+    /// The severity of the flag that it requires, if any.
     pub fn severity(&self, policy: &Policy) -> Option<Severity> {
         match self.status() {
             _ if self.is_trivial => None,

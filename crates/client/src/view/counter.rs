@@ -56,7 +56,7 @@ pub struct CounterPartView {
 pub struct LastCheckView {
     /// When the application was checked.
     pub at: Option<Time>,
-    /// The measure that the counts called for, before overrides and exemptions.
+    /// The measure that the counts required, before overrides and exemptions.
     pub measure: Term<Measure>,
     /// The borrower's applications and loans at that time.
     pub seen: Option<SeenView>,
@@ -69,12 +69,12 @@ pub struct LastCheckView {
     pub drawdown: bool,
 }
 
-/// What a borrower may be told about a check that called for a measure.
+/// What a borrower may be told about a check that required a measure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct CheckReasonsView {
     /// When the application was checked.
     pub at: Option<Time>,
-    /// The activity rules that called for the measure.
+    /// The activity rules that required the measure.
     pub activities: Vec<ActivityView>,
     /// The types of the identifiers that other applicants had used too.
     pub shared_id_types: Vec<Term<IdType>>,

@@ -52,7 +52,7 @@ pub struct BorrowerView {
     pub own_measure: Option<Term<Measure>>,
     /// What scorecard attributes show of the past, if anything.
     pub scored_history: Option<ScoredHistoryView>,
-    /// With a counter: why this member's latest check called for a measure, if it did.
+    /// With a counter: why this member's latest check required a measure, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_check: Option<CheckReasonsView>,
 }

@@ -64,7 +64,7 @@ pub struct Check {
     pub at: Option<Time>,
     /// The answer; `None` if the check was rebuilt from the counter.
     pub apply: Option<Term<Measure>>,
-    /// What this member's own evidence alone called for.
+    /// What this member's own evidence alone required.
     pub own_measure: Option<Term<Measure>>,
     /// Whether the answer was complete.
     pub complete: Option<bool>,
@@ -77,7 +77,7 @@ pub struct Check {
     /// Whether a drawdown was checked, and not an application.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drawdown: bool,
-    /// Why the counts called for a measure.
+    /// Why the counts required a measure.
     pub reasons: Option<CheckReasonsView>,
     /// The scorecard attributes, if the answer had them.
     pub attributes: Option<Attributes>,

@@ -130,7 +130,7 @@ impl PersonReport {
         }
     }
 
-    /// Why the last check called for a measure, without counts of other people.
+    /// Why the last check required a measure, without counts of other people.
     fn last_check(&self) -> Option<Cell> {
         let check = self.borrower.last_check.as_ref()?;
         let reasons = listed(check_reasons(check))?;

@@ -19,7 +19,7 @@ impl LastCheck {
         title(&self.check)
     }
 
-    /// Each finding with the measure that it calls for, the most severe first.
+    /// Each finding with the measure that it requires, the most severe first.
     fn reasons(&self) -> Vec<(Term<Measure>, Message)> {
         let rules = self
             .check

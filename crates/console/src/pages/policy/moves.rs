@@ -33,7 +33,7 @@ pub(super) enum Population<'a> {
     Customers(&'a Staff),
 }
 
-/// Why people do not have the measure that the proposed thresholds call for.
+/// Why people do not have the measure that the proposed thresholds require.
 #[derive(Clone, Copy)]
 pub(super) enum Exception {
     Braked,

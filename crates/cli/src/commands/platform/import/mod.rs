@@ -133,7 +133,7 @@ impl ImportArgs {
         consent::confirm(&format!("{}\nContinue?", preview.trim_end())).await
     }
 
-    /// Prints a plan or a result, writes the refused rows, and returns the exit code that they call for.
+    /// Prints a plan or a result, writes the refused rows, and returns the exit code that they require.
     pub(super) fn finish(
         &self,
         output: &mut Output,

@@ -67,6 +67,7 @@ impl Input {
         }
         write(&lower)?;
 
+        // The rows' cells are not kept in memory, so the file is read again.
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
         let mut table = self.source.open(self.kind, &columns, self.map())?;

@@ -52,6 +52,7 @@ impl Plan {
             RowOutcome::Refused => false,
         });
 
+        // New rows are sent apart from known ones, so that each call fills one record, which an undo recognises.
         let step = |id: &ItemId| (self.end(*id), self.fate(*id) == RowOutcome::Applied);
         selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
         let steps: Vec<_> = selected
@@ -67,7 +68,8 @@ impl Plan {
                 MAX_BATCH
             };
             let mut batches: Vec<_> = ids.chunks(size).collect();
-            // The undo of an unknown file needs the last batch last, and at a node of 0.2.0 all in order.
+            // To undo a file that the node does not know, the last batch must have been recorded last. At a node
+            // of 0.2.0, which registers no imports, all batches must have been in order.
             if end.is_none() && self.input.import_id().is_some() {
                 let last = batches.pop();
                 batches = self.record_together(node, &batches, &mut meter).await?;

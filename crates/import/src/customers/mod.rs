@@ -370,6 +370,7 @@ impl Plan {
         if self.withholds(missing.len()) {
             return Ok(());
         }
+        // Removing customers lifts their measures, so a list that lacks many of them is not trusted.
         if missing.len() > at_most.unwrap_or(known / 10 + 10) {
             return Err(Error::TooManyRemovals {
                 missing: missing.len(),
@@ -496,6 +497,7 @@ impl Plan {
             let why = refused_cell(&why, diagnostic.as_ref(), |it| {
                 (it == "group").then(|| text.note.clone())
             });
+            // The identifier may be in the reference, which the cause must then not quote.
             let is_sensitive =
                 diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
             let cause = if is_sensitive {

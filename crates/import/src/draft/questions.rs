@@ -65,6 +65,7 @@ impl Questions {
             let Some(question) = obstacle(&draft) else {
                 break;
             };
+            // Assuming the likely answer lets this run find the questions that follow.
             provisional.answer(&question.choices[0].1);
             list.push(question);
             draft = survey(&provisional)?;

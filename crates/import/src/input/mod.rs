@@ -265,6 +265,7 @@ impl Input {
             Outcome::Skipped(skip) => {
                 match skip {
                     Skip::Hidden => {
+                        // A hidden row may contradict a visible one with the same key.
                         let key = self.key(reader, &row);
                         self.note_unread(key, &row);
                     }

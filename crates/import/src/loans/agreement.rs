@@ -131,6 +131,7 @@ impl Claim<'_> {
             return Err(cause.clone());
         }
 
+        // Beside the current days overdue, any other count of days is that of earlier arrears.
         let has_current_days = self.has_current_days();
         let mut arrears = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
         let owed = arrears.find(|cell| {

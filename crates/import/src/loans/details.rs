@@ -44,6 +44,7 @@ impl Amounts {
     /// A row's amounts, and a warning if the overdue amount is not sent as it is written.
     pub(super) fn of(row: &Fields<'_>, status: LoanStatus) -> (Self, Option<Cause>) {
         let warning = |cause: Cause| Some(cause.under(overdue_cell(row)?.title()));
+        // The amounts cannot be checked against a damaged cell, and one that is too low would end the flag.
         if row.damaged_checks().next().is_some() {
             return (Self::default(), None);
         }

@@ -200,6 +200,7 @@ impl Plan {
                 if batch.is_empty() {
                     continue;
                 }
+                // The first answer's effect includes the rows that are now refused.
                 if kept.is_some() {
                     answer = self.preview_batch(node, batch).await?;
                 }
@@ -262,6 +263,7 @@ impl Plan {
         answer: v1::ReportLoansResponse,
     ) -> Result<(), Error> {
         let outcomes = one_each(answer.outcomes, batch.len())?;
+        // All reports have the list's date, so an invalid one stops the whole import.
         let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
         if let Some(problem) = problems.find(|problem| {
             problem

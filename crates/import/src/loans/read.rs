@@ -102,6 +102,7 @@ impl Reader for LoanReader<'_> {
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
+        // This comes before any refusal, because a filler may be the reason for it.
         self.fillers.add(row);
 
         let key = number(row)?;
@@ -169,6 +170,7 @@ impl Reader for LoanReader<'_> {
         let note = if is_in_arrears {
             row.value(Field::Notice)?.unwrap_or_default()
         } else {
+            // Refusing this row for an unreadable notice could leave a flag in force.
             warnings.extend(unreadable_extras(row, status));
             row.value(Field::Notice).ok().flatten().unwrap_or_default()
         };

@@ -64,6 +64,7 @@ impl Map {
         }
 
         if self.is_confirmed || self.guessed != GuessedEntries::default() {
+            // Adding to a file's unconfirmed entries must not confirm them.
             let is_confirmed = old.is_confirmed || (self.is_confirmed && old == Self::default());
             set(document.as_item_mut(), "version", VERSION.into());
             set(document.as_item_mut(), "confirmed", is_confirmed.into());
@@ -206,6 +207,7 @@ impl Map {
         let settings = settings
             .iter()
             .map(|(it, value)| ("settings", it.name(), value));
+        // A fingerprint later shows whether somebody has edited the guess, which makes it an answer.
         let mut fingerprints = Vec::new();
         for (name, key, text) in settings.chain(
             columns

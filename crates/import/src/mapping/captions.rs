@@ -220,6 +220,7 @@ impl Captions {
             .into_iter()
             .zip(dates_in(&other, offset));
         for (number, readings) in (before + 1..=MAX_PER_SHEET).zip(dates) {
+            // `other_date` returns only dates that do not fit, so it is asked about a time beyond all slack.
             let later = readings.0.1.plus(SLACK).plus(SLACK);
             let known = other_date(row, later, offset);
             let yearless = written_dates(text).into_iter().find_map(|it| {

@@ -219,7 +219,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     let (before, after) = label
         .and_then(|it| plain.split_once(it))
         .unwrap_or(("", &plain));
-    // What follows the next label is another date. Of a range, the end counts.
+    // What follows the next label is another date. Of a range, the end counts. "20" begins a year.
     let own = after.split("日期:").find(|it| it.contains("20"))?;
     let own = own.split("时间:").find(|it| it.contains("20"))?;
     let (first, last) = dates(own, offset).last()?;

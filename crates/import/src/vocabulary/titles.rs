@@ -278,6 +278,7 @@ pub(super) fn counts_days(title: &str) -> bool {
 
 /// Whether a title is about interest, and not about the principal.
 pub(super) fn is_of_interest(title: &str) -> bool {
+    // 信息 (information) contains 息 (interest), but is unrelated to it.
     let title = folded(title).replace("信息", "");
     has_word(&title, "息 interest") && !title.contains('本')
 }

@@ -64,7 +64,7 @@ pub struct CheckSummary {
     /// The measure in the answer. Unset if the check was rebuilt from the counter.
     #[prost(uint32, optional, tag = "2")]
     pub measure: Option<u32>,
-    /// The measure that this member's own evidence and manual actions called for, if it is known.
+    /// The measure that this member's own evidence and manual actions required, if it is known.
     #[prost(uint32, optional, tag = "3")]
     pub own_measure: Option<u32>,
     /// Whether the answer was complete. Unset with `measure`.

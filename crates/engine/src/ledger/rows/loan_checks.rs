@@ -120,7 +120,8 @@ impl LoanCheckRow {
         checks.retain(|it| !it.is_drawdown());
 
         IdentifierTags::retain_personal(&mut borrower);
-        // Other people can use the same phone, card or device, so only its number attributes a check under one.
+        // Other people can use the same phone, card or device. So a check under one of these counts as the
+        // borrower's only if the application's or the loan's number links it to the loan.
         let is_borrowers = |row: &Self| {
             loan.application().is_some()
                 || row.has_loan_number()
@@ -137,6 +138,7 @@ impl LoanCheckRow {
             return Ok(None);
         };
 
+        // The matching check may be milder because proof was given, so the most severe one is kept too.
         let last = best.check.summary;
         let has_same_tag = |it: &Self| it.check.subject == best.check.subject;
         let severe = rows

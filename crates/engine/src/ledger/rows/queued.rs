@@ -164,6 +164,7 @@ impl QueuedItem {
         let row = OutboxItem::decode(bytes).ok()?;
         let queued_at = row.queued_at;
         let write = match row {
+            // An update may have `loan` too, so it is matched first.
             OutboxItem {
                 update: Some(update),
                 entry,

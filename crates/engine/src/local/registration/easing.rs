@@ -32,6 +32,7 @@ impl Planner<'_> {
     ) -> Result<(), LedgerError> {
         let measure = act.measure();
         let audit = act.audit;
+        // Under four eyes, nobody has approved the action for an added document.
         let gives_way = self.settings.four_eyes || act.yields_on(&[]);
         let fate = if gives_way {
             ActionFate::GivesWay

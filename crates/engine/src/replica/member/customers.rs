@@ -80,6 +80,7 @@ pub(crate) fn change_customers(
                         .push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
 
+                // The audit and the check of requests need the earlier registration, which `add` replaces.
                 audit_registration(new, &person, decisions, work)?;
                 store_moves(&moves, &person, work)?;
                 for id in drop_outdated_requests(&mut pending, new, &person, work)? {
@@ -338,7 +339,7 @@ fn tags_of<'a>(rows: impl IntoIterator<Item = &'a CustomerRow>) -> Vec<SubjectTa
     tags
 }
 
-/// Notes whether a subject is an identifier of a customer, and in which group he is.
+/// Notes whether a subject is an identifier of a customer, and in which group the customer is.
 fn set_membership(
     subject: SubjectTag,
     (reference, member): (&str, Option<&MembershipRow>),
@@ -396,6 +397,7 @@ fn set_membership(
 
     let Some(old) = decided else { return Ok(()) };
     let applied = measure(old.applied);
+    // For a new customer, `journal` below reports the measure that this decision gives.
     if member.is_some() {
         decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;
     }
@@ -422,7 +424,7 @@ fn set_membership(
     Ok(())
 }
 
-/// Journals that a measure came to a customer, or left him, because he became one or is none any more.
+/// Journals that a customer has gained a measure by being added, or lost it by being removed.
 fn journal(
     subject: SubjectTag,
     (reference, is_added, before): (&str, bool, Measure),

@@ -46,9 +46,9 @@ pub struct AnnouncedMoves {
     pub kept: MeasureMoves,
     /// The applicants whose stored counts do not show whether an activity rule is met. Only their flags count.
     pub unjudged: u64,
-    /// Without a counter: the recent checks for which the activity rules would have called for a stricter measure.
+    /// Without a counter: the recent checks for which the activity rules would have required a stricter measure.
     pub stricter_checks: u64,
-    /// Those for which they would have called for a milder one.
+    /// Those for which they would have required a milder one.
     pub milder_checks: u64,
 }
 
@@ -137,6 +137,7 @@ impl AnnouncedComparison {
 
         let [without, with] = &self.evaluators;
         let mut page = Vec::new();
+        // The replayed checks predate the change, so each side's policy at `self.at` is applied to all times.
         let backdated = [without, with].map(|side| {
             side.policies
                 .map(|_| Policy::clone(side.policies.at(self.at)))

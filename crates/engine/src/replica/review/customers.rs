@@ -178,7 +178,7 @@ fn read_account<'r>(
             entered = entered.max(evaluator.entered(&evidence, at).min(of_tag.measure));
         }
 
-        // A release leaves out those whose measure was refused.
+        // Releasing the brake leaves out the customers whose measure was refused.
         if local.braked.is_some() && local.refusal.as_ref().is_none_or(|it| it.ended) {
             local.to_mut().braked = None;
         }

@@ -138,6 +138,7 @@ pub(super) fn request(
         terms,
         ..
     } = checked;
+    // An action cannot be approved after its own end, so the request expires by then.
     let end = work
         .now
         .plus(APPROVAL_LIFETIME)
@@ -245,7 +246,7 @@ pub(super) fn approve(
     };
 
     let requester = Actor::of_entry(read_audit(&work.draft, id)?.unwrap_or_default());
-    // By name, which survives re-creating the token.
+    // Tokens are compared by name, which survives re-creating the token.
     if token == Some(row.token.as_str()) {
         return Ok(Err(ActionError::OwnRequest(id)));
     }

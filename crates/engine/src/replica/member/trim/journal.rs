@@ -70,6 +70,7 @@ impl JournalTrim {
             work.draft.remove(Column::Journal, number_key(number));
             floor.state.apply(number, &row);
             floor.through = number;
+            // A future time is from a wrong clock, and would make the journal seem incomplete until then.
             if row.recorded_at <= work.now.micros() {
                 floor.recorded_at = floor.recorded_at.max(row.recorded_at);
             }

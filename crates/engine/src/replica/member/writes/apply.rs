@@ -61,6 +61,7 @@ impl WriteExecutor<'_, '_> {
                     None => acts::perform(request, decisions, feeds, work)?,
                 };
                 if matches!(result, Err(ActionError::Pending(_))) {
+                    // The new request may expire before the cached time of the next expiry.
                     self.timers.approvals = ApprovalExpiry::default();
                 }
                 result.map(WriteOutcome::Action)
@@ -119,7 +120,7 @@ impl WriteExecutor<'_, '_> {
             ..
         } = self;
         let numbers: Vec<_> = requests.iter().map(|it| it.number).collect();
-        // Before that, more of its own records may come back, and nothing is written anyway.
+        // Until the node can sign, more of its own records may come back, and nothing is written anyway.
         if publisher.not_signing(feeds, work.now).is_none() {
             requests = returned.answer(requests, feeds, work)?;
         }

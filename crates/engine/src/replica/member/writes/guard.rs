@@ -123,7 +123,8 @@ impl Guard<'_> {
         use WithdrawCause::{Error, ExpiredEarly, Other, SystemFault};
         Ok(match statement {
             Statement::Flag(flag) if self.settings.simulates(flag.reason) => true,
-            // Reports arrive after their date, and yield to what was said about their case in between.
+            // A flag with a case number and a severe reason is never harmless: reports arrive after their
+            // date, and yield to what was said about their case in between.
             Statement::Flag(flag)
                 if flag.case_ref.is_none() || !self.is_severe_reason(flag.reason) =>
             {

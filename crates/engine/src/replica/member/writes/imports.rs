@@ -51,6 +51,7 @@ impl WriteExecutor<'_, '_> {
             return Ok(Err(ActionError::TooManyPending));
         }
 
+        // An import's id is the number of its audit entry, which is appended below.
         let id = audit_after(&self.work.draft)?;
         let ImportFile {
             name,
@@ -330,6 +331,7 @@ impl WriteExecutor<'_, '_> {
                     .iter()
                     .filter(|it| **it == StatementOutcome::InEffect)
                     .count();
+                // An undo withdraws recorded activity, but cannot bring back what other statements ended.
                 (written, if after.is_some() { 0 } else { written })
             }
             WriteOutcome::Customers(changed) => {

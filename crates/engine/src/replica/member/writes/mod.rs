@@ -226,7 +226,8 @@ impl WriteExecutor<'_, '_> {
         {
             admitted = pending::answered_by(&write, self.work)?.and_then(|it| it.change.import);
             let is_covered = limit.as_ref().is_none_or(|limit| {
-                // Only an import is checked again later. A count that was cut short depends on timing.
+                // Only an import is checked again later, so only it may pass a complete limit with a partial effect.
+                // A count that was cut short depends on timing, so it is not compared with the limit.
                 (limit.is_partial || !effect.is_partial || admitted.is_some())
                     && (trial.count.is_cut_short || limit.covers(effect))
             });

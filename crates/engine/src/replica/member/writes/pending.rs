@@ -162,6 +162,7 @@ impl WriteExecutor<'_, '_> {
         };
 
         self.work.draft.put(PendingChangeRow::key(id), &row);
+        // The new request may be due before the cached time.
         self.timers.pending = None;
         Ok(ActionError::Pending(id))
     }
@@ -331,7 +332,7 @@ impl WriteExecutor<'_, '_> {
 
         self.link_request(row.id, &change, &trial)?;
         let is_recall = change.name() == "RECALL";
-        // A dispute that has timed out has no approval that would say this.
+        // The context is set here too, because a dispute that has timed out has no approval that would set it.
         let outer = self.work.draft.audit_context.clone();
         self.work.draft.audit_context = AuditFacts {
             approval: Some(row.id),
@@ -339,6 +340,7 @@ impl WriteExecutor<'_, '_> {
             ..outer.clone()
         };
 
+        // With this row, the write would count as a retry. It is stored again if the write fails.
         self.work
             .draft
             .remove(Column::Requests, row.request_key.clone().into());

@@ -26,6 +26,7 @@ impl ChangeRow {
                     match &mut statement {
                         Statement::Flag(flag) => flag.observed_at = flag.observed_at.min(now),
                         Statement::Recall(recall) => {
+                            // The recall must not grow to cover flags that are signed while it waits.
                             recall.to = Some(recall.to.unwrap_or(Time::MAX).min(signed_until));
                         }
                         _ => {}
@@ -65,6 +66,7 @@ impl ChangeRow {
                 action: Action::Take { target, act, .. },
                 ..
             } => {
+                // Release 0.3.0 would take a confirmation in `answer` for a refusal.
                 let confirms = matches!(act, ManualAction::Confirm { .. });
                 let slot = if confirms {
                     &mut row.confirmation
@@ -170,6 +172,7 @@ impl ChangeRow {
                 action: Action::Take {
                     target,
                     act,
+                    // The request's id is its audit number, so any later action on the person conflicts.
                     unchanged_since: Some(id),
                 },
                 token: None,

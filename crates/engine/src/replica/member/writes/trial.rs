@@ -197,6 +197,7 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<TrialWrite, LedgerError> {
         let mut work = self.work.fork();
         let mut notes = EffectNotes::default();
+        // One more than a batch, so that `follow_up` can tell that work is left.
         notes.max_queued = may_continue.is_none().then_some(FOLLOW_UP.subjects + 1);
         work.affected = Some(BTreeSet::new());
         let mut feeds = self.feeds.for_preview(&work.draft, mode)?;

@@ -90,6 +90,7 @@ impl EvidenceReader<'_> {
             let Entry::Kept { salt, .. } = entry else {
                 continue;
             };
+            // If the import's signature was lost, another record may have this sequence number.
             if !place.salts.is_empty() && !place.salts.contains(&salt_prefix(salt)) {
                 continue;
             }
@@ -192,6 +193,7 @@ impl WriteExecutor<'_, '_> {
                     ..import
                 });
 
+                // The counter's part comes first. Once it is sent, `note_sent` continues the undo in the feed.
                 if import.is_at_counter {
                     enqueue(
                         QueuedWrite::Undo {
@@ -267,6 +269,7 @@ impl WriteExecutor<'_, '_> {
         }
 
         self.timers.undo.import = import.id + 1;
+        // If anything was refused, the import stays queued, and the next round tries again.
         if !has_left_some {
             self.work.draft.remove(Column::Meta, queue_key(import.id));
             self.store_import(&ImportRow {

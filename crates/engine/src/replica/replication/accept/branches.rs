@@ -313,6 +313,7 @@ impl Feeds {
             return Ok(false);
         };
 
+        // The whole chain is checked first, so that a failure leaves the current branch intact.
         let base = head_at(&work.draft, feed, branch_start - 1)?;
         let mut records = Vec::with_capacity(steps.len());
         let mut head = base.clone();
@@ -333,6 +334,7 @@ impl Feeds {
         }
 
         let old = self.heads.sequence(feed);
+        // Moving the records updates finality, which must not resolve the fork halfway.
         self.forks.switching = Some(feed);
         self.leave_range(feed, branch_start, old, work)?;
         self.heads.set(feed, base);

@@ -12,8 +12,8 @@ use crate::replica::step::clock::{
 };
 
 impl Feeds {
-    /// Begins a step when this node's clock shows `clock`: by which time the step goes. Checks the
-    /// clock if time has passed, or if the clock was set.
+    /// Begins a step when this node's clock shows `clock`, and returns the time that the step uses.
+    /// Checks the clock if time has passed, or if the clock was set.
     pub(crate) fn begin_step(&mut self, clock: Time, ticks: bool) -> StepTime {
         if self.clock.mode == CheckMode::Off {
             return StepTime {
@@ -101,6 +101,7 @@ impl Feeds {
         let untimed: BTreeSet<_> = untimed.filter(|group| Some(*group) != own_group).collect();
         self.clock.untimed_groups = untimed.len();
 
+        // Clocks are judged by a majority of groups, so each group contributes one sample.
         let mut compared: BTreeMap<&str, ClockSample> = BTreeMap::new();
         for (member, samples) in &self.clock.peers {
             let group = charter
@@ -115,7 +116,7 @@ impl Feeds {
         }
         let compared = compared.into_values().collect();
 
-        // Once it is found wrong, it has to be as good as the charter asks for.
+        // A clock that was found wrong gets no margin: it must return to within the charter's limit.
         let margin = if self.clock.status.state.is_wrong() {
             Span::ZERO
         } else {
@@ -135,7 +136,7 @@ impl Feeds {
         }
     }
 
-    /// The latest time that records of so many other groups have reached, if that is after `after`.
+    /// The latest time that the records of `groups` other groups have reached, if that is after `after`.
     fn reached_by_others(&self, after: Time, groups: usize) -> Option<Time> {
         let charter = self.charters.newest();
         let own_group = charter.group_of(self.own.member);

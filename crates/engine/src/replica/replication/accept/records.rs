@@ -257,6 +257,7 @@ impl Feeds {
         let header = record.header();
         let feed = header.feed;
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
+        // Case numbers are not in the record, so one that returns to this branch takes them from its old row.
         if earlier > 0 {
             cases = work
                 .draft

@@ -154,7 +154,7 @@ impl Feeds {
             let kind = statement.kind();
             urgency = urgency.max(Urgency::of(&statement));
             if matches!(statement, Statement::Activity(_)) {
-                // Who applied where is the members' own business: the journal does not tell.
+                // The journal must not reveal who applied at which member.
                 continue;
             }
             let place = LogPlace { arrival, index };
@@ -292,7 +292,7 @@ enum Named {
     Nothing,
     /// A flag or a cure of this subject.
     Evidence(SubjectTag),
-    /// An activity of this subject. Whoever answers for it is where the subject applied.
+    /// An activity of this subject. The member that answers for it is the one at which the subject applied.
     Activity(SubjectTag),
 }
 

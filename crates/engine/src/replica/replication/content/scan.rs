@@ -138,6 +138,7 @@ impl PeerScan {
         };
 
         let skipped = (!pass.is_full).then_some(&self.answered_through);
+        // A peer that cannot confirm sends every record of a range, so its ranges must have only records with holes.
         let Page { ranges, mut after } =
             Page::read((&pass.next, end), skipped, self.can_confirm, work)?;
         if let Some(&RequestedRange {
@@ -145,6 +146,7 @@ impl PeerScan {
             ..
         }) = ranges.last()
         {
+            // The pass leaves a feed at the head that it first saw, so that a member cannot prolong it with new holes.
             let known = pass.head.filter(|(of, _)| *of == feed);
             let (_, head) = *pass
                 .head

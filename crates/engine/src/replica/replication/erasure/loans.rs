@@ -88,6 +88,7 @@ impl LoanExpiry {
         self.next_key = rows
             .get(MAX_ROWS_PER_STEP - 1)
             .map(|(key, _)| [key, &[0][..]].concat());
+        // Rows are destroyed in bulk, because each purge rewrites nearly all loan rows.
         if self.next_key.is_none() || self.expired.len() >= MAX_EXPIRED {
             for key in std::mem::take(&mut self.expired) {
                 // A report may have renewed it meanwhile.
@@ -101,6 +102,7 @@ impl LoanExpiry {
             }
         }
 
+        // Packing was off during the whole scan, so no packed row is left.
         if self.next_key.is_none() && self.unpacks {
             work.draft.remove_feature(Feature::PackedLoans)?;
         }

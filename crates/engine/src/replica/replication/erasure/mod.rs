@@ -1,8 +1,8 @@
 //! Erasure: once an entitled `Erase` is known, the erased statement counts as if it had never been
 //! made, at every instant. Once the `Erase` is final, its content is destroyed.
 //!
-//! Entitled are the statement's issuer after the charter's `min_keep`, or at once where it has taken the statement back
-//! as a mistake, and a quorum of groups at any time.
+//! A statement's issuer may erase it after the charter's `min_keep`, or at once if it has withdrawn the statement
+//! as a mistake. A quorum of groups may erase it at any time.
 
 use std::collections::BTreeMap;
 
@@ -181,7 +181,7 @@ impl Erasures {
                 break;
             }
             let erasure = work.draft.row::<ErasureRow>(&id.0)?;
-            // A released program has carried it out, or its `Erase` is on a branch that this node has left.
+            // An older release has carried it out, or its `Erase` is on a branch that this node has left.
             let Some(mut erasure) = erasure.filter(|it| !it.done && !it.erases.is_empty()) else {
                 self.pending.remove(id, work);
                 continue;

@@ -217,6 +217,7 @@ impl Forks {
             return Ok(outcome);
         };
         let Some(id) = last.id else {
+            // No record of the feed counts, so there is no branch to choose.
             return Ok(ForkOutcome::default());
         };
         if on_line(draft, feed, last.sequence, id)? {

@@ -133,6 +133,7 @@ impl Gossip {
         if checks_level {
             self.note_level(from, charters, heads, work.now);
         }
+        // Heads without news are charged to the peer's admission budget, as duplicate records are.
         if !news {
             let stale = 1 + u64::try_from(frames).unwrap_or(u64::MAX - 1);
             work.effects.push(Effect::RatePeer {

@@ -103,6 +103,7 @@ impl RetentionCheck<'_> {
             return Ok(next_round);
         }
 
+        // A cure or dispute is kept as long as its flag, which would otherwise count again.
         let relieved = match &statement {
             Statement::Cure(cure) => Some(cure.subject),
             Statement::Dispute(_) => subject_of(self.ledger, id)?,

@@ -137,7 +137,13 @@ impl Ord for MemberId {
     fn cmp(&self, other: &Self) -> Ordering {
         let words = |id: &Self| {
             let (words, _) = id.0.as_chunks();
-            [0, 1, 2, 3].map(|word| u64::from_be_bytes(words[word]))
+            // Not `map`, which the development build does not inline.
+            [
+                u64::from_be_bytes(words[0]),
+                u64::from_be_bytes(words[1]),
+                u64::from_be_bytes(words[2]),
+                u64::from_be_bytes(words[3]),
+            ]
         };
         words(self).cmp(&words(other))
     }

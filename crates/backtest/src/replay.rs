@@ -148,6 +148,7 @@ fn report(row: &Row) -> LoanReport {
         new_facts: false,
         granted_at: None,
         application: None,
+        lost_entry: None,
     }
 }
 

@@ -256,6 +256,7 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         new_facts: false,
         granted_at: None,
         application: None,
+        lost_entry: None,
     };
     LoanBatch::new(
         (0..loans).map(report).collect(),

@@ -263,6 +263,7 @@ fn apply_loan_state(entry: &mut Entry, loan: &Loan, now: i64) -> bool {
         return is_corrected;
     }
 
+    reinstate(entry, loan, now);
     close_or_reopen(entry, loan, now);
     entry.is_reported |= is_shared(loan);
     entry.as_of = loan.as_of;
@@ -298,6 +299,16 @@ fn is_superseded(entry: &Entry, loan: &Loan) -> bool {
     let is_resumed = loan.overrules && is_shared(loan) && knows_close;
     let overrules_close = loan.is_correction || is_resumed || !is_running(loan);
     loan.as_of <= entry.as_of && !overrules_close
+}
+
+/// Sets aside the dispute that the entry lost before the loan was reinstated. It then counts again,
+/// and can be disputed again.
+fn reinstate(entry: &mut Entry, loan: &Loan, now: i64) {
+    let lost_at = entry.disproved_at().filter(|at| *at <= now);
+    if lost_at.is_some() && loan.reinstated_at > lost_at && !entry.is_denied() {
+        entry.earlier_disputes = latest_disputes(entry);
+        entry.dispute = None;
+    }
 }
 
 /// Closes the entry if the loan has ended or is no longer shared, and reopens it if it runs again.

@@ -69,6 +69,8 @@ pub struct LoanSettings {
     pub renew_every: Option<Span>,
     /// Whether to refuse reports that contradict earlier ones, unless they say that this is intended.
     pub is_strict: bool,
+    /// Whether an unanswered dispute blocks a loan's reports too, and only a person can reinstate a loan.
+    pub confirm_reinstatement: bool,
     /// The zone in which a correction is matched by its date; `None`: UTC.
     pub time_zone: Option<TimeZone>,
 }

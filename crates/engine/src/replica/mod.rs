@@ -27,7 +27,9 @@ pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 pub use interlock_types::not_signing::NotSigning;
-pub use member::loans::{FeedActivity, LoanReplay, ReplayError, StoredLoan};
+pub use member::loans::{
+    FeedActivity, LoanReplay, LoanStanding, ReplayError, StoredLoan, listed_loans,
+};
 pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
 pub use member::outbox::unreadable::unreadable_writes;
 pub use member::outbox::{counter_disputes, outbox_barrier};

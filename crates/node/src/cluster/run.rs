@@ -345,6 +345,9 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
     if config.loans.strict {
         hash.update("strict_loans");
     }
+    if config.loans.confirm_reinstatement {
+        hash.update("confirm_reinstatement");
+    }
     if config.imports.require_map {
         hash.update("require_map");
     }

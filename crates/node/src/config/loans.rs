@@ -3,10 +3,13 @@
 use std::fmt;
 use std::str::FromStr;
 
+use anyhow::ensure;
 use interlock_engine::local::LoanSettings;
 use interlock_record::Span;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer, de};
+
+use crate::access::Access;
 
 /// The most digits before the decimal point, and after it.
 const DIGITS: (usize, usize) = (15, 4);
@@ -23,13 +26,25 @@ pub struct LoansConfig {
     pub renew_every: Option<Span>,
     /// Whether a report that contradicts earlier ones needs `correction` or `new_facts`.
     pub strict: bool,
+    /// Whether an unanswered dispute blocks a loan's reports too, and only a person can reinstate a loan.
+    pub confirm_reinstatement: bool,
 }
 
 impl LoansConfig {
+    /// Checks that the node can recognise a person, if `confirm_reinstatement` requires that.
+    pub(crate) fn check_tokens(self, access: &Access) -> anyhow::Result<()> {
+        ensure!(
+            !self.confirm_reinstatement || access.tokens().is_some(),
+            "loans.confirm_reinstatement: expected api.tokens as well"
+        );
+        Ok(())
+    }
+
     pub(super) const fn settings(self, time_zone: TimeZone) -> LoanSettings {
         LoanSettings {
             renew_every: self.renew_every,
             is_strict: self.strict,
+            confirm_reinstatement: self.confirm_reinstatement,
             time_zone: Some(time_zone),
         }
     }

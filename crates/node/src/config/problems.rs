@@ -99,7 +99,10 @@ impl Config {
         );
         note(
             Requirement::Tokens,
-            Access::open(self.tokens_file()).and_then(|it| self.local.check_tokens(&it)),
+            Access::open(self.tokens_file()).and_then(|it| {
+                self.local.check_tokens(&it)?;
+                self.loans.check_tokens(&it)
+            }),
         );
 
         note(Requirement::Settings, self.placeholders().map(drop));

@@ -10,6 +10,7 @@ use interlock_record::ActivityKind;
 use interlock_wire::counter::{
     self, Change, Copies, Entry, EntryCopy, Expiry, MAX_BATCH, MAX_MARKS, Mark, Tombstone,
 };
+use interlock_wire::v1;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
@@ -157,6 +158,7 @@ impl<'a> CopyDraft<'a> {
                 self.changes.purged.push(CopyKey::Entries.of(subject));
             }
 
+            self.index_dispute(&new)?;
             let had_expired =
                 |old: &Entry| old.created_at < new.created_at && expiry.of(old) <= new.recorded_at;
             row.retain(|(old, _)| old.id != new.id || !(had_expired(old) || new.covers(old)));
@@ -170,6 +172,17 @@ impl<'a> CopyDraft<'a> {
         Ok(())
     }
 
+    /// Adds a loan's entry to the index of disputed ones, if it belongs there.
+    fn index_dispute(&mut self, entry: &Entry) -> Result<(), LedgerError> {
+        if is_disputed_loan(entry) {
+            let key = CopyKey::Disputed.of(&entry.id);
+            if self.get::<bool>(&key)?.is_none() {
+                self.put(&key, &true);
+            }
+        }
+        Ok(())
+    }
+
     /// Removes the matching entries from a row and from the disk, and returns them.
     fn delete(&mut self, subject: &[u8], row: Row, matches: impl Fn(&Entry) -> bool) -> Row {
         let (deleted, kept): (Row, Row) = row.into_iter().partition(|(entry, _)| matches(entry));
@@ -177,6 +190,10 @@ impl<'a> CopyDraft<'a> {
             if kept.iter().all(|(other, _)| other.id != entry.id) {
                 self.remove(CopyKey::Subject.of(&entry.id));
                 self.changes.purged.push(CopyKey::Subject.of(&entry.id));
+                if is_disputed_loan(entry) {
+                    self.remove(CopyKey::Disputed.of(&entry.id));
+                    self.changes.purged.push(CopyKey::Disputed.of(&entry.id));
+                }
             }
         }
         if !deleted.is_empty() {
@@ -198,10 +215,14 @@ impl<'a> CopyDraft<'a> {
 
         for (name, committed) in &page {
             if matches!(kind, CopyKey::Entries) {
-                if is_unexpired(committed, now) {
+                if needs_no_change(committed, now) {
                     continue;
                 }
                 let row = self.row(name)?;
+                // Releases up to 0.5.0 have stored copies without the index.
+                for (entry, _) in &row {
+                    self.index_dispute(entry)?;
+                }
                 let expiry = Expiry::new(row.iter().map(|it| &it.0));
                 self.delete(name, row, |it| expiry.of(it) <= now);
             } else if self
@@ -361,14 +382,22 @@ impl<'a> CopyDraft<'a> {
     }
 }
 
-/// Whether an encoded row is intact and has no expired entry, so that it need not be read again.
-fn is_unexpired(row: &[u8], now: i64) -> bool {
+/// Whether an encoded row is intact and has no expired or disputed entry, so that it need not be read again.
+fn needs_no_change(row: &[u8], now: i64) -> bool {
     let Ok(copies) = Copies::decode(row) else {
         return false;
     };
     let entries: Vec<_> = copies.entries.iter().filter_map(EntryCopy::read).collect();
     let expiry = Expiry::new(&entries);
-    entries.iter().all(|it| now < expiry.of(it))
+    entries
+        .iter()
+        .all(|it| now < expiry.of(it) && !is_disputed_loan(it))
+}
+
+/// Whether an entry is a loan that has ever been disputed, or was closed because of a dispute.
+fn is_disputed_loan(entry: &Entry) -> bool {
+    entry.kind() == v1::ActivityKind::Granted
+        && (entry.dispute.is_some() || !entry.earlier_disputes.is_empty() || entry.is_denied())
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ mod erasures;
 mod fetch;
 mod held;
 pub(crate) mod keys;
+mod lost;
 mod mode;
 pub(crate) mod monitor;
 mod moves;

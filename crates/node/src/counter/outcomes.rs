@@ -7,7 +7,7 @@ use std::sync::Arc;
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
-use interlock_record::{ActivityKind, Statement, StatementId, Withdraw};
+use interlock_record::{Statement, StatementId, Withdraw};
 use interlock_wire::counter::{EntryCopy, Loan};
 use tokio::time::timeout;
 use tonic::Status;
@@ -94,11 +94,6 @@ impl Counter {
             .iter()
             .filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
         Ok(EndingReports(found.map(|(at, _)| *at).collect()))
-    }
-
-    fn ids_of(&self, node: &CounterContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
-        self.key
-            .ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
     }
 
     /// Warns of the reports that the counter ignores, because they precede a close that this node has

@@ -332,6 +332,7 @@ pub(super) fn state_of(counted: &CountedLoan) -> Loan {
         ended_until: counted.ended_until,
         has_defaulted: counted.has_defaulted,
         defaulted_at: counted.defaulted_at.map(Time::micros),
+        reinstated_at: counted.reinstated_at,
         version: Some(LoanVersion {
             closed_until: counted.closed_until,
             reported_at: counted.reported_at,

@@ -225,6 +225,7 @@ impl Node {
         }
         let access = Access::open(config.tokens_file())?.with_sso(sso);
         config.local.check_tokens(&access)?;
+        config.loans.check_tokens(&access)?;
 
         let checks = Arc::new(CheckLog::new(disk.clone()));
         let counter = CounterState {

@@ -3,8 +3,10 @@
 
 mod outcome;
 mod parts;
+mod reinstate;
 mod repayment;
 mod report;
+mod standing;
 mod unshared;
 
 use std::pin::pin;
@@ -13,7 +15,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
+    EffectSummary, LoanBatch, LoanCaveat, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
@@ -28,9 +30,13 @@ use super::common::diagnostics::{Gap, InvalidItem};
 use super::common::person::{self, Origin};
 use super::common::responses;
 use super::write::WritePreview;
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
+use super::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_for_stream,
+    read_store,
+};
 use crate::access::Caller;
 use crate::config::Amount;
+use crate::counter::NamedLoan;
 use crate::system::threads::run_batch;
 
 /// The most loans in one request.
@@ -45,6 +51,22 @@ enum Action<'a> {
     Preview,
 }
 
+impl Action<'_> {
+    /// The author of the request's reports.
+    fn author(self, request: &v1::ReportLoansRequest) -> Result<Actor, Status> {
+        if let Self::Report(origin) = self {
+            return Ok(origin.account());
+        }
+
+        // Only a reinstatement depends on who sends it.
+        let mut author = Actor::node();
+        if request.reinstate.is_some() || request.loans.iter().any(|it| it.new_facts) {
+            author.person = Caller::require()?.person().map(str::to_owned);
+        }
+        Ok(author)
+    }
+}
+
 /// What validation has found that belongs in the response. Indexes are positions in the request.
 #[derive(Default)]
 struct ValidationNotes {
@@ -54,6 +76,16 @@ struct ValidationNotes {
     invalid: Vec<(usize, InvalidItem)>,
     /// The repayments that are accepted without their invalid fields, each with the original error.
     ignored_fields: Vec<(usize, Status)>,
+}
+
+impl ValidationNotes {
+    /// The notes for a report that the node has made itself.
+    fn of_one_report() -> Self {
+        Self {
+            gaps: vec![None],
+            ..Self::default()
+        }
+    }
 }
 
 /// The writer's answer to a committed or previewed batch.
@@ -134,12 +166,19 @@ impl LoansService {
         let list = self.check_request(&mut request)?;
         let is_backfill = list == BACKFILL;
 
+        let author = action.author(&request)?;
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
-        let (reports, notes) = self
-            .read_reports(&resolver, list, &mut request.loans)
-            .await?;
+        let (mut reports, notes) = if let Some(loan) = request.reinstate.take() {
+            match Box::pin(self.reinstating_report(&resolver, loan, &author)).await? {
+                Ok(report) => (vec![report], ValidationNotes::of_one_report()),
+                Err(why) => return Ok(self.refusal_response(why, measures_hidden)),
+            }
+        } else {
+            self.read_reports(&resolver, list, &mut request.loans)
+                .await?
+        };
         if let Action::Report(origin) = action {
             resolver.check_audited(origin, &[])?;
         }
@@ -147,6 +186,7 @@ impl LoansService {
         // The engine must know of earlier erasures, or a report would share an erased loan again.
         let loans = counted_loans(self, &reports);
         self.write.bar_erased_loans(loans.clone()).await?;
+        self.add_lost_entries(&loans, &mut reports).await?;
 
         // Find the reports that end a loan which is running at the counter. Do it now, because the
         // commit soon closes this node's copies of those entries.
@@ -159,10 +199,6 @@ impl LoansService {
             _ => None,
         };
 
-        let author = match action {
-            Action::Report(origin) => origin.account(),
-            Action::Preview => Actor::node(),
-        };
         let batch = LoanBatch {
             is_backfill,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
@@ -185,6 +221,25 @@ impl LoansService {
         }
 
         Ok(self.loans_response(result, notes, measures_hidden).await)
+    }
+
+    /// Tells the engine which of the loans have lost a dispute at the counter.
+    async fn add_lost_entries(
+        &self,
+        loans: &[NamedLoan],
+        reports: &mut [LoanReport],
+    ) -> Result<(), Status> {
+        let Ok(Some(counter)) = self.counter() else {
+            return Ok(());
+        };
+        let counter = counter.clone();
+        let context = self.counter_context.clone();
+        let loans = loans.to_vec();
+        let lost = read_for_stream(move || counter.lost_entries(&context, &loans)).await?;
+        for (report, entry) in reports.iter_mut().zip(lost) {
+            report.lost_entry = entry;
+        }
+        Ok(())
     }
 
     /// Validates each item of the request's `list`, and returns the valid reports in their order.
@@ -297,6 +352,24 @@ impl LoansService {
         }
     }
 
+    /// The response to a request that is refused before it reaches the writer.
+    fn refusal_response(&self, why: LoanCaveat, measures_hidden: bool) -> v1::ReportLoansResponse {
+        let (why, why_diagnostic) = describe(why, 0);
+        let outcome = v1::LoanOutcome {
+            result: v1::LoanResult::Refused.into(),
+            why,
+            why_diagnostic,
+            ..Default::default()
+        };
+        v1::ReportLoansResponse {
+            outcomes: vec![outcome],
+            measures_hidden,
+            feed: self.feed.to_string(),
+            reads_details: true,
+            ..Default::default()
+        }
+    }
+
     /// Checks the request as a whole, and moves a back-fill's reports into `loans`.
     /// Returns the name of the list that the caller has used.
     fn check_request(&self, request: &mut v1::ReportLoansRequest) -> Result<&'static str, Status> {
@@ -307,10 +380,17 @@ impl LoansService {
             violations.add(BACKFILL, "expected loans or backfill, got both");
         }
         request.loans.append(&mut request.backfill);
+        if request.reinstate.is_some() && !request.loans.is_empty() {
+            violations.add(
+                "reinstate",
+                "expected reports or a loan to reinstate, got both",
+            );
+        }
 
+        let count = request.loans.len() + usize::from(request.reinstate.is_some());
         let checked = violations
             .finish(Some(()))
-            .and_then(|()| check_count(list, request.loans.len()));
+            .and_then(|()| check_count(list, count));
         if let Err(status) = checked.and_then(|()| self.check_may_report()) {
             wipe_borrowers(
                 request
@@ -366,6 +446,7 @@ impl ReadContext {
 
         let id_type = identifier.as_ref().and_then(|it| it.id_type);
         Ok(Some(v1::Loan {
+            standing: standing::convert(&self.loan_standing(&loan, &row)?),
             loan,
             subject: identifier
                 .map(|it| it.current.0.to_vec())

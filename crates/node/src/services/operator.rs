@@ -24,7 +24,8 @@ use self::charters::{charter_rivals, charter_status};
 use super::common::{person, requests, responses};
 use super::write::AuditedChange;
 use super::{
-    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, shutting_down,
+    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
+    shutting_down,
 };
 use crate::access::Access;
 use crate::access::Caller;
@@ -40,6 +41,8 @@ use crate::writer::Report;
 const STATUS_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The longest reason that an operator may give, in bytes.
 const MAX_REASON_BYTES: usize = 512;
+/// How many of the loans that need attention after a dispute the reporting status names.
+const NAMED_DISPUTED_LOANS: usize = 10;
 
 /// The `Operator` service.
 #[derive(Clone)]
@@ -167,7 +170,15 @@ impl Operator for OperatorService {
     ) -> Reply<v1::GetReportingStatusResponse> {
         Caller::require()?;
         let status = self.arrears.reporting_status(self).await?;
-        Ok(Response::new(v1::GetReportingStatusResponse { status }))
+
+        let node = self.read.clone();
+        let disputed = read_store(move || node.disputed_loans()).await?;
+        let first = disputed.iter().take(NAMED_DISPUTED_LOANS);
+        Ok(Response::new(v1::GetReportingStatusResponse {
+            status,
+            disputed_loans: disputed.len() as u64,
+            first_disputed_loans: first.map(|it| it.loan.clone()).collect(),
+        }))
     }
 
     async fn acknowledge_loss(

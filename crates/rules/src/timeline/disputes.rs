@@ -68,8 +68,6 @@ pub struct ClosedDispute {
     pub at: Time,
     /// The answer; `None` if it lapsed.
     pub outcome: Option<Outcome>,
-    /// Whether the borrower disputed this flag's case, and not only another in the scope.
-    pub names_case: bool,
 }
 
 /// The state at `at` of the dispute whose scope contains `flag`, an index into [`Evidence::flags`].
@@ -97,9 +95,6 @@ pub fn closed_disputes(
         .map(|dispute| ClosedDispute {
             at: dispute.closes_at(),
             outcome: dispute.outcome(),
-            names_case: dispute
-                .statements()
-                .any(|it| evidence.flags[it.flag].case == flag.case),
         })
         .collect()
 }

@@ -5,8 +5,8 @@
 
 use interlock_record::Span;
 
-use super::{Entry, Loan, Tombstone};
-use crate::v1::WithdrawCause;
+use super::{Entry, EntryDispute, Loan, Tombstone};
+use crate::v1::{DisputeGround, Outcome, WithdrawCause};
 
 /// Release 0.3.0 does not date its closes. They are taken to have arrived within this time.
 const MAX_CLOSE_DELAY: i64 = Span::from_secs(60).micros();
@@ -25,6 +25,16 @@ impl Tombstone {
         // An undo covers no dates, so any report that arrives after it counts.
         sent.reported_at < deleted.reported_at
             || precedes(loan.last_run, sent.closed_until, deleted.closed_until)
+    }
+}
+
+impl EntryDispute {
+    /// Whether it says that the entry is not the borrower's, as it does unless it gives another ground.
+    pub fn is_denial(&self) -> bool {
+        matches!(
+            self.ground(),
+            DisputeGround::Unspecified | DisputeGround::NotMine
+        )
     }
 }
 
@@ -53,10 +63,17 @@ impl Entry {
         }
     }
 
-    /// Whether a dispute has ended it permanently.
+    /// Whether a dispute has ended it, so that no ordinary report reopens it.
     pub fn has_lost_dispute(&self, now: i64) -> bool {
         self.cause() == WithdrawCause::DisputeUpheld
             || self.disproved_at().is_some_and(|at| at <= now)
+    }
+
+    /// Whether its owner has agreed that it is somebody else's, which no reinstatement reverses.
+    pub fn is_denied(&self) -> bool {
+        let is_conceded = |it: &EntryDispute| it.outcome() == Outcome::Upheld && it.is_denial();
+        self.cause() == WithdrawCause::DisputeUpheld
+            || self.dispute.as_ref().is_some_and(is_conceded)
     }
 
     /// When a reported loan was closed, by its node's clock.

@@ -170,6 +170,7 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             new_facts: false,
             granted_at: None,
             application: None,
+            lost_entry: None,
         },
     )
 }

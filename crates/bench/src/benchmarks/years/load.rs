@@ -270,6 +270,7 @@ impl<'a> Load<'a> {
                 new_facts: false,
                 granted_at: None,
                 application: None,
+                lost_entry: None,
             };
             self.repayments
                 .entry(self.day + LOAN_DAYS)

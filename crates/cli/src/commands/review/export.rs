@@ -132,7 +132,11 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
-            Self::StaleLoans { .. } => Request::StaleLoans(v1::ExportStaleLoansRequest { by, why }),
+            Self::StaleLoans { .. } => Request::StaleLoans(v1::ExportStaleLoansRequest {
+                with_disputed: false,
+                by,
+                why,
+            }),
             Self::Checks { period, .. } => {
                 let (from, to) = period.bounds()?;
                 Request::Checks(v1::ExportChecksRequest { from, to, by, why })

@@ -129,6 +129,9 @@ pub struct ReportRow {
     /// The digest of the application's number.
     #[prost(fixed64, optional, tag = "8")]
     pub application: Option<u64>,
+    /// The dispute that the loan's entry at the counter has lost.
+    #[prost(message, optional, tag = "9")]
+    pub lost_entry: Option<super::LostActivity>,
 }
 
 /// A customer to register.

@@ -48,6 +48,8 @@ pub enum CopyKey {
     Progress,
     /// A batch of marks that the counter has yet to confirm.
     Marks,
+    /// Set for a loan's entry that has ever been disputed, by its id.
+    Disputed,
     /// When an entry was last erased, by its id.
     Erasure,
     /// The last audit entry that has been searched for the erasures of 0.3.0.
@@ -68,6 +70,7 @@ impl CopyKey {
             Self::Subject => &[0xff, 7],
             Self::Progress => &[0xff, 8, 0],
             Self::Marks => &[0xff, 8, 1],
+            Self::Disputed => &[0xff, 8, 2],
             Self::Erasure => &[0xff, 11, 0],
             Self::AuditPosition => &[0xff, 11, 1],
             Self::ErasuresPending => &[0xff, 11, 2],

@@ -1,11 +1,13 @@
 //! The reported state of this member's loans. Times are in µs.
 
+mod disputes;
 mod repeats;
 
 use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
 pub use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message;
 
+pub use self::disputes::{LostActivity, LostDispute};
 pub use self::repeats::{PackedLoanRow, RepeatedStates};
 use crate::local::IdentifierTags;
 
@@ -122,10 +124,20 @@ pub struct LoanRow {
     /// The latest `as_of` of a report that declared new facts.
     #[prost(sint64, optional, tag = "7")]
     pub new_facts_at: Option<i64>,
-    /// When a dispute of the loan was upheld. Kept here because retention erases the dispute.
+    /// When the latest report with new facts that a person has confirmed was observed.
+    #[prost(sint64, optional, tag = "47")]
+    pub reinstated_at: Option<i64>,
+    /// The disputes that it has lost since it was last flagged or reinstated. Kept here because retention
+    /// erases them.
+    #[prost(message, repeated, tag = "48")]
+    pub lost_disputes: Vec<LostDispute>,
+    /// Whether a dispute suppressed its latest report, or kept it from counting as running.
+    #[prost(bool, tag = "49")]
+    pub is_listed: bool,
+    /// When the last of `lost_disputes` was upheld. Releases up to 0.5.0 know only this and the next field.
     #[prost(sint64, optional, tag = "8")]
     pub upheld_at: Option<i64>,
-    /// Equal to `upheld_at` if that dispute's ground was REPAID.
+    /// Equal to `upheld_at` if new arrears end the block.
     #[prost(sint64, optional, tag = "46")]
     pub upheld_as_repaid_at: Option<i64>,
     /// The borrower's identifiers from all reports, the preferred one first.
@@ -164,7 +176,7 @@ pub struct LoanRow {
     /// A dispute has cleared the borrower of all arrears up to this time.
     #[prost(sint64, optional, tag = "20")]
     pub cleared_until: Option<i64>,
-    /// The loan number, only if an import's undo, a waiting flag or the counter needs it.
+    /// The loan number, only if an import's undo, a waiting flag, a dispute or the counter needs it.
     #[prost(string, optional, tag = "21")]
     pub number: Option<String>,
     /// The id prefixes of the flags that an undo has withdrawn. Their states may be reported again.
@@ -279,6 +291,11 @@ impl LoanRow {
     /// Whether the loan has a current state. It has none if it was only back-filled.
     pub const fn has_latest(&self) -> bool {
         self.latest.as_of != i64::MIN
+    }
+
+    /// Whether the loan has a current state, and that does not end it.
+    pub fn is_running(&self) -> bool {
+        self.has_latest() && !self.latest.status().has_ended()
     }
 
     /// The state to show: the current one, or else the last of the history.

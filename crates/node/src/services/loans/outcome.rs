@@ -1,7 +1,9 @@
 //! Converts the outcome of a loan report, with a sentence and a code for each caveat.
 
+use interlock_engine::ledger::rows::{LostActivity, LostDispute};
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, NoEffect, WriteWarning};
-use interlock_record::Statement;
+use interlock_record::{Statement, Time};
+use interlock_wire::counter::time;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{sentence_and_code, timestamp};
 
@@ -154,9 +156,34 @@ pub(in crate::services) fn describe(
         LoanCaveat::LaterReport(at) => {
             (Code::LoanSuperseded.with("at", at), format!("a later report is stored, as of {at}"))
         }
-        LoanCaveat::Upheld(at) => (
-            Code::LoanDisputeUpheld.with("at", at),
-            format!("not flagged: a dispute was upheld at {at}; flagging the disputed loan again needs a later as_of and new facts: if these arrears are new, report them once with new_facts (interlock loan report --new-facts)"),
+        LoanCaveat::Blocked(block) => blocked(block),
+        LoanCaveat::Uncounted(lost) => uncounted(lost),
+        LoanCaveat::Unconfirmed(block) => {
+            let (at, ended) = ending(block);
+            (
+                Code::LoanFlaggedAfterDispute.with("at", at),
+                format!("flagged again, although a dispute {ended} at {at} and no person has reinstated the loan: check the arrears and notify the borrower; [loans] confirm_reinstatement prevents this"),
+            )
+        }
+        LoanCaveat::NothingToReinstate => (
+            Code::LoanNotReinstated.with("needs", "DISPUTE"),
+            "not reinstated: no dispute blocks this loan or keeps it from counting".into(),
+        ),
+        LoanCaveat::ReinstatementNeedsPerson => (
+            Code::LoanNotReinstated.with("needs", "PERSON"),
+            "not reinstated: that needs a person's token, and a backend, an import or the node's socket cannot do it".into(),
+        ),
+        LoanCaveat::ReinstatementNeedsNotice => (
+            Code::LoanNotReinstated.with("needs", "NOTICE"),
+            "not reinstated: send the borrower a new notice, and give its reference as notice_ref (--notice-ref)".into(),
+        ),
+        LoanCaveat::ReinstatementTooEarly(at) => (
+            Code::LoanNotReinstated.with("needs", "LATER_DATE"),
+            format!("not reinstated: that needs an as_of after the end of the dispute, at {at}"),
+        ),
+        LoanCaveat::Reopened(at) => (
+            Code::LoanReopened.with("at", at),
+            format!("the loan runs again, although it was settled as of {at}: if this report comes from an outdated list, correct it to SETTLED"),
         ),
         LoanCaveat::UpheldLater(at) => (
             Code::DisputeUpheld.into(),
@@ -180,7 +207,7 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::FlagsStay => (
             Code::LoanFlagsStay.into(),
-            "the loan never counts as running again, but its flags and history stay: if they are wrong, report the repayment or correct the loan".into(),
+            "the loan no longer counts as running, and its arrears are blocked until new ones begin or it is reinstated; its flags and history stay: if they are wrong, report the repayment or correct the loan".into(),
         ),
         LoanCaveat::NotCounted => (
             Code::LoanNotCounted.into(),
@@ -344,4 +371,49 @@ pub(in crate::services) fn describe(
         ),
     };
     (sentence, Some(code))
+}
+
+/// When a lost dispute ended, and how.
+fn ending(dispute: LostDispute) -> (Time, &'static str) {
+    let ended = if dispute.is_lapse {
+        "went unanswered and lapsed"
+    } else {
+        "was upheld"
+    };
+    (time(dispute.closed_at), ended)
+}
+
+/// The code and the sentence for a loan whose arrears are not flagged.
+fn blocked(block: LostDispute) -> (v1::Diagnostic, String) {
+    let (at, ended) = ending(block);
+    let code = if block.is_lapse {
+        Code::LoanDisputeLapsed
+    } else {
+        Code::LoanDisputeUpheld
+    };
+    let until = if block.is_denial {
+        "no arrears of this loan count until it is reinstated"
+    } else {
+        "only arrears that begin after a CURRENT report count, until the loan is reinstated"
+    };
+    (
+        code.with("at", at),
+        format!(
+            "not flagged: a dispute {ended} at {at}; {until}: if the reports are true, reinstate it (interlock loan reinstate, or a report with new_facts)"
+        ),
+    )
+}
+
+/// The code and the sentence for a loan that a dispute keeps from counting.
+fn uncounted(lost: LostActivity) -> (v1::Diagnostic, String) {
+    let at = time(lost.closed_at);
+    let remedy = if lost.is_permanent {
+        "that is final; if the loan is not this borrower's, report it as REPORTED_IN_ERROR"
+    } else {
+        "if the loan is true, a person must reinstate it (interlock loan reinstate)"
+    };
+    (
+        Code::LoanNotCounted.with("at", at),
+        format!("not counted as running: a dispute ended its count at {at}; {remedy}"),
+    )
 }

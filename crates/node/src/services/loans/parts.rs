@@ -181,6 +181,7 @@ mod tests {
             new_facts: false,
             granted_at: None,
             application: None,
+            lost_entry: None,
         };
         let author = Actor::account("backend".to_owned(), None);
         LoanBatch::new((0..300).map(report).collect(), Seed::new([1; 32]), author).into()

@@ -170,6 +170,7 @@ impl LoansService {
             application: non_empty(&item.application)
                 .as_deref()
                 .map(NamedApplicationRow::digest_of),
+            lost_entry: None,
         };
         Ok((report, gap))
     }

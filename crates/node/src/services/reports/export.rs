@@ -14,7 +14,7 @@ use tonic::Status;
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::super::common::arrears::ArrearsReader;
 use super::super::common::responses;
-use super::super::{ReadContext, SubjectScan, decode_row};
+use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream};
 use super::Period;
 use super::audit_search::AuditSearch;
 use super::history::{flag_histories, involving_me};
@@ -78,19 +78,29 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
     sent.await.map(|_| Part::default())
 }
 
-pub(super) async fn stale_loans(scanner: Scanner<Part>) -> Result<Part, Status> {
+pub(super) async fn stale_loans(
+    scanner: Scanner<Part>,
+    with_disputed: bool,
+) -> Result<Part, Status> {
     let Some(reader) = ArrearsReader::new(&scanner.context) else {
         return Ok(Part::default());
     };
-    let sent = scanner.rows(
-        reader.scan(),
-        (reader, BTreeSet::new()),
-        |_, (reader, seen), rows| {
-            let mut found = reader.stale_loans(rows)?;
-            found.retain(|it| seen.insert(it.loan.clone()));
-            Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
-        },
-    );
+
+    let mut seen = BTreeSet::new();
+    if with_disputed {
+        let context = scanner.context.clone();
+        let disputed = read_for_stream(move || context.disputed_loans()).await?;
+        seen.extend(disputed.iter().map(|it| it.loan.clone()));
+        scanner
+            .send(chunked(disputed, |part: &mut Part| &mut part.stale_loans))
+            .await?;
+    }
+
+    let sent = scanner.rows(reader.scan(), (reader, seen), |_, (reader, seen), rows| {
+        let mut found = reader.stale_loans(rows)?;
+        found.retain(|it| seen.insert(it.loan.clone()));
+        Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
+    });
     sent.await.map(|_| Part::default())
 }
 

@@ -104,12 +104,17 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ExportStaleLoansRequest>,
     ) -> Reply<Self::ExportStaleLoansStream> {
-        let v1::ExportStaleLoansRequest { by, why } = call.get_ref();
+        let v1::ExportStaleLoansRequest {
+            with_disputed,
+            by,
+            why,
+        } = call.get_ref();
         let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned())
             .await?;
-        Ok(self.respond(export::stale_loans))
+        let with_disputed = *with_disputed;
+        Ok(self.respond(move |scanner| export::stale_loans(scanner, with_disputed)))
     }
 
     async fn export_checks(

@@ -78,25 +78,24 @@ fn a_dispute_affects_the_scope_that_it_had_when_it_opened() {
 }
 
 #[test]
-fn a_closed_dispute_tells_which_cases_the_borrower_named() {
-    let upheld = |names_case| {
+fn a_closed_dispute_concerns_the_flags_in_its_scope() {
+    let upheld = || {
         vec![ClosedDispute {
             at: day("4"),
             outcome: Some(Outcome::Upheld),
-            names_case,
         }]
     };
     for (version, more, expected) in [
         (3, "", vec![]),
-        (2, "", upheld(false)),
-        (2, "3 beta dispute e b", upheld(true)),
+        (2, "", upheld()),
+        (2, "3 beta dispute e b", upheld()),
     ] {
         let example = two_loans([version; 2], &format!("4 acme resolve a UPHELD\n{more}"));
         let closed =
             |flag, on| closed_disputes(&example.setting(), &example.evidence, flag, day(on));
         assert_eq!(
             [closed(0, "3"), closed(0, "4"), closed(1, "4")],
-            [vec![], upheld(true), expected]
+            [vec![], upheld(), expected]
         );
     }
 }

@@ -144,7 +144,7 @@ fn an_upheld_repayment_does_not_undo_a_denial() {
     lender.report(report(Current, 22));
     assert!(matches!(
         lender.report(overdue(65, 95)).caveat,
-        Some(LoanCaveat::Upheld(_))
+        Some(LoanCaveat::Blocked(_))
     ));
 }
 

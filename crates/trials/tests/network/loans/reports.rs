@@ -288,7 +288,7 @@ fn an_upheld_dispute_of_the_activity_keeps_the_loan_unflagged() {
     );
     assert!(matches!(
         lender.report(overdue(95, 25)).caveat,
-        Some(LoanCaveat::Upheld(_))
+        Some(LoanCaveat::Blocked(_))
     ));
 }
 
@@ -416,7 +416,7 @@ fn only_the_loan_with_an_upheld_dispute_needs_new_facts() {
         for report in [new(overdue(75, 10)), overdue(95, 30)] {
             assert!(matches!(
                 lender.report(report).caveat,
-                Some(LoanCaveat::Upheld(_))
+                Some(LoanCaveat::Blocked(_))
             ));
         }
         lender.report(numbered("L-2", overdue(60, 30)));

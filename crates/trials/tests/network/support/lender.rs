@@ -70,6 +70,7 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         new_facts: false,
         granted_at: None,
         application: None,
+        lost_entry: None,
     }
 }
 

@@ -20,7 +20,7 @@ use crate::policy::{CureScope, Policy};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 use crate::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
-    closed_disputes, dispute_state, explain,
+    closed_disputes, dispute_state, explain, moot_dispute,
 };
 
 pub(crate) use delays::{DELAYS, DelayedReport, LATE_RECALLS, late_withdrawal};
@@ -532,11 +532,27 @@ impl<'a> KnownFlag<'a> {
         of_case.filter_map(|it| it.ground).collect()
     }
 
+    /// Whether a dispute names the flag's case, and not only another in its scope.
+    pub(crate) fn is_named_by(&self, dispute: &FlagDispute<'_>) -> bool {
+        let flags = &self.on.known.evidence.flags;
+        let mut statements = dispute.statements();
+        statements.any(|it| flags[it.flag].case == self.flag.case_ref)
+    }
+
     /// Whether this member has agreed that the flag's case is somebody else's.
     pub(crate) fn is_disowned(&self) -> bool {
-        self.disputes()
-            .iter()
-            .any(|it| it.outcome() == Some(Outcome::Upheld) && self.is_denied_by(it))
+        self.disputes().iter().any(|it| self.is_disowned_by(it))
+    }
+
+    /// Whether it has agreed so in its answer to this dispute.
+    pub(crate) fn is_disowned_by(&self, dispute: &FlagDispute<'_>) -> bool {
+        dispute.outcome() == Some(Outcome::Upheld) && self.is_denied_by(dispute)
+    }
+
+    /// Whether the flag's dispute was open at `at`, although nothing in its scope counted.
+    pub(crate) fn has_moot_dispute(&self, at: Time) -> bool {
+        let setting = self.on.reader.setting();
+        moot_dispute(&setting, &self.on.known.evidence, self.index, at).is_some()
     }
 
     /// Whether `new` would replace this flag if this member raised it on the same tag.

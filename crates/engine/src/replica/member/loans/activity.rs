@@ -3,7 +3,7 @@
 //! the loan there instead.
 
 use interlock_record::{
-    Activity, ActivityKind, DisputeGround, Outcome, Statement, StatementId, Time, WithdrawCause,
+    Activity, ActivityKind, Outcome, Statement, StatementId, Time, WithdrawCause,
 };
 
 use crate::evidence;
@@ -16,20 +16,12 @@ use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::dispute_of;
 
-/// An upheld dispute of a loan's activity, in the feeds or at the counter.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct UpheldActivity {
-    pub at: Time,
-    /// Whether its ground was REPAID.
-    pub is_repaid: bool,
-}
-
 /// The signed activities of a loan that are not being retracted.
 struct LoanActivities<'a> {
     /// The oldest first.
     known: Vec<(StatementId, &'a evidence::Activity)>,
-    /// Whether a dispute has ended any activity of the loan, including a retracted one.
-    is_disproved: bool,
+    /// The grant date of the activity that a reinstatement must record again.
+    reinstated_grant: Option<Time>,
 }
 
 impl<'a> LoanActivities<'a> {
@@ -69,12 +61,18 @@ pub(super) fn own_activities<'a>(
         .collect()
 }
 
+/// When a dispute has ended an activity, if one has.
+pub(super) fn disproved_at(history: &History<'_>, activity: &evidence::Activity) -> Option<Time> {
+    let dispute = dispute_of(history.reader.charters.policies(), activity)?;
+    match dispute.answer {
+        Some((at, outcome)) => (outcome != Outcome::Rejected).then_some(at),
+        None => (dispute.deadline <= history.reader.now).then_some(dispute.deadline),
+    }
+}
+
 /// Whether a dispute has ended an activity.
 pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity) -> bool {
-    dispute_of(history.reader.charters.policies(), activity).is_some_and(|it| match it.answer {
-        Some((_, outcome)) => outcome != Outcome::Rejected,
-        None => it.deadline <= history.reader.now,
-    })
+    disproved_at(history, activity).is_some()
 }
 
 /// Whether the previous report got the warning that the loan was granted too long ago to count.
@@ -121,7 +119,6 @@ impl<'a> Derivation<'a> {
     fn retract_mistaken_activities(&mut self) -> LoanActivities<'a> {
         let loan = self.loan;
         let mut known = self.grants();
-        let is_disproved = known.iter().any(|(_, it)| is_disproved(self.history, it));
 
         let requested = requested_grant(&loan.row);
         let is_date_changed = requested != requested_grant(&loan.stored);
@@ -135,9 +132,19 @@ impl<'a> Derivation<'a> {
 
         known.retain(|(id, _)| !self.is_retracted(*id));
         known.sort_by_key(|(_, it)| it.position);
+
+        // Once the loan is reinstated, an activity that a dispute has ended no longer stands for it.
+        let mut reinstated_grant = None;
+        if self.derived.standing.uncounted.is_none() {
+            let last_grant = known.last().map(|(_, it)| it.observed_at);
+            known.retain(|(_, it)| !is_disproved(self.history, it));
+            if known.is_empty() {
+                reinstated_grant = last_grant;
+            }
+        }
         LoanActivities {
             known,
-            is_disproved,
+            reinstated_grant,
         }
     }
 
@@ -154,10 +161,10 @@ impl<'a> Derivation<'a> {
             _ => {}
         }
         if self.all_flags().iter().any(KnownFlag::is_disowned) {
-            if row.latest.granted_at.is_some() {
-                self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
-            }
             return Some(WithdrawCause::DisputeUpheld);
+        }
+        if self.derived.standing.uncounted.is_some() {
+            return None;
         }
 
         // An activity moves to a more preferred identifier, unless that would escape a dispute.
@@ -168,13 +175,12 @@ impl<'a> Derivation<'a> {
                 || Some(activity.id_type) == preferred
                 || !activity.disputes.is_empty()
         };
-        if !activities.is_disproved && activities.running().any(|(_, it)| stays(it)) {
+        if activities.running().any(|(_, it)| stays(it)) {
             return None;
         }
 
-        if let Some(new) = self.activity(requested, activities.known.last().copied())
-            && !activities.is_disproved
-        {
+        let granted_at = requested.or(activities.reinstated_grant);
+        if let Some(new) = self.activity(granted_at, activities.known.last().copied()) {
             self.derived.statements.push(Statement::Activity(new));
             return Some(WithdrawCause::ExpiredEarly);
         }
@@ -228,17 +234,6 @@ impl<'a> Derivation<'a> {
                     .map(Statement::Activity),
             );
         }
-    }
-
-    /// The upheld disputes of the loan's activity.
-    pub(super) fn upheld_activities(&self) -> Vec<UpheldActivity> {
-        let policies = self.history.reader.charters.policies();
-        let in_feeds = self.grants().into_iter().filter_map(|(id, activity)| {
-            let (at, outcome) = dispute_of(policies, activity)?.answer?;
-            let is_repaid = self.history.dispute_ground(id) == Some(DisputeGround::Repaid);
-            (outcome == Outcome::Upheld).then_some(UpheldActivity { at, is_repaid })
-        });
-        in_feeds.chain(self.loan.upheld_entry).collect()
     }
 
     fn grants(&self) -> Vec<(StatementId, &'a evidence::Activity)> {

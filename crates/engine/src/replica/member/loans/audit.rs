@@ -1,4 +1,4 @@
-//! Audits corrections of loans by anyone, and all reports by people.
+//! Audits corrections and reinstatements of loans by anyone, and all reports by people.
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{AuditFacts, LoanStatus};
@@ -28,6 +28,7 @@ pub(super) fn audit(
         let outcome = &outcomes[*index];
         let act = match report.state.status() {
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
+            _ if outcome.is_reinstatement => "LOAN_REINSTATED",
             // An import marks all of its rows as corrections, or none, so its mark alone means
             // nothing.
             _ if outcome.is_correction || (report.correction && person.import.is_none()) => {

@@ -10,13 +10,12 @@ use interlock_record::{
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, LoanRow, LoanStatus, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
-    SentReportRow,
+    CountedLoanRow, LoanRow, LoanStatus, LostDispute, OutboxRow, QueuedLoan, QueuedWrite,
+    RequestRow, SentReportRow,
 };
 use crate::ledger::{Feature, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
-use crate::replica::member::loans::activity::{UpheldActivity, is_disproved, own_activities};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::recheck::DefaultPass;
 use crate::replica::member::loans::repeats::RepeatFilter;
@@ -30,9 +29,10 @@ use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
-/// The domains of the markers that record an upheld dispute. See [`marker_key`].
+/// The domain of the marker that records an upheld dispute. See [`marker_key`].
 const UPHELD: &str = "interlock/upheld/v1\0";
-const UPHELD_AS_REPAID: &str = "interlock/upheld-as-repaid/v1\0";
+/// That of a second marker, for a dispute that does not deny the loan. 0.5.0 wrote it only for REPAID.
+const NOT_DENIED: &str = "interlock/upheld-as-repaid/v1\0";
 
 impl LoanRow {
     /// The date of the latest state, if that ends the loan.
@@ -99,6 +99,7 @@ impl LoanRow {
             },
             has_defaulted: has_defaulted && grant.is_some(),
             defaulted_at: grant.and(defaulted_at).map(time),
+            reinstated_at: self.reinstated_at,
         }
     }
 }
@@ -234,8 +235,8 @@ impl MergedLoan {
 /// Queues a reported loan for the counter, and completes `row`, which was taken out of `loan`. Returns
 /// whether it was queued.
 ///
-/// The end of a loan that no report has asked to share is sent too, without its borrower, because
-/// another call may have recorded it.
+/// The end or the reinstatement of a loan that no report has asked to share is sent too, without its
+/// borrower, because another call may have recorded it.
 pub(super) fn queue(
     number: &str,
     loan: &MergedLoan,
@@ -246,7 +247,8 @@ pub(super) fn queue(
 ) -> Result<bool, LedgerError> {
     let stored = &loan.stored;
     let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.latest.status().has_ended();
-    if loan.retracted.is_empty() && runs_unshared(stored) && runs_unshared(row) {
+    let is_reinstated = row.reinstated_at > stored.reinstated_at;
+    if loan.retracted.is_empty() && !is_reinstated && runs_unshared(stored) && runs_unshared(row) {
         return Ok(false);
     }
 
@@ -302,12 +304,8 @@ pub(crate) fn keep_upheld(
     work: &mut Work<'_>,
 ) {
     keep_marker(marker_key(UPHELD, number, tag), work.now.micros(), work);
-    if ground == Some(DisputeGround::Repaid) {
-        keep_marker(
-            marker_key(UPHELD_AS_REPAID, number, tag),
-            work.now.micros(),
-            work,
-        );
+    if ground.is_some_and(|it| it != DisputeGround::NotMine) {
+        keep_marker(marker_key(NOT_DENIED, number, tag), work.now.micros(), work);
     }
 }
 
@@ -325,25 +323,20 @@ pub(super) fn keep_marker(key: Vec<u8>, time: i64, work: &mut Work<'_>) {
 impl History<'_> {
     /// This member's activity with this case number that a dispute has ended, if any.
     fn disproved_activity(&self, kind: ActivityKind, number: &str) -> Option<StatementId> {
-        let mut own = self
-            .tags
-            .iter()
-            .flat_map(|on| own_activities(self, on, kind, number));
-        let is_conceded = |id| {
-            self.withdrawals(id)
-                .any(|(_, cause)| cause == WithdrawCause::DisputeUpheld)
-        };
-        own.find(|(id, it)| is_disproved(self, it) || is_conceded(*id))
-            .map(|(id, _)| id)
+        let lost = self.lost_activities(self.tags.iter(), kind, number);
+        lost.first().map(|(id, _)| *id)
     }
 
     /// The last upheld dispute of a loan's entry.
-    pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<UpheldActivity>, LedgerError> {
+    pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<LostDispute>, LedgerError> {
         let Some(at) = self.latest_marker(UPHELD, number)? else {
             return Ok(None);
         };
-        let is_repaid = self.latest_marker(UPHELD_AS_REPAID, number)? == Some(at);
-        Ok(Some(UpheldActivity { at, is_repaid }))
+        Ok(Some(LostDispute {
+            closed_at: at.micros(),
+            is_denial: self.latest_marker(NOT_DENIED, number)? != Some(at),
+            ..LostDispute::default()
+        }))
     }
 
     fn latest_marker(&self, domain: &str, number: &str) -> Result<Option<Time>, LedgerError> {

@@ -16,11 +16,12 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
-use crate::local::IdentifierTags;
+use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::replica::member::loans::standing::LoanStanding;
 use crate::replica::publish::{FanOut, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::FlagStatus;
@@ -49,14 +50,12 @@ pub(super) struct Derived {
     pub was_flagged: bool,
     /// Whether fraud flags outlast the retraction of the loan's other statements.
     pub keeps_fraud_flags: bool,
-    /// See `LoanRow::upheld_at`.
-    pub upheld_at: Option<i64>,
-    /// See `LoanRow::upheld_as_repaid_at`.
-    pub upheld_as_repaid_at: Option<i64>,
+    /// What disputes have done to the loan.
+    pub standing: LoanStanding,
     /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
     pub history_flags: Vec<(i64, Flag)>,
     /// The tags on which states are already flagged, each with the `as_of` of its state.
-    pub standing: Vec<(i64, SubjectTag)>,
+    pub flagged: Vec<(i64, SubjectTag)>,
     /// The repaid or more severe flags that the current flag replaces. They are withdrawn if it has to wait.
     pub outdated: Vec<StatementId>,
     /// How the current flag among the statements relates to the one before it.
@@ -83,7 +82,12 @@ pub(super) struct Derived {
 
 /// Derives what is missing from the evidence. `history` must cover the borrower's tags and the
 /// retracted ones.
-pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
+pub(super) fn derive(
+    number: &str,
+    loan: &MergedLoan,
+    history: &History<'_>,
+    settings: &LoanSettings,
+) -> Derived {
     let mut this = Derivation::new(number, loan, history);
 
     // The flags are the former member's, so a trustee's mistaken report says nothing against them.
@@ -94,6 +98,7 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     this.withdraw_corrected_states();
 
     // Mistakes were withdrawn first, so the steps from here on ignore those flags.
+    this.find_standing(settings);
     if loan.is_current() {
         if loan.row.latest.status() == LoanStatus::Sold {
             this.follow_sale();

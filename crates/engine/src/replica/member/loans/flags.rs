@@ -17,17 +17,12 @@ impl<'a> Derivation<'a> {
                 && loan.tags().any(|tag| tag == it.on.tag)
                 && it.is_of_loan(number)
         });
-        let derived = Derived {
-            upheld_at: loan.row.upheld_at,
-            upheld_as_repaid_at: loan.row.upheld_as_repaid_at,
-            ..Derived::default()
-        };
         Self {
             number,
             loan,
             history,
             signed,
-            derived,
+            derived: Derived::default(),
         }
     }
 

@@ -4,7 +4,7 @@
 //! every release therefore count it for attributes, while it supports no measure and replaces no
 //! current flag.
 
-use interlock_record::{Outcome, Severity, Statement, SubjectTag, Time};
+use interlock_record::{Outcome, Severity, Statement, SubjectTag};
 
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
@@ -14,14 +14,6 @@ use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{MergedLoan, is_listed, time};
 use crate::replica::step::interface::LoanCaveat;
 use crate::timeline::FlagStatus;
-
-/// What disputes have decided about a loan's arrears.
-struct Cleared {
-    /// When a dispute was last upheld, unless the loan has been flagged again since.
-    upheld_at: Option<Time>,
-    /// No arrears up to this time may be flagged.
-    until: Option<Time>,
-}
 
 impl MergedLoan {
     /// Unpacks the states that may need a history flag.
@@ -69,8 +61,7 @@ impl<'a> Derivation<'a> {
         let loan = self.loan;
         let mut flags = self.all_flags();
         flags.retain(|it| !self.is_retracted(it.placed.id));
-        let cleared = self.cleared(&flags);
-        self.derived.cleared_until = cleared.until.map(Time::micros);
+        self.derived.cleared_until = self.cleared_until(&flags);
 
         for dated in loan.row.history.iter().rev() {
             let is_reported = loan.is_due(dated.state.as_of);
@@ -78,7 +69,7 @@ impl<'a> Derivation<'a> {
             if !is_reported && loan.is_complete(dated) {
                 continue;
             }
-            if let Err(why) = self.complete_state(dated, &flags, &cleared)
+            if let Err(why) = self.complete_state(dated, &flags)
                 && is_reported
             {
                 self.derived.past_caveats.insert(dated.state.as_of, why);
@@ -96,7 +87,6 @@ impl<'a> Derivation<'a> {
         &mut self,
         dated: &DatedState,
         flags: &[KnownFlag<'a>],
-        cleared: &Cleared,
     ) -> Result<(), LoanCaveat> {
         let state = &dated.state;
         let Some(severity) = self.severity(state) else {
@@ -110,7 +100,7 @@ impl<'a> Derivation<'a> {
         let known = self.flags_of_state(dated, flags);
         let valid = known.iter().filter(|it| it.is_valid());
         self.derived
-            .standing
+            .flagged
             .extend(valid.map(|it| (state.as_of, it.on.tag)));
         if self.gets_current_flag(dated) {
             return Ok(());
@@ -140,7 +130,7 @@ impl<'a> Derivation<'a> {
 
         let original = known.iter().find(|it| it.is_valid());
         if original.is_none() {
-            self.check_not_cleared(dated, &known, cleared)?;
+            self.check_not_cleared(dated, &known)?;
         }
         let reader = self.history.reader;
         if self
@@ -197,18 +187,17 @@ impl<'a> Derivation<'a> {
         &self,
         dated: &DatedState,
         known: &[KnownFlag<'_>],
-        cleared: &Cleared,
     ) -> Result<(), LoanCaveat> {
         let observed_at = time(dated.observed_at());
-        if let Some(at) = cleared.upheld_at {
-            return Err(LoanCaveat::Upheld(at));
+        if let Some(block) = self.derived.standing.block {
+            return Err(LoanCaveat::Blocked(block));
         }
         if let Some(at) = self.erased_repayment(observed_at)
             && !dated.is_corrected
         {
             return Err(LoanCaveat::RepaidLater(at));
         }
-        if was_flagged(dated, known) || Some(observed_at) <= cleared.until {
+        if was_flagged(dated, known) || Some(dated.observed_at()) <= self.derived.cleared_until {
             return Err(LoanCaveat::FlagEnded);
         }
         Ok(())
@@ -268,7 +257,7 @@ impl<'a> Derivation<'a> {
 
     /// Finds the time up to which disputes rule out history flags. One that was left unanswered
     /// counts too.
-    fn cleared(&self, flags: &[KnownFlag<'_>]) -> Cleared {
+    fn cleared_until(&self, flags: &[KnownFlag<'_>]) -> Option<i64> {
         let row = &self.loan.row;
         // Before policy version 3, a dispute of another loan covers this one too, flagged or not.
         let any = self
@@ -285,30 +274,10 @@ impl<'a> Derivation<'a> {
             .chain(binding);
         let ended = closed.filter(|it| it.outcome.is_none_or(|it| it == Outcome::Upheld));
 
-        let upheld_at = self.upheld_at();
-        let new_facts_at = upheld_at.and_then(|at| self.new_facts_after(at));
-        let later = flags
-            .iter()
-            .map(|it| it.flag.observed_at)
-            .chain(new_facts_at);
-        let resumed_at = upheld_at.and_then(|upheld| later.filter(|at| *at > upheld).min());
-
-        let times = [
-            row.cleared_until.map(time),
-            upheld_at,
-            resumed_at.map(Time::just_before),
-        ];
-        Cleared {
-            upheld_at: if resumed_at.is_none() {
-                upheld_at
-            } else {
-                None
-            },
-            until: ended
-                .map(|it| it.at)
-                .chain(times.into_iter().flatten())
-                .max(),
-        }
+        let ended_at = ended.map(|it| it.at.micros()).max();
+        ended_at
+            .max(row.cleared_until)
+            .max(self.derived.standing.cleared_until)
     }
 }
 

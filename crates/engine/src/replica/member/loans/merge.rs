@@ -19,7 +19,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DatedState, GrantRow, LoanRow, LoanState, LoanStatus};
 use crate::local::IdentifierTags;
-use crate::replica::member::loans::activity::UpheldActivity;
+use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
@@ -71,8 +71,8 @@ pub(super) struct MergedLoan {
     pub is_backfill: bool,
     /// When the loan was repaid according to erased statements. Set when the evidence is read.
     pub erased_repayment: Option<Time>,
-    /// The last upheld dispute of its entry at the counter. Set when the evidence is read.
-    pub upheld_entry: Option<UpheldActivity>,
+    /// The disputes that it has lost. Set when the evidence is read.
+    pub disputes: LoanDisputes,
     /// Whether the stored row has no list of states, like those that release 0.2.0 wrote.
     is_upgraded: bool,
     now: Time,
@@ -87,6 +87,8 @@ pub(super) struct Merged {
     pub is_past: bool,
     /// How the report was understood, if its sender may have meant something else.
     pub interpretation: Option<LoanCaveat>,
+    /// For a report with `new_facts`: whether it has reinstated the loan, or else why not.
+    pub reinstatement: Option<Result<(), LoanCaveat>>,
 }
 
 impl Merged {
@@ -97,6 +99,7 @@ impl Merged {
             caveat: None,
             is_past: true,
             interpretation: None,
+            reinstatement: None,
         }
     }
 
@@ -147,7 +150,7 @@ impl MergedLoan {
             imported_at: 0,
             is_backfill,
             erased_repayment: None,
-            upheld_entry: None,
+            disputes: LoanDisputes::default(),
             is_upgraded,
             now,
         }
@@ -196,6 +199,7 @@ impl MergedLoan {
                 caveat: self.kept_document(report),
                 is_past: false,
                 interpretation: None,
+                reinstatement: None,
             }
         };
 
@@ -371,7 +375,8 @@ impl MergedLoan {
         row.previous = None;
         row.grant = None;
         row.new_facts_at = None;
-        row.upheld_at = None;
+        row.reinstated_at = None;
+        row.remember_disputes(Vec::new());
     }
 
     /// Voids the reports that precede an error or a change of borrower, whenever they arrive.
@@ -389,6 +394,7 @@ impl MergedLoan {
         row.grant_dates.retain(|it| it.as_of >= as_of);
         row.applications.retain(|it| it.as_of >= as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
+        row.reinstated_at.take_if(|it| *it < as_of);
         self.remove_documents(|_, named_at| named_at <= as_of);
     }
 

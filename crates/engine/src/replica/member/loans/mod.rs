@@ -25,6 +25,8 @@
 //! - A loan is **shared** if a report asks to record it as activity, in the feed or at the counter.
 //! - **Other calls** are those that sign statements directly. The loan's number is their case
 //!   number. `row.has_derived(id)` tells the statements of reports from theirs.
+//! - A loan's **standing** says whether a dispute keeps it from being flagged or counted. A report
+//!   with `new_facts` can **reinstate** it.
 //! - A **caveat** tells the sender why a report was refused, or has less effect than expected.
 //!
 //! # Steps
@@ -33,8 +35,9 @@
 //! loan:
 //!
 //! 1. `merge` adds the reports to the row, or refuses those that conflict with it.
-//! 2. `read_history` reads the evidence.
-//! 3. `derive` compares the row with the evidence, and lists the statements that are missing.
+//! 2. `read_history` reads the evidence, and `lost` the disputes that the loan has lost.
+//! 3. `derive` finds its `standing`, compares the row with the evidence, and lists the statements
+//!    that are missing.
 //! 4. `limits` applies the quota and the daily limits to them.
 //! 5. `outcome` chooses each report's result and caveat.
 //!
@@ -67,16 +70,20 @@ mod erased;
 mod flags;
 mod history;
 mod limits;
+mod listed;
+mod lost;
 mod merge;
 mod outcome;
 mod plan;
 mod read_history;
 mod recheck;
 mod recovery;
+mod reinstatement;
 mod renewal;
 mod repeats;
 mod replay;
 mod sale;
+mod standing;
 mod switch;
 mod undo;
 mod waiting;
@@ -85,8 +92,10 @@ pub(crate) use copies::store_copies;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use drawdowns::forget_mistaken_drawdowns;
 pub(crate) use erased::bar_loan;
+pub use listed::listed_loans;
 pub(crate) use recovery::LossRecovery;
 pub use replay::{LoanReplay, ReplayError};
+pub use standing::LoanStanding;
 pub use switch::FeedActivity;
 pub(crate) use switch::move_activity;
 pub(crate) use waiting::WaitingQueue;
@@ -480,7 +489,14 @@ impl PlanExecutor<'_, '_> {
         self.work.rematch.note_loan_change(&loan.stored, &row);
         waiting::enqueue(number, &key, &mut row, self.work);
 
+        if row.is_listed {
+            row.number = Some(number.to_owned());
+        }
+        let changed_listing = (row.is_listed != loan.stored.is_listed).then(|| key.clone());
         put_row(key, row, self.work)?;
+        if let Some(key) = changed_listing {
+            listed::update_index(&key, self.work)?;
+        }
         derived.links.store(self.work)?;
         self.work.draft.add_feature(Feature::Loans)
     }

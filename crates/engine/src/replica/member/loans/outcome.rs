@@ -3,10 +3,11 @@
 use interlock_record::{CureKind, IdType, Statement, WithdrawCause};
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::LoanRow;
+use crate::ledger::rows::{LoanRow, LoanStatus};
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
@@ -129,6 +130,48 @@ pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) ->
     .flatten()
     .filter(is_warning)
     .collect()
+}
+
+/// The warnings about a loan's standing, and about a settled loan that runs again.
+pub(super) fn loan_warnings(
+    report: &LoanReport,
+    merged: Merged,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> Vec<LoanCaveat> {
+    let row = &loan.row;
+    let state = &report.state;
+    let standing = &derived.standing;
+    let mut warnings = Vec::new();
+    if state.status().has_ended() || !row.is_running() {
+        return warnings;
+    }
+
+    // Once a blocked loan has caught up, its next arrears count. Those of a denied loan do not.
+    if let Some(block) = standing.block
+        && (block.is_denial || !row.latest.is_caught_up())
+        && !derived.is_flagged
+    {
+        warnings.push(LoanCaveat::Blocked(block));
+    }
+    warnings.extend(standing.uncounted.map(LoanCaveat::Uncounted));
+    if let Some(Err(why)) = merged.reinstatement
+        && standing.reversible_since().is_some()
+    {
+        warnings.push(why);
+    }
+    if derived.statements.iter().any(is_flag) {
+        warnings.extend(standing.unconfirmed.map(LoanCaveat::Unconfirmed));
+    }
+
+    // A payment can bounce, but an outdated extract is the likelier cause.
+    let before = row.history.iter().rfind(|it| it.state.as_of < state.as_of);
+    if let Some(settled) = before.filter(|it| it.state.status() == LoanStatus::Settled)
+        && !(report.new_facts || loan.is_backfill)
+    {
+        warnings.push(LoanCaveat::Reopened(time(settled.state.as_of)));
+    }
+    warnings
 }
 
 /// How the report was understood. A correction that matches no stored report needs no warning if it

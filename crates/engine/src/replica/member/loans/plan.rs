@@ -15,7 +15,7 @@ use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Admission, Budget, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{
-    moot_dispute_caveat, report_outcome, similar_cases, warnings,
+    loan_warnings, moot_dispute_caveat, report_outcome, similar_cases, warnings,
 };
 use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
@@ -82,6 +82,7 @@ pub(super) fn plan(
         borrower_corrected: false,
         is_change: false,
         is_correction: false,
+        is_reinstatement: false,
         former: (Measure::None, Measure::None),
         similar_cases: Vec::new(),
         imports: Vec::new(),
@@ -200,15 +201,18 @@ impl<'a> Planner<'a> {
         let accepted = self.merge(&mut loan, indexes)?;
         let highest = accepted.iter().max_by_key(|(_, merged)| rank(*merged));
         let main = highest.map_or(indexes[0], |(index, _)| *index);
-        let reports = LoanReports {
+        let mut reports = LoanReports {
             number,
             indexes,
             accepted,
             main,
         };
 
+        let history =
+            read_history_and_add_tags(number, &mut loan, &self.reports[main], self.reader)?;
+        self.reinstate(&mut loan, &mut reports.accepted);
+
         // Each outcome shows the borrower's measure before and after the loan's statements.
-        let history = read_history_and_add_tags(number, &mut loan, self.reader)?;
         let borrower_tags = self.borrower_tags(&loan, main, &history)?;
         let borrower = borrower_tags.evidence(&history);
         let former: Vec<_> = loan
@@ -281,6 +285,25 @@ impl<'a> Planner<'a> {
                 self.reader,
             )
         })
+    }
+
+    /// Lets the accepted reports with `new_facts` reinstate the loan.
+    fn reinstate(&self, loan: &mut MergedLoan, accepted: &mut [(usize, Merged)]) {
+        for (index, merged) in accepted {
+            let report = &self.reports[*index];
+            if !report.new_facts || merged.dropped().is_some() {
+                continue;
+            }
+
+            let policy = self.reader.policy();
+            let author = &self.batch.author;
+            let result = loan.reinstate(&report.state, author, policy, &self.settings.loans);
+            merged.reinstatement = Some(result);
+            // A person may confirm the very report that a backend has sent before.
+            if merged.result == LoanResult::Unchanged && loan.is_changed() {
+                merged.result = LoanResult::Stored;
+            }
+        }
     }
 
     /// Finds the tags of the loan and of its main report. The loan alone is not enough, because it
@@ -411,6 +434,11 @@ impl<'a> Planner<'a> {
             let is_main = *index == reports.main;
 
             outcome.warnings = warnings(outcome.result, *merged, derived);
+            if outcome.result != LoanResult::Refused && merged.dropped().is_none() {
+                let about_loan = loan_warnings(report, *merged, loan, derived);
+                outcome.warnings.extend(about_loan);
+                outcome.is_reinstatement = merged.reinstatement == Some(Ok(()));
+            }
             if is_unshared && is_main && outcome.result != LoanResult::Refused {
                 outcome.warnings.push(LoanCaveat::NotShared);
             }
@@ -535,7 +563,7 @@ impl<'a> Planner<'a> {
             .history_flags
             .iter()
             .map(|(as_of, it)| (*as_of, it.subject));
-        for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {
+        for (as_of, tag) in current.chain(past).chain(derived.flagged.iter().copied()) {
             let prefix = LoanRow::tag_prefix(tag);
             let dated = row.state_at_mut(as_of);
             if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
@@ -544,9 +572,11 @@ impl<'a> Planner<'a> {
         }
 
         row.undone.extend(&derived.undone);
-        row.upheld_at = derived.upheld_at;
         row.cleared_until = derived.cleared_until;
-        row.upheld_as_repaid_at = derived.upheld_as_repaid_at;
+        let standing = &derived.standing;
+        row.remember_disputes(standing.unresolved.clone());
+        let is_blocked = standing.block.is_some() && !row.latest.is_caught_up();
+        row.is_listed = row.is_running() && (is_blocked || standing.uncounted.is_some());
 
         // Forget the ids of statements that no longer exist. Once reports were voided, that cannot be
         // told: the evidence lacks the former borrower, to whom the loan may return.

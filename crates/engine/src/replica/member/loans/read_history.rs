@@ -9,12 +9,14 @@ use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::step::interface::LoanReport;
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
-/// Also sets the loan's `retracted`, `erased_repayment` and `upheld_entry`.
+/// Also sets the loan's `retracted`, `erased_repayment` and `disputes`. `report` is its main report.
 pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
+    report: &LoanReport,
     reader: EvidenceReader<'a>,
 ) -> Result<History<'a>, LedgerError> {
     let epoch = reader.charters.at(reader.now).pepper_epoch;
@@ -55,7 +57,16 @@ pub(super) fn read_history_and_add_tags<'a>(
     } else {
         history.erased_repayment(number)?
     };
-    loan.upheld_entry = history.upheld_entry(number)?;
+
+    // A report that was refused or dropped may name somebody else, whose entry says nothing.
+    let mut reported = report.borrower.iter().flat_map(|it| &it.all);
+    let is_same_borrower = reported.any(|tag| loan.tags().any(|it| it == *tag));
+    let entry = if is_same_borrower {
+        report.lost_entry
+    } else {
+        None
+    };
+    loan.disputes = history.loan_disputes((number, &loan.row), &loan.borrower, entry)?;
     history.extend(loan.retracted.iter().copied())?;
 
     if loan.row.latest != loan.stored.latest {

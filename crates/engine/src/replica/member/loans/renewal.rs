@@ -7,7 +7,7 @@
 use interlock_record::{Flag, Span, Time};
 
 use crate::ledger::rows::{DatedState, measure};
-use crate::local::IdentifierTags;
+use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::derive::{Derivation, Derived, derive};
 use crate::replica::member::loans::easing::overstates;
@@ -20,6 +20,7 @@ pub(super) fn derive_with_renewals(
     loan: &mut MergedLoan,
     history: &History<'_>,
     interval: Option<Span>,
+    settings: &LoanSettings,
 ) -> Derived {
     loan.unpack_incomplete();
     if let Some(interval) = interval {
@@ -31,7 +32,7 @@ pub(super) fn derive_with_renewals(
         }
     }
 
-    let derived = derive(number, loan, history);
+    let derived = derive(number, loan, history, settings);
     if derived.uncovered.is_empty() {
         return derived;
     }
@@ -46,7 +47,7 @@ pub(super) fn derive_with_renewals(
         loan.row.flagged_as_of.take_if(|it| *it == as_of);
         loan.due.push(as_of);
     }
-    derive(number, loan, history)
+    derive(number, loan, history, settings)
 }
 
 impl Derivation<'_> {
@@ -99,7 +100,9 @@ impl Derivation<'_> {
             return None;
         }
         let severity_has_changed = between.any(|it| self.severity(&it.state) != Some(severity));
-        if severity_has_changed || self.upheld_at() >= Some(at) {
+        let mut lost = self.loan.disputes.lost.iter();
+        let is_disproved = lost.any(|it| it.closed_at >= at.micros());
+        if severity_has_changed || is_disproved {
             return None;
         }
         // A more severe open flag must be replaced.

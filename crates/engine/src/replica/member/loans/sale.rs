@@ -33,10 +33,10 @@ impl Derivation<'_> {
         let caveat = payment
             .and_then(|state| self.follow_state(state).err())
             .filter(|it| {
-                use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
+                use LoanCaveat::{Blocked, FlagEnded, RepaidLater, TooOld, UpheldLater};
                 !matches!(
                     it,
-                    FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_)
+                    FlagEnded | RepaidLater(_) | TooOld | Blocked(_) | UpheldLater(_)
                 )
             });
 

@@ -23,7 +23,7 @@ const QUEUES: &[u8] = b"loan-waiting/";
 const HOURS: &[u8] = b"loan-waited/";
 /// A queue entry has only this many bytes of a loan's key, and stands for all loans whose keys
 /// begin with them. Backups do not seal it, so it must not identify one loan.
-const BUCKET_BYTES: usize = 2;
+pub(super) const BUCKET_BYTES: usize = 2;
 /// How many entries one page reads.
 const PAGE: usize = 16;
 

@@ -235,6 +235,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         new_facts,
         granted_at,
         application,
+        lost_entry,
     } = report;
     let borrower = rows(&borrower);
     ReportRow {
@@ -246,6 +247,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         new_facts,
         granted_at,
         application,
+        lost_entry,
     }
 }
 
@@ -259,6 +261,7 @@ fn loan_report(row: ReportRow) -> LoanReport {
         new_facts,
         granted_at,
         application,
+        lost_entry,
     } = row;
     let borrower = identifiers(&borrower);
     LoanReport {
@@ -270,5 +273,6 @@ fn loan_report(row: ReportRow) -> LoanReport {
         new_facts,
         granted_at,
         application,
+        lost_entry,
     }
 }

@@ -2,7 +2,7 @@
 
 use interlock_record::{Measure, Statement, StatementId, Time, WithdrawCause};
 
-use crate::ledger::rows::{LoanRow, LoanState};
+use crate::ledger::rows::{LoanRow, LoanState, LostActivity, LostDispute};
 use crate::local::{Actor, IdentifierTags};
 use crate::replica::step::interface::publishing::Seed;
 
@@ -53,27 +53,35 @@ pub struct LoanReport {
     pub state: LoanState,
     /// Whether it replaces a different report with the same `as_of`.
     pub correction: bool,
-    /// Whether the arrears are new since an upheld dispute.
+    /// Whether it reinstates the loan after a lost dispute, or confirms a buy-back or another borrower.
     pub new_facts: bool,
     /// The grant date in µs, even if the report does not ask to share the loan.
     pub granted_at: Option<i64>,
     /// The [digest](crate::ledger::rows::NamedApplicationRow::digest_of) of the application's number.
     pub application: Option<u64>,
+    /// The dispute that the loan's entry at the counter has lost, according to the node's copy.
+    pub lost_entry: Option<LostActivity>,
 }
 
 impl LoanReport {
     /// Names a stored loan in a batch that merges no reports; `None` if the row lacks its number.
     pub(crate) fn of_row(row: &LoanRow, state: &LoanState) -> Option<Self> {
-        Some(Self {
-            loan: row.number.clone()?,
+        Some(Self::repeating(row.number.clone()?, row, state.clone()))
+    }
+
+    /// A report of a state of the loan with this number and row, for its stored borrower.
+    pub fn repeating(loan: String, row: &LoanRow, state: LoanState) -> Self {
+        Self {
+            loan,
             borrower: row.borrower(),
             epochs: vec![row.epoch],
-            state: state.clone(),
+            state,
             correction: false,
             new_facts: false,
             granted_at: None,
             application: None,
-        })
+            lost_entry: None,
+        }
     }
 }
 
@@ -113,6 +121,8 @@ pub struct LoanOutcome {
     pub is_change: bool,
     /// Whether it has replaced or voided an earlier report.
     pub is_correction: bool,
+    /// Whether it has reversed a lost dispute.
+    pub is_reinstatement: bool,
     /// In that case, the former borrower's measure before and after the report.
     pub former: (Measure, Measure),
     /// For a repayment that matched no flag: this member's open cases that may be the same loan, because
@@ -165,6 +175,8 @@ pub struct CountedLoan {
     pub has_defaulted: bool,
     /// When that default began.
     pub defaulted_at: Option<Time>,
+    /// See [`LoanRow::reinstated_at`].
+    pub reinstated_at: Option<i64>,
 }
 
 impl CountedLoan {
@@ -208,13 +220,27 @@ pub enum LoanCaveat {
     OverDailyLimit,
     /// The breaker holds the flag's record, which has this sequence number (0 in a preview).
     Held(u64),
-    /// A dispute of the loan was upheld at this time.
-    Upheld(Time),
+    /// This dispute keeps the loan's arrears from being flagged.
+    Blocked(LostDispute),
+    /// This dispute keeps the loan from counting as running.
+    Uncounted(LostActivity),
+    /// The loan is flagged after this dispute, although no person has confirmed that.
+    Unconfirmed(LostDispute),
+    /// The loan has lost no dispute that a reinstatement could reverse.
+    NothingToReinstate,
+    /// Only a person can reinstate the loan.
+    ReinstatementNeedsPerson,
+    /// A reinstatement needs a notice that is new for the loan.
+    ReinstatementNeedsNotice,
+    /// A reinstatement must be dated after this time.
+    ReinstatementTooEarly(Time),
+    /// The loan runs again, although it was settled as of this time.
+    Reopened(Time),
     /// A dispute whose scope contains the loan was upheld at this time, after `as_of`.
     UpheldLater(Time),
     /// Another call has changed the loan's statements since this report was stored.
     ChangedSince,
-    /// The requested activity is too old to count, or a dispute or another call has ended it.
+    /// The requested activity is too old to count, or another call has ended it.
     NotCounted,
     /// The flag for this state was withdrawn, was recalled or has lapsed.
     FlagEnded,

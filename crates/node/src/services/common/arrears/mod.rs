@@ -172,6 +172,7 @@ impl ArrearsReader {
             as_of: Some(timestamp(as_of)),
             decays_at: Some(timestamp(flag.observed_at.plus(self.thresholds.decay))),
             expires_at: Some(timestamp(flag.observed_at.plus(self.thresholds.max_life))),
+            standing: None,
         }))
     }
 }

@@ -48,7 +48,7 @@ impl ArrearsReader {
         totals: &mut v1::SharingStatus,
     ) -> Result<(), LedgerError> {
         let PackedLoanRow(loan) = PackedLoanRow::decode(value)?;
-        if !loan.has_latest() || loan.latest.status().has_ended() {
+        if !loan.is_running() {
             return Ok(());
         }
         totals.running_loans += 1;

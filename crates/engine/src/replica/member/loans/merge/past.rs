@@ -248,6 +248,7 @@ impl MergedLoan {
             caveat,
             is_past: !is_unpaid,
             interpretation: None,
+            reinstatement: None,
         }
     }
 }

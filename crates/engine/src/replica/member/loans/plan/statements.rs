@@ -39,7 +39,9 @@ impl Planner<'_> {
             loan.due.push(deciding.as_of);
         }
 
-        let mut derived = derive_with_renewals(number, loan, history, self.renewal_interval());
+        let interval = self.renewal_interval();
+        let mut derived =
+            derive_with_renewals(number, loan, history, interval, &self.settings.loans);
 
         if let Some(scope) = &mut self.undo {
             respect_claims(number, loan, history, scope, &mut derived)?;

@@ -1,0 +1,270 @@
+//! Lists the disputes that a loan has lost, from the evidence, the counter and the loan's row.
+//! `standing` decides what they mean.
+
+use interlock_record::{
+    ActivityKind, DisputeGround, Outcome, Reason, Statement, StatementId, SubjectTag, Time,
+    Withdraw, WithdrawCause,
+};
+
+use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
+use crate::ledger::{Feature, LedgerError};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
+use crate::replica::member::loans::activity::{disproved_at, own_activities};
+use crate::replica::member::loans::merge::time;
+use crate::timeline::{FlagDispute, dispute_of};
+
+/// Everything that a loan's standing depends on, apart from its reports.
+#[derive(Debug, Clone, Default)]
+pub(super) struct LoanDisputes {
+    /// The disputes that block its flags, or once did.
+    pub lost: Vec<LostDispute>,
+    /// The dispute that keeps it from counting as running.
+    pub uncounted: Option<LostActivity>,
+    /// The id and the observation time of each of its flags. Empty unless it has been disputed.
+    pub flags: Vec<(StatementId, i64)>,
+}
+
+/// A dispute that names the case of a flag, with that flag.
+type NamedDispute<'a> = (KnownFlag<'a>, FlagDispute<'a>);
+
+impl History<'_> {
+    /// Reads a loan's disputes. `entry` is the one that its entry at the counter has lost.
+    pub(super) fn loan_disputes(
+        &self,
+        (number, row): (&str, &LoanRow),
+        borrower: &[IdentifierTags],
+        entry: Option<LostActivity>,
+    ) -> Result<LoanDisputes, LedgerError> {
+        let marker = self.upheld_entry(number)?;
+        let is_remembered = row.upheld_at.is_some() || !row.lost_disputes.is_empty();
+        if marker.is_none() && entry.is_none() && !is_remembered && !self.has_disputes() {
+            return Ok(LoanDisputes::default());
+        }
+
+        let is_borrower = |tag: SubjectTag| borrower.iter().any(|it| it.all.contains(&tag));
+        let mut flags = self.own_flags(|it| is_borrower(it.on.tag) && it.is_of_loan(number));
+        let disputes = loan_flag_disputes(&flags);
+        flags.retain(is_arrears);
+
+        let tags = self.tags.iter().filter(|on| is_borrower(on.tag));
+        let in_feeds = self.lost_activities(tags, ActivityKind::Granted, number);
+        // Activity that is lost in the feeds reaches the counter as upheld, which is final there.
+        let uses_counter = Feature::Counter.is_used_by(self.reader.ledger)?;
+        let mut activities: Vec<_> = in_feeds.into_iter().map(|(_, it)| it).collect();
+        for activity in &mut activities {
+            activity.is_permanent |= uses_counter;
+        }
+
+        // The marker and the entry date the same answer by different clocks. Only the entry
+        // outlasts a restore of the node.
+        let unmarked = entry.filter(|it| marker.is_none_or(|known| known.closed_at < it.opened_at));
+        let upheld = activities.iter().chain(&unmarked).filter(|it| it.is_upheld);
+        let of_activity = upheld.map(|it| LostDispute {
+            closed_at: it.closed_at,
+            is_denial: it.is_denial,
+            ..LostDispute::default()
+        });
+
+        let mut lost = self.lost_flag_disputes(&flags, &disputes);
+        // The evidence may know more than the row, which 0.5.0 wrote without most grounds.
+        for mut dispute in of_activity.chain(marker).chain(row.remembered_disputes()) {
+            if lost.iter().all(|it| it.closed_at != dispute.closed_at) {
+                let before_answer = last_observed(&flags, time(dispute.closed_at));
+                dispute.disputed_at = dispute.disputed_at.or(before_answer);
+                lost.push(dispute);
+            }
+        }
+
+        activities.extend(entry);
+        if row.grant.is_some() {
+            activities.extend(disowned(&disputes));
+        }
+        flags.retain(|it| !row.undone.contains(&LoanRow::id_prefix(it.placed.id)));
+        Ok(LoanDisputes {
+            lost,
+            uncounted: LostActivity::deciding(activities),
+            flags: flags
+                .iter()
+                .map(|it| (it.placed.id, it.flag.observed_at.micros()))
+                .collect(),
+        })
+    }
+
+    /// Whether anything on these tags was ever disputed or conceded.
+    fn has_disputes(&self) -> bool {
+        let mut statements = self.tags.iter().flat_map(|on| &on.known.statements);
+        statements.any(|placed| {
+            matches!(placed.statement, Statement::Dispute(_))
+                || conceded(&placed.statement).is_some()
+        })
+    }
+
+    /// The disputes of a loan's flags that were upheld, conceded by a withdrawal, or left unanswered.
+    fn lost_flag_disputes(
+        &self,
+        flags: &[KnownFlag<'_>],
+        disputes: &[NamedDispute<'_>],
+    ) -> Vec<LostDispute> {
+        let mut losses = Vec::new();
+        for (flag, dispute) in disputes {
+            let closed_at = dispute.closes_at();
+            if closed_at > flag.on.at {
+                continue;
+            }
+            match dispute.outcome() {
+                Some(Outcome::Upheld) => losses.push((closed_at, false)),
+                // A moot dispute needed no answer.
+                None if !flag.has_moot_dispute(closed_at.just_before()) => {
+                    losses.push((closed_at, true));
+                }
+                _ => {}
+            }
+        }
+        for placed in self.own_statements() {
+            if let Some(id) = conceded(&placed.statement)
+                && flags.iter().any(|it| it.placed.id == id)
+            {
+                losses.push((placed.position.time, false));
+            }
+        }
+        losses.sort_unstable();
+        losses.dedup();
+
+        let describe = |(closed_at, is_lapse): (Time, bool)| {
+            // One complaint has a dispute under each document, and one of the history.
+            let open = disputes
+                .iter()
+                .filter(|(_, it)| it.since() <= closed_at && closed_at <= it.closes_at());
+            let opened_at = open.clone().map(|(_, it)| it.since()).min();
+            let grounds: Vec<_> = open.flat_map(|(flag, it)| flag.grounds_in(it)).collect();
+            LostDispute {
+                closed_at: closed_at.micros(),
+                disputed_at: last_observed(flags, opened_at.unwrap_or(closed_at)),
+                is_lapse,
+                is_denial: grounds.is_empty() || grounds.contains(&DisputeGround::NotMine),
+            }
+        };
+        losses.into_iter().map(describe).collect()
+    }
+
+    /// This member's activities of a case that a dispute has ended, unless a reinstatement has
+    /// recorded the case again.
+    pub(super) fn lost_activities<'a>(
+        &'a self,
+        tags: impl Iterator<Item = &'a TagHistory<'a>>,
+        kind: ActivityKind,
+        number: &str,
+    ) -> Vec<(StatementId, LostActivity)> {
+        let own: Vec<_> = tags
+            .flat_map(|on| own_activities(self, on, kind, number))
+            .collect();
+        let last_recorded = own.iter().map(|(_, it)| it.position.time).max();
+
+        let mut lost = Vec::new();
+        for (id, activity) in own {
+            let mut withdrawals = self.withdrawals(id);
+            let concession = withdrawals.find(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
+            let conceded_at = concession.map(|(placed, _)| placed.position.time);
+            let Some(closed_at) = disproved_at(self, activity).or(conceded_at) else {
+                continue;
+            };
+
+            let dispute = dispute_of(self.reader.charters.policies(), activity);
+            let answer = dispute.as_ref().and_then(|it| it.answer);
+            let is_upheld = matches!(answer, Some((_, Outcome::Upheld)));
+            let ground = self.dispute_ground(id);
+            let is_denial = ground.is_none_or(|it| it == DisputeGround::NotMine);
+            let is_permanent = conceded_at.is_some() || (is_upheld && is_denial);
+
+            if is_permanent || kind != ActivityKind::Granted || last_recorded <= Some(closed_at) {
+                let activity = LostActivity {
+                    opened_at: dispute.map_or(closed_at, |it| it.since).micros(),
+                    closed_at: closed_at.micros(),
+                    is_upheld,
+                    is_denial,
+                    is_permanent,
+                };
+                lost.push((id, activity));
+            }
+        }
+        lost
+    }
+}
+
+impl LoanRow {
+    /// The disputes that the row keeps, because retention erases them from the evidence.
+    fn remembered_disputes(&self) -> impl Iterator<Item = LostDispute> {
+        let upheld = self.upheld_at.map(|closed_at| LostDispute {
+            closed_at,
+            is_denial: self.upheld_as_repaid_at != self.upheld_at,
+            ..LostDispute::default()
+        });
+        self.lost_disputes.iter().copied().chain(upheld)
+    }
+
+    /// Keeps these disputes, and summarises the upheld ones in the fields that 0.5.0 reads.
+    pub(super) fn remember_disputes(&mut self, disputes: Vec<LostDispute>) {
+        let upheld = || disputes.iter().filter(|it| !it.is_lapse);
+        self.upheld_at = upheld().map(|it| it.closed_at).max();
+        let is_denied = upheld().any(|it| it.is_denial);
+        self.upheld_as_repaid_at = if is_denied { None } else { self.upheld_at };
+        self.lost_disputes = disputes;
+    }
+}
+
+fn is_arrears(flag: &KnownFlag<'_>) -> bool {
+    flag.flag.reason == Reason::Overdue && flag.flag.derived_from.is_empty()
+}
+
+/// The statement that this one withdraws, if it does so to concede a dispute.
+const fn conceded(statement: &Statement) -> Option<StatementId> {
+    match statement {
+        Statement::Withdraw(Withdraw {
+            statement,
+            cause: WithdrawCause::DisputeUpheld,
+        }) => Some(*statement),
+        _ => None,
+    }
+}
+
+/// The disputes of a loan's arrears, whether open or closed. The borrower may also have denied the
+/// loan by disputing a flag with another reason.
+fn loan_flag_disputes<'a>(flags: &[KnownFlag<'a>]) -> Vec<NamedDispute<'a>> {
+    let mut scopes = Vec::new();
+    let mut disputes = Vec::new();
+    for flag in flags {
+        // A loan can have hundreds of flags, and those of one scope have the same disputes.
+        let scope = (flag.on.tag, flag.flag.reason, &flag.flag.case_ref);
+        if scopes.contains(&scope) {
+            continue;
+        }
+        scopes.push(scope);
+
+        for dispute in flag.disputes() {
+            let denies_loan = flag.flag.id_type.is_document() && flag.is_disowned_by(&dispute);
+            if flag.is_named_by(&dispute) && (is_arrears(flag) || denies_loan) {
+                disputes.push((*flag, dispute));
+            }
+        }
+    }
+    disputes
+}
+
+/// The end of the loan's count, if this member has agreed that a flag is somebody else's.
+fn disowned(disputes: &[NamedDispute<'_>]) -> Option<LostActivity> {
+    let (_, dispute) = disputes.iter().find(|(flag, it)| flag.is_disowned_by(it))?;
+    Some(LostActivity {
+        opened_at: dispute.since().micros(),
+        closed_at: dispute.closes_at().micros(),
+        is_upheld: true,
+        is_denial: true,
+        is_permanent: true,
+    })
+}
+
+/// The latest observation among the flags that were signed by `until`.
+fn last_observed(flags: &[KnownFlag<'_>], until: Time) -> Option<i64> {
+    let signed = flags.iter().filter(|it| it.placed.position.time <= until);
+    signed.map(|it| it.flag.observed_at.micros()).max()
+}

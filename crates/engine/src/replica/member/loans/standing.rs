@@ -1,0 +1,187 @@
+//! A loan's standing: whether the disputes that it has lost keep it from being flagged or counted.
+//!
+//! | Standing | Cause | It ends with |
+//! | --- | --- | --- |
+//! | Blocked | A dispute on the ground `REPAID`, `WRONG_DETAILS` or `OTHER` | New arrears, or reinstatement |
+//! | Denied | A dispute on the ground `NOT_MINE`, or without one | Reinstatement |
+//! | Uncounted | A dispute of its activity, or an upheld `NOT_MINE` | Reinstatement by a person |
+//!
+//! Any later flag ends a block too. `lost` lists the disputes, and `reinstatement` applies a report's
+//! `new_facts`.
+
+use interlock_record::Span;
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{LoanRow, LoanStatus, LostActivity, LostDispute};
+use crate::local::LoanSettings;
+use crate::policy::Policy;
+use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::member::loans::lost::LoanDisputes;
+use crate::replica::member::loans::merge::time;
+
+/// What disputes have done to a loan. The default is a loan that flags and counts as usual.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LoanStanding {
+    /// The last dispute that keeps its arrears from being flagged. It is a denial if any of them is.
+    pub block: Option<LostDispute>,
+    /// The dispute that keeps it from counting as running.
+    pub uncounted: Option<LostActivity>,
+    /// Whether its latest report has arrears that the block keeps from being flagged.
+    pub is_suppressed: bool,
+    /// The block that it would have with `confirm_reinstatement`, if it has none without.
+    pub(super) unconfirmed: Option<LostDispute>,
+    /// No arrears up to this time may be flagged, even as history.
+    pub(super) cleared_until: Option<i64>,
+    /// The disputes that its row must remember.
+    pub(super) unresolved: Vec<LostDispute>,
+}
+
+impl LoanStanding {
+    /// The standing of a loan of which nothing is known but the dispute of its entry.
+    pub fn uncounted(lost: LostActivity) -> Self {
+        Self {
+            uncounted: Some(lost),
+            ..Self::default()
+        }
+    }
+
+    /// Whether the lender must act on the loan with this row.
+    pub fn needs_attention(&self, row: &LoanRow) -> bool {
+        // Nothing can be done about a permanent end, except to stop reporting the loan.
+        let is_uncounted = self
+            .uncounted
+            .is_some_and(|it| !it.is_permanent || row.reported_at > it.closed_at);
+        row.is_running() && (self.is_suppressed || is_uncounted)
+    }
+}
+
+impl EvidenceReader<'_> {
+    /// The standing of a stored loan. `entry` is the dispute that its entry at the counter has lost.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn loan_standing(
+        self,
+        (number, row): (&str, &LoanRow),
+        entry: Option<LostActivity>,
+        settings: &LoanSettings,
+    ) -> Result<LoanStanding, LedgerError> {
+        let borrower = row.borrower();
+        let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
+        let disputes = history.loan_disputes((number, row), &borrower, entry)?;
+        Ok(standing(row, &disputes, self.policy(), settings))
+    }
+}
+
+/// The standing of the loan with this row.
+pub(super) fn standing(
+    row: &LoanRow,
+    disputes: &LoanDisputes,
+    policy: &Policy,
+    settings: &LoanSettings,
+) -> LoanStanding {
+    let flagged = || disputes.flags.iter().map(|(_, observed_at)| *observed_at);
+    let resumptions = || flagged().chain(row.reinstated_at);
+
+    // With the setting, every lost dispute blocks, and only a person's reinstatement counts.
+    let confirmed = LastBlock::find(&disputes.lost, resumptions(), row, policy);
+    let applied = if settings.confirm_reinstatement {
+        confirmed.clone()
+    } else {
+        let upheld = disputes.lost.iter().filter(|it| !it.is_lapse);
+        LastBlock::find(upheld, resumptions().chain(row.new_facts_at), row, policy)
+    };
+
+    let block = applied.as_ref().and_then(LastBlock::in_force);
+    let unresolved = confirmed.filter(|it| it.resumed_at.is_none());
+    let has_arrears = row
+        .payment()
+        .is_some_and(|it| it.severity(policy).is_some());
+    LoanStanding {
+        block,
+        uncounted: disputes.uncounted,
+        is_suppressed: has_arrears && block.is_some_and(|it| row.reported_at > it.closed_at),
+        unconfirmed: match (&unresolved, block) {
+            (Some(unresolved), None) => unresolved.in_force(),
+            _ => None,
+        },
+        cleared_until: applied.map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1)),
+        unresolved: unresolved.map(|it| it.disputes).unwrap_or_default(),
+    }
+}
+
+/// The last time that a loan was blocked.
+#[derive(Clone)]
+struct LastBlock {
+    /// The disputes that it lost since it was last flagged or reinstated.
+    disputes: Vec<LostDispute>,
+    /// The last of them, with the strictest terms of all.
+    summary: LostDispute,
+    /// When the block ended.
+    resumed_at: Option<i64>,
+}
+
+impl LastBlock {
+    /// `resumptions` are the times that end the blocks before them.
+    fn find<'a>(
+        lost: impl IntoIterator<Item = &'a LostDispute>,
+        resumptions: impl Iterator<Item = i64>,
+        row: &LoanRow,
+        policy: &Policy,
+    ) -> Option<Self> {
+        let mut disputes: Vec<_> = lost.into_iter().copied().collect();
+        let last = *disputes.iter().max_by_key(|it| it.closed_at)?;
+
+        let (earlier, later): (Vec<_>, Vec<_>) = resumptions.partition(|at| *at <= last.closed_at);
+        disputes.retain(|it| earlier.iter().all(|at| *at <= it.closed_at));
+        let summary = LostDispute {
+            disputed_at: disputes.iter().filter_map(|it| it.disputed_at).max(),
+            is_denial: disputes.iter().any(|it| it.is_denial),
+            ..last
+        };
+
+        // An impostor can pay instalments too, so a repayment says nothing against a denial.
+        let new_arrears = if summary.is_denial {
+            None
+        } else {
+            new_arrears_at(row, summary, policy)
+        };
+        Some(Self {
+            disputes,
+            summary,
+            resumed_at: later.into_iter().chain(new_arrears).min(),
+        })
+    }
+
+    fn in_force(&self) -> Option<LostDispute> {
+        self.resumed_at.is_none().then_some(self.summary)
+    }
+}
+
+/// The first report after a dispute whose arrears are not the disputed ones: the loan has caught up
+/// since the disputed flag, and they began after it. Without a flag, they must begin after the answer.
+fn new_arrears_at(row: &LoanRow, dispute: LostDispute, policy: &Policy) -> Option<i64> {
+    let disputed_until = time(dispute.disputed_at.unwrap_or(dispute.closed_at));
+    let mut has_caught_up = false;
+    let mut began_at = None;
+
+    for dated in row.states_from(dispute.disputed_at.unwrap_or(i64::MIN)) {
+        let state = &dated.state;
+        if state.status() == LoanStatus::Current || state.is_trivial {
+            has_caught_up = true;
+            began_at = None;
+            continue;
+        }
+
+        // A write-off need not state its days overdue, and then continues any earlier arrears.
+        if began_at.is_none() || state.days_overdue > 0 {
+            let days = u16::try_from(state.days_overdue).unwrap_or(u16::MAX);
+            began_at = Some(time(state.as_of).minus(Span::from_days(days)));
+        }
+        let is_new = has_caught_up && began_at > Some(disputed_until);
+        if is_new && dated.observed_at() > dispute.closed_at && state.severity(policy).is_some() {
+            return Some(dated.observed_at());
+        }
+    }
+    None
+}

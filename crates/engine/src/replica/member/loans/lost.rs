@@ -67,13 +67,13 @@ impl History<'_> {
         });
 
         let mut lost = self.lost_flag_disputes(&flags, &disputes);
+        lost.extend(of_activity.chain(marker));
         // The evidence may know more than the row, which 0.5.0 wrote without most grounds.
-        for mut dispute in of_activity.chain(marker).chain(row.remembered_disputes()) {
-            if lost.iter().all(|it| it.closed_at != dispute.closed_at) {
-                let before_answer = last_observed(&flags, time(dispute.closed_at));
-                dispute.disputed_at = dispute.disputed_at.or(before_answer);
-                lost.push(dispute);
-            }
+        let mut remembered = row.remembered_disputes();
+        remembered.retain(|it| lost.iter().all(|known| known.closed_at != it.closed_at));
+        lost.extend(remembered);
+        for dispute in lost.iter_mut().filter(|it| it.disputed_at.is_none()) {
+            dispute.disputed_at = last_observed(&flags, time(dispute.closed_at));
         }
 
         activities.extend(entry);
@@ -194,13 +194,18 @@ impl History<'_> {
 
 impl LoanRow {
     /// The disputes that the row keeps, because retention erases them from the evidence.
-    fn remembered_disputes(&self) -> impl Iterator<Item = LostDispute> {
-        let upheld = self.upheld_at.map(|closed_at| LostDispute {
-            closed_at,
-            is_denial: self.upheld_as_repaid_at != self.upheld_at,
-            ..LostDispute::default()
-        });
-        self.lost_disputes.iter().copied().chain(upheld)
+    fn remembered_disputes(&self) -> Vec<LostDispute> {
+        let mut disputes = self.lost_disputes.clone();
+        if let Some(closed_at) = self.upheld_at
+            && disputes.iter().all(|it| it.closed_at != closed_at)
+        {
+            disputes.push(LostDispute {
+                closed_at,
+                is_denial: self.upheld_as_repaid_at != self.upheld_at,
+                ..LostDispute::default()
+            });
+        }
+        disputes
     }
 
     /// Keeps these disputes, and summarises the upheld ones in the fields that 0.5.0 reads.

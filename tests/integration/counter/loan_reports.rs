@@ -55,7 +55,7 @@ async fn only_the_first_report_of_an_unshared_running_loan_warns() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn new_arrears_need_new_facts_unless_the_entry_was_disputed_as_repaid() {
+async fn new_arrears_need_a_reinstatement_if_the_entry_was_disputed_as_not_mine() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
     let acme = rig.node(0);
     for (who, ground, result) in [(1, "REPAID", "APPLIED"), (2, "NOT_MINE", "NOT_IN_EFFECT")] {
@@ -78,7 +78,7 @@ async fn new_arrears_need_new_facts_unless_the_entry_was_disputed_as_repaid() {
             .json;
         assert_eq!(outcome["result"], result, "{outcome}");
         assert_eq!(
-            outcome.to_string().contains("--new-facts"),
+            outcome.to_string().contains("new_facts"),
             ground == "NOT_MINE"
         );
     }

@@ -246,7 +246,7 @@ pub(super) const RARE: &[State] = &[
         matches!(it.op, Op::Resolve(..)) && it.ends_running_loan()
     }),
     ("new arrears after an upheld repayment", |it| {
-        it.adds_flag() && it.account().is_upheld_as_repaid
+        it.adds_flag() && it.account().repaid_flag_at.is_some()
     }),
     ("new facts", |it| {
         it.adds_flag() && matches!(it.op, Op::NewFacts(_))

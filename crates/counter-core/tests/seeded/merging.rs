@@ -26,6 +26,7 @@ enum Step {
         document: IdType,
         end: WithdrawCause,
         is_correction: bool,
+        reinstates: bool,
     },
     Close(ActivityKind, WithdrawCause),
     Erase(ActivityKind),
@@ -59,6 +60,7 @@ fn a_loan_that_moves_onto_its_earlier_entry_keeps_that_dispute_closed() {
             document: IdType::Passport,
             end: WithdrawCause::Unspecified,
             is_correction: false,
+            reinstates: false,
         },
     ];
     assert_restored(&steps, 0, &[0, 1, 2, 3, 4]);
@@ -94,8 +96,9 @@ fn step() -> impl Strategy<Value = Step> {
     prop_oneof![
         2 => document().prop_map(Step::Check),
         2 => (kind(), document()).prop_map(|(kind, document)| Step::Record(kind, document)),
-        3 => (document(), end, any::<bool>())
-            .prop_map(|(document, end, is_correction)| Step::Report { document, end, is_correction }),
+        3 => (document(), end, any::<bool>(), any::<bool>()).prop_map(
+            |(document, end, is_correction, reinstates)| Step::Report { document, end, is_correction, reinstates }
+        ),
         3 => (kind(), cause).prop_map(|(kind, cause)| Step::Close(kind, cause)),
         1 => kind().prop_map(Step::Erase),
         3 => select(&[DisputeGround::NotMine, DisputeGround::Repaid]).prop_map(Step::Dispute),
@@ -126,6 +129,7 @@ fn perform(step: Step, counter: &mut Counter) {
             document,
             end,
             is_correction,
+            reinstates,
         } => {
             let loan = Loan {
                 draft: Some(draft(ActivityKind::Granted, document, now)),
@@ -134,6 +138,7 @@ fn perform(step: Step, counter: &mut Counter) {
                 has_run: true,
                 overrules: is_correction,
                 is_correction,
+                reinstated_at: reinstates.then_some(now),
                 ..Loan::default()
             };
             put(vec![Vec::new()], Action::Loan(loan))

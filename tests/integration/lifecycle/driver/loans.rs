@@ -134,6 +134,13 @@ impl Driver<'_> {
                 {
                     return Ok(Answer::Done);
                 }
+                // Every other time, a reinstatement follows the report in place of its `new_facts`.
+                if self.op == Op::NewFacts(loan)
+                    && report.as_of % 2 == 0
+                    && !self.cluster.target.is_release()
+                {
+                    return self.report_and_reinstate(loan, request).await;
+                }
                 let request = self.with_invalid_phone(loan.0, request).await;
                 Ok(match self.report_loans(loan.0, request).await?[0] {
                     Answer::Done if self.op == Op::AddPassport(loan) => self.expected,
@@ -142,6 +149,33 @@ impl Driver<'_> {
             }
             Api::Statements => self.derive_statements(loan, report, as_of).await,
         }
+    }
+
+    async fn report_and_reinstate(
+        &self,
+        loan: Loan,
+        mut request: v1::ReportLoansRequest,
+    ) -> tonic::Result<Answer> {
+        request.loans[0].new_facts = false;
+        let answer = self.report_loans(loan.0, request).await?[0];
+        if answer != Answer::Suppressed {
+            return Ok(answer);
+        }
+
+        let reinstate = v1::ReportLoansRequest {
+            reinstate: Some(v1::LoanReinstatement {
+                loan: loan.number(),
+                notice_ref: String::new(),
+            }),
+            ..Default::default()
+        };
+        let outcomes = self.write(loan.0, reinstate).await?.outcomes;
+        let is_applied = outcomes[0].result() == LoanResult::Applied;
+        Ok(if is_applied {
+            Answer::Done
+        } else {
+            Answer::Refused
+        })
     }
 
     /// Adds an invalid phone to a repayment, if the node would accept that. The model expects no difference.

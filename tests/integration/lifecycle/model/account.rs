@@ -85,8 +85,10 @@ pub(crate) struct Account {
     pub(crate) was_disputed: bool,
     /// For each person, when they won a dispute, with no new facts since.
     pub(super) upheld_at: [Option<i64>; 2],
-    /// Whether the last dispute that was won had the ground `REPAID`.
-    pub(crate) is_upheld_as_repaid: bool,
+    /// If all of those disputes had the ground `REPAID`: when the disputed flag was observed.
+    pub(crate) repaid_flag_at: Option<i64>,
+    /// For each person, the latest observation of any flag that was ever signed.
+    pub(super) last_flagged: [Option<i64>; 2],
     /// The latest report whose flag a dispute suppressed.
     suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
@@ -244,24 +246,22 @@ impl Account {
         Answer::Done
     }
 
-    /// Whether the borrower was right to say that they had paid, and has fallen behind since the answer.
+    /// Whether the borrower was right to say that they had paid, and has fallen behind since the disputed flag.
     fn follows_upheld_repayment(&self, report: Report) -> bool {
-        let Some(answered_at) = self.upheld_at[report.borrower as usize] else {
+        let Some(flagged_at) = self.repaid_flag_at else {
             return false;
         };
-        let since_answer = || {
+        let since_flag = || {
             self.delivered
                 .iter()
-                .filter(|it| (answered_at..=report.as_of).contains(&it.as_of))
+                .filter(|it| (flagged_at..=report.as_of).contains(&it.as_of))
         };
-        let began_at = since_answer().rev().find_map(|it| match it.status {
+        let began_at = since_flag().rev().find_map(|it| match it.status {
             Status::Current => Some(it.as_of),
             Status::Overdue(days) => Some(it.as_of - i64::from(days) * policy::DAY),
             _ => None,
         });
-        self.is_upheld_as_repaid
-            && since_answer().any(|it| it.status == Status::Current)
-            && began_at > Some(answered_at)
+        since_flag().any(|it| it.status == Status::Current) && began_at > Some(flagged_at)
     }
 
     /// Ends the flag without a repayment. A backend that raises flags itself must then drop queued ones.

@@ -57,7 +57,7 @@ impl Account {
         }
         if outcome == Outcome::Upheld {
             self.upheld_at[borrower as usize] = Some(now);
-            self.is_upheld_as_repaid = false;
+            self.repaid_flag_at = None;
             self.past.retain(|it| it.borrower != borrower);
             self.end_flag();
         }

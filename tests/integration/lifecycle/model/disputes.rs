@@ -13,6 +13,8 @@ pub(crate) struct Dispute {
     /// Before rules 3, a dispute covers all of the borrower's loans at the lender.
     pub(crate) covers_all: bool,
     pub(crate) ground: DisputeGround,
+    /// When the loan's last flag before the dispute was observed.
+    pub(crate) flagged_at: Option<i64>,
     pub(crate) is_open: bool,
     pub(crate) until: i64,
 }
@@ -46,6 +48,7 @@ impl Model {
             borrower,
             covers_all,
             ground,
+            flagged_at: self.accounts[&loan].last_flagged[borrower as usize],
             is_open: true,
             until,
         });
@@ -68,8 +71,10 @@ impl Model {
         } else if outcome == Outcome::Upheld {
             self.clear(dispute, self.now);
             let account = self.accounts.entry(loan).or_default();
-            account.upheld_at[dispute.borrower as usize] = Some(self.now);
-            account.is_upheld_as_repaid = dispute.ground == DisputeGround::Repaid;
+            let earlier = account.upheld_at[dispute.borrower as usize].replace(self.now);
+            let was_denied = earlier.is_some() && account.repaid_flag_at.is_none();
+            let is_repaid = dispute.ground == DisputeGround::Repaid && !was_denied;
+            account.repaid_flag_at = if is_repaid { dispute.flagged_at } else { None };
             if dispute.ground == DisputeGround::NotMine {
                 account.disowned_by.push(dispute.borrower);
                 account.set_running(None);

@@ -22,6 +22,8 @@ impl Account {
     pub(super) fn remember(&mut self, flag: Flag) {
         self.forget(flag.observed_at);
         self.past.push(flag);
+        let last = &mut self.last_flagged[flag.borrower as usize];
+        *last = (*last).max(Some(flag.observed_at));
     }
 
     pub(super) fn forget(&mut self, as_of: i64) {

@@ -35,7 +35,7 @@ fn flag_fraud(lender: &mut Lender, id_type: IdType, tag: u8) -> StatementId {
 }
 
 #[test]
-fn after_an_upheld_repayment_only_new_arrears_count() {
+fn after_an_upheld_dispute_only_new_arrears_count_unless_it_denies_the_loan() {
     let current = |as_of| report(Current, as_of);
     let both = |report| named(&[(IdNumber, 1), (Passport, 2)], report);
     let write_off = || report(WrittenOff, 99);
@@ -81,6 +81,11 @@ fn after_an_upheld_repayment_only_new_arrears_count() {
         (
             "began just before the answer",
             vec![current(21), overdue(70, 90)],
+            true,
+        ),
+        (
+            "began with the disputed flag",
+            vec![current(21), overdue(85, 90)],
             false,
         ),
         (
@@ -103,7 +108,7 @@ fn after_an_upheld_repayment_only_new_arrears_count() {
             for report in &reports {
                 lender.report(both(report.clone()));
             }
-            let expected = u32::from(counts && ground == Some(Repaid));
+            let expected = u32::from(counts && ground.is_some_and(|it| it != NotMine));
             for tag in [1, 2] {
                 let got = (
                     lender.attributes(tag).overdue_lenders,

@@ -12,3 +12,4 @@ mod recalls;
 mod renewals;
 mod reports;
 mod restores;
+mod standing;

@@ -282,10 +282,10 @@ fn an_upheld_dispute_of_the_activity_keeps_the_loan_unflagged() {
     let activity = lender.report(with_activity(report(Current, 1))).ids[0];
     lender.dispute(activity, Some(Outcome::Upheld));
     lender.now = day(30);
-    assert_eq!(
-        lender.report(with_activity(report(Current, 24))).caveat,
-        Some(LoanCaveat::NotCounted)
-    );
+    assert!(matches!(
+        lender.report(with_activity(report(Current, 24))).warnings[..],
+        [LoanCaveat::Blocked(_), LoanCaveat::Uncounted(_)]
+    ));
     assert!(matches!(
         lender.report(overdue(95, 25)).caveat,
         Some(LoanCaveat::Blocked(_))

@@ -1,0 +1,187 @@
+//! Lapsed disputes, reinstatements, and the warnings about a loan's standing.
+
+use interlock_engine::ledger::rows::LoanStatus::{Current, Settled};
+use interlock_engine::local::{Actor, LoanSettings};
+use interlock_engine::replica::{
+    LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, listed_loans,
+};
+use interlock_record::DisputeGround::{self, NotMine, Repaid};
+use interlock_record::Severity::Critical;
+use interlock_record::{Dispute, Erase, EraseGround, Outcome, Statement, StatementId};
+
+use crate::network::support::lender::{Lender, batch, day, overdue, report, with_activity};
+
+fn confirming() -> Lender {
+    Lender::new(3).configured(LoanSettings {
+        confirm_reinstatement: true,
+        ..LoanSettings::default()
+    })
+}
+
+/// Opens a dispute on day 20, and goes on to day 100, when it has lapsed.
+fn ignore_dispute(lender: &mut Lender, flag: StatementId, ground: DisputeGround) {
+    let ground = Some(ground);
+    lender.publish(Statement::Dispute(Dispute { flag, ground }));
+    lender.now = day(100);
+}
+
+fn with_notice(notice: &str, mut report: LoanReport) -> LoanReport {
+    report.state.notice = Some(notice.to_owned());
+    report
+}
+
+fn with_new_facts(notice: &str, report: LoanReport) -> LoanReport {
+    LoanReport {
+        new_facts: true,
+        ..with_notice(notice, report)
+    }
+}
+
+fn by_person(lender: &mut Lender, report: LoanReport) -> LoanOutcome {
+    let mut author = Actor::account("li".to_owned(), None);
+    author.person = Some("Li Na".to_owned());
+    let batch = LoanBatch {
+        author,
+        ..batch(vec![report])
+    };
+    lender.submit(batch).remove(0)
+}
+
+fn is_listed(lender: &Lender) -> bool {
+    let rows = listed_loans(lender.reader().ledger).expect("memory does not fail");
+    !rows.is_empty()
+}
+
+#[test]
+fn arrears_that_begin_during_a_dispute_count_after_it_is_upheld() {
+    let mut lender = Lender::new(3);
+    let flag = lender.report(overdue(15, 5)).ids[0];
+    let ground = Some(Repaid);
+    lender.publish(Statement::Dispute(Dispute { flag, ground }));
+    lender.now = day(30);
+    lender.report(report(Current, 21));
+    lender.report(overdue(3, 29));
+    lender.resolve(flag, Outcome::Upheld);
+
+    lender.now = day(120);
+    assert_eq!(lender.report(overdue(93, 119)).warnings, []);
+    assert_eq!(lender.flags(1), [Critical]);
+}
+
+#[test]
+fn without_the_setting_the_report_after_a_lapse_flags_and_warns() {
+    let mut lender = Lender::new(3);
+    let flag = lender.report(overdue(95, 5)).ids[0];
+    ignore_dispute(&mut lender, flag, NotMine);
+
+    let outcome = lender.report(overdue(185, 95));
+    assert_eq!(outcome.result, LoanResult::Stored);
+    assert!(matches!(outcome.warnings[..], [LoanCaveat::Unconfirmed(it)] if it.is_lapse));
+    assert_eq!(lender.flags(1), [Critical]);
+    assert_eq!(lender.report(overdue(186, 96)).warnings, []);
+}
+
+#[test]
+fn with_the_setting_only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() {
+    let mut lender = confirming();
+    let flag = lender.report(with_notice("N-1", overdue(95, 5))).ids[0];
+    ignore_dispute(&mut lender, flag, NotMine);
+
+    let by_job = lender.report(with_new_facts("N-2", overdue(185, 95)));
+    assert_eq!(by_job.result, LoanResult::NotInEffect);
+    assert!(
+        by_job
+            .warnings
+            .contains(&LoanCaveat::ReinstatementNeedsPerson)
+    );
+    let old_notice = by_person(&mut lender, with_new_facts("N-1", overdue(186, 96)));
+    assert!(
+        old_notice
+            .warnings
+            .contains(&LoanCaveat::ReinstatementNeedsNotice)
+    );
+    assert_eq!(lender.flags(1), []);
+    assert!(is_listed(&lender));
+
+    // The person confirms the very report that is stored.
+    let confirmed = by_person(&mut lender, with_new_facts("N-2", overdue(186, 96)));
+    assert_eq!(confirmed.result, LoanResult::Stored);
+    assert!(confirmed.is_reinstatement && confirmed.warnings.is_empty());
+    assert_eq!(lender.flags(1), [Critical]);
+    assert_eq!(
+        lender.history(1).0,
+        1,
+        "suppressed reports stay out of the history"
+    );
+    assert!(!is_listed(&lender));
+}
+
+#[test]
+fn a_lapse_outlasts_its_erasure_and_is_not_stored_as_upheld() {
+    let mut lender = confirming();
+    let statement = lender.report(overdue(95, 5)).ids[0];
+    ignore_dispute(&mut lender, statement, NotMine);
+    lender.report(overdue(185, 95));
+    let ground = EraseGround::Retention;
+    lender.publish(Statement::Erase(Erase { statement, ground }));
+
+    assert_eq!(
+        lender.report(overdue(186, 96)).result,
+        LoanResult::NotInEffect
+    );
+    assert_eq!(lender.loan("L-1").expect("a loan").row.upheld_at, None);
+}
+
+#[test]
+fn a_dispute_that_was_moot_blocks_nothing_when_it_lapses() {
+    let mut lender = confirming();
+    let flag = lender.report(overdue(95, 5)).ids[0];
+    let ground = Some(NotMine);
+    lender.publish(Statement::Dispute(Dispute { flag, ground }));
+    lender.report(LoanReport {
+        correction: true,
+        ..report(Current, 5)
+    });
+
+    lender.now = day(100);
+    lender.report(overdue(95, 99));
+    assert_eq!(lender.flags(1), [Critical]);
+}
+
+#[test]
+fn only_a_person_restores_the_count_in_the_feeds() {
+    let mut lender = Lender::new(3);
+    let current = |as_of| with_activity(report(Current, as_of));
+    let activity = lender.report(current(1)).ids[0];
+    ignore_dispute(&mut lender, activity, NotMine);
+
+    let by_job = lender.report(with_new_facts("N-2", current(95)));
+    assert!(matches!(by_job.warnings[0], LoanCaveat::Uncounted(_)));
+    assert_eq!(lender.counting(1).1, 0);
+
+    let reinstated = by_person(&mut lender, with_new_facts("N-2", current(96)));
+    assert_eq!(lender.counting(1).1, 1);
+    let next = lender.report(current(97));
+    assert!(next.statements.is_empty() && next.warnings.is_empty());
+
+    // It can be disputed again, and an upheld denial is final.
+    lender.dispute(reinstated.ids[0], Some(Outcome::Upheld));
+    lender.now = day(110);
+    by_person(&mut lender, with_new_facts("N-3", current(105)));
+    assert_eq!(lender.counting(1).1, 0);
+}
+
+#[test]
+fn the_first_running_report_after_a_settlement_warns() {
+    for (running, flags) in [(overdue(121, 7), 1), (report(Current, 7), 0)] {
+        let mut lender = Lender::new(3);
+        lender.report(overdue(120, 5));
+        lender.report(report(Settled, 6));
+
+        let outcome = lender.report(running);
+        assert_eq!(outcome.result, LoanResult::Stored);
+        assert_eq!(outcome.warnings, [LoanCaveat::Reopened(day(6))]);
+        assert_eq!(lender.flags(1).len(), flags);
+        assert_eq!(lender.report(report(Current, 8)).warnings, []);
+    }
+}

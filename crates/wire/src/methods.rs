@@ -196,6 +196,8 @@ impl Method {
             Self::ListOwnRequests    => (Read,    Leader,        Safe,   Unaudited, AnyToken),
             // Staff can look people up while there is no leader.
             Self::FindBorrower       => (Read,    CurrentOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review, Role::Audit])),
+            Self::FindRecords        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute, Flag, Govern])),
+            Self::ListLoanActivity   => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag])),
             // Previews share its entry in the look-up log only if they run on the same node.
             Self::GetCase            => (Read,    LeaderOrWarned, Safe,   Unaudited, Roles(&[Lookup, Review])),
             Self::MarkRemedied       => (Write,   Leader,        Never,  Audited,   Roles(&[Review])),

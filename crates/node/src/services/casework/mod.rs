@@ -5,6 +5,7 @@ mod audit_index;
 mod case;
 mod endings;
 mod follower;
+mod loan_activity;
 mod members;
 mod overview;
 mod own_requests;
@@ -99,6 +100,24 @@ impl Casework for CaseworkService {
         call: Call<v1::FindBorrowerRequest>,
     ) -> Reply<v1::FindBorrowerResponse> {
         self.find_reference(call.into_inner().reference.into())
+            .await
+            .map(Response::new)
+    }
+
+    async fn find_records(
+        &self,
+        call: Call<v1::FindRecordsRequest>,
+    ) -> Reply<v1::FindRecordsResponse> {
+        Box::pin(self.full_ids(call.into_inner()))
+            .await
+            .map(Response::new)
+    }
+
+    async fn list_loan_activity(
+        &self,
+        call: Call<v1::ListLoanActivityRequest>,
+    ) -> Reply<v1::ListLoanActivityResponse> {
+        Box::pin(self.loan_activity(call.into_inner().loan))
             .await
             .map(Response::new)
     }

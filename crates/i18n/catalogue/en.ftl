@@ -226,6 +226,8 @@ notice_check = When we checked your application on { $date }, a program found th
 notice_drawdown_check = When we checked your drawdown on { $date }, a program found the following, which can lead us to ask for more proof or to pay out less.
 # Only if the check would have been milder without the running loans.
 notice_check_repayment_helps = Repaying helps: once a lender reports that you have repaid one of these loans, later checks no longer count it as a running loan.
+# Replaces the end date in notice_applications and notice_loans once it has passed.
+notice_check_ended = { $finding } This stopped counting on { $date }.
 notice_check_ask_review = If you disagree, you may ask us to review the result of this check.
 # $identifier is notice_identifier.
 notice_check_shared = The { $identifier } in your application has also been used in applications by other people. If it is not yours, or they should not have used it, tell us: we will dispute it with all lenders concerned.

@@ -229,6 +229,8 @@ notice_check = 我们于 { $date } 核查您的借款申请时，系统发现以
 notice_drawdown_check = 我们于 { $date } 核查您的提款时，系统发现以下情况，我们可能因此请您补充证明材料，或减少放款金额。
 # Only if the check would have been milder without the running loans.
 notice_check_repayment_helps = 还款有助于通过核查：上述任一笔借款结清并经放款机构报送后，此后的核查不再将其计入未结清借款。
+# Replaces the end date in notice_applications and notice_loans once it has passed.
+notice_check_ended = { $finding }该记录的影响已于 { $date } 结束。
 notice_check_ask_review = 如您不认可本次核查结果，可以向我们申请复核。
 # $identifier is notice_identifier.
 notice_check_shared = 您申请时使用的{ $identifier }也曾被他人用于申请借款。如该{ $identifier }并非您本人所有，或他人无权使用，请告诉我们，我们会代您向相关机构提出异议。

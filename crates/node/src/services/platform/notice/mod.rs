@@ -208,8 +208,18 @@ impl Notice<'_> {
         }
     }
 
+    /// The same once they have left the rule's window.
+    fn past_borrowing(&self, account: &v1::ActivityAccount) -> Message {
+        let finding = self.borrowing(&v1::ActivityAccount {
+            until: None,
+            ..*account
+        });
+        let date = self.day(&account.until.unwrap_or_default());
+        msg!(notice_check_ended, finding, date)
+    }
+
     /// Why the last application or drawdown was checked more closely. The other users of an identifier are not counted.
-    fn last_check(&self, check: &v1::CheckReasons) -> Vec<Message> {
+    fn last_check(&self, check: &v1::CheckReasons, now: Time) -> Vec<Message> {
         let date = self.day(&check.at.unwrap_or_default());
         let opening = if check.drawdown {
             msg!(notice_drawdown_check, date)
@@ -217,13 +227,15 @@ impl Notice<'_> {
             msg!(notice_check, date)
         };
         let mut lines = vec![opening];
-        lines.extend(
-            check
-                .activities
-                .iter()
-                .map(|account| self.borrowing(account)),
-        );
-        if self.repayment_eases(check) {
+        let has_ended = |it: &v1::ActivityAccount| instant(it.until).is_some_and(|end| end <= now);
+        lines.extend(check.activities.iter().map(|account| {
+            if has_ended(account) {
+                self.past_borrowing(account)
+            } else {
+                self.borrowing(account)
+            }
+        }));
+        if self.repayment_eases(check) && !check.activities.iter().all(has_ended) {
             lines.push(msg!(notice_check_repayment_helps));
         }
         lines.extend(
@@ -571,7 +583,7 @@ fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &Time
     lines.extend(
         part.last_check
             .iter()
-            .flat_map(|check| notice.last_check(check)),
+            .flat_map(|check| notice.last_check(check, now)),
     );
     lines.extend(
         part.scored_history

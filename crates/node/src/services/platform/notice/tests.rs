@@ -295,6 +295,16 @@ fn repayment_is_advised_only_if_it_would_ease_the_check() {
 }
 
 #[test]
+fn a_check_whose_loans_have_left_the_window_is_told_as_past() {
+    let mut part = checked(v1::Measure::Review, &[v1::ActivityKind::Granted], &[]);
+    part.last_check.as_mut().expect("it is set").activities[0].until = Some(at(86_400));
+    let now = Time::from_micros(2 * 86_400_000_000).expect("a valid time");
+    let text = text(&part, now, Language::English, &TimeZone::UTC);
+    assert!(text.contains("stopped counting on 1970-01-02"), "{text}");
+    assert!(!text.contains("Repaying helps"), "{text}");
+}
+
+#[test]
 fn an_unrestricted_borrower_is_offered_a_review_of_the_check() {
     let part = checked(v1::Measure::Review, &[v1::ActivityKind::Granted], &[]);
     for (language, offer, absent) in [

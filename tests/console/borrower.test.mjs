@@ -64,7 +64,7 @@ test("an ID number, a customer reference and a loan number find the same answer"
   for (const text of [idNumber(1), "C-1", "L-1"]) {
     await search(page, text);
     assert.equal(await measure(page), "Locked", text);
-    assert.match(await page.locator("#answer").innerText(), /Since.*Until.*\d{4} at the earliest.*Why.*overdue/is);
+    assert.match(await page.locator("#answer").innerText(), /Since.*Until.*\d{4}\s+unless repaid or corrected.*Why.*overdue/is);
   }
   assert.match(await page.locator("#answer").innerText(), /Our own decision, “Locked”, stays in force/);
   assert.match(await unfold(page, "#letter-card"), /service@\w+\.example/);
@@ -88,7 +88,7 @@ test("the page and its letter both lead with our own stricter measure", async (t
   assert.equal(await measure(page), "Locked");
   const answer = await page.locator("#answer").innerText();
   assert.match(answer, /No credit can be given.*We lift it.*overdue.*“Ask for proof” would apply/is);
-  assert.doesNotMatch(answer, /at the earliest/);
+  assert.doesNotMatch(answer, /unless repaid/);
   const letter = await unfold(page, "#letter-card");
   assert.match(letter, /What applies to you at Acme Credit: we cannot offer you credit/);
   assert.doesNotMatch(letter, /nothing is restricted/);

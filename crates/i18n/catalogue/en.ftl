@@ -373,6 +373,7 @@ explain_reason_shared = a { $identifier } that other applicants have used
 # $reasons is explain_reasons.
 explain_check_summary = the application check of { $time } called for { $measure }, { $reasons }
 explain_drawdown_summary = the drawdown check of { $time } called for { $measure }, { $reasons }
+explain_check_ended = { $summary }; that stopped counting on { $time }
 explain_consortium =
     { KNOWN($since) ->
         [yes] consortium: { $measure } since { $since }

@@ -381,6 +381,7 @@ explain_reason_shared = { $identifier }曾被其他申请人使用
 # $reasons is explain_reasons.
 explain_check_summary = { $time } 的申请核查结果：{ $measure }，{ $reasons }
 explain_drawdown_summary = { $time } 的提款核查结果：{ $measure }，{ $reasons }
+explain_check_ended = { $summary }；该结果已于 { $time } 失效
 explain_consortium =
     { KNOWN($since) ->
         [yes] 联盟决定：{ $measure }，自 { $since } 起

@@ -16,6 +16,7 @@ mod loan_reports;
 pub(crate) mod losses;
 mod members;
 mod naming;
+mod past_checks;
 mod protocol;
 mod redress;
 mod renewals;

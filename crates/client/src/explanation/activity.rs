@@ -60,10 +60,14 @@ impl Writer<'_> {
         let reasons = because_of(rules.map(activity_reason).chain(shared).collect())?;
         let time = self.minute_or_dash(check.at);
         let measure = name(check.measure);
-        Some(if check.drawdown {
+        let summary = if check.drawdown {
             msg!(explain_drawdown_summary, time, measure, reasons)
         } else {
             msg!(explain_check_summary, time, measure, reasons)
+        };
+        Some(match self.account.at.and_then(|at| check.ended_by(at)) {
+            Some(end) => msg!(explain_check_ended, summary, time = self.minute(end)),
+            None => summary,
         })
     }
 

@@ -205,3 +205,68 @@ fn a_shared_identifier_is_named_once_and_only_as_a_reason_for_review() {
         );
     }
 }
+
+#[test]
+fn a_check_is_past_once_its_last_finding_has_ended() {
+    const DAY: i64 = 86_400;
+    let day = |number: i64| {
+        Some(prost_types::Timestamp {
+            seconds: number * DAY,
+            nanos: 0,
+        })
+    };
+    let rule = |measure: v1::Measure, until| v1::ActivityAccount {
+        measure: measure.into(),
+        until: day(until),
+        ..Default::default()
+    };
+    let device = v1::SharedIdentifier {
+        review: true,
+        windows: vec![v1::SharedWindow {
+            days: 180,
+            counts: None,
+        }],
+        ..Default::default()
+    };
+    let loans = v1::LastCheck {
+        at: day(0),
+        measure: v1::Measure::ReduceLimit.into(),
+        activities: vec![
+            rule(v1::Measure::ReduceLimit, 7),
+            rule(v1::Measure::Review, 30),
+        ],
+        ..Default::default()
+    };
+    let ring = v1::LastCheck {
+        shared_identifiers: vec![device],
+        ..loans.clone()
+    };
+
+    for (check, today, expected) in [
+        (&loans, 6, "REDUCE_LIMIT"),
+        (&loans, 7, "REVIEW"),
+        (&loans, 30, "NONE"),
+        (&ring, 179, "REVIEW"),
+        (&ring, 180, "NONE"),
+    ] {
+        let account = ExplanationView::from(v1::ExplainResponse {
+            at: day(today),
+            counter: Some(v1::CounterPart {
+                last_check: Some(check.clone()),
+                ..Default::default()
+            }),
+            ..Default::default()
+        });
+        let view = crate::view::LastCheckView::from(check.clone());
+        let measure = view.measure_at(account.at.expect("it is set"));
+        assert_eq!(measure.to_string(), expected, "day {today}");
+
+        let explained = Explanation::new(&account, Language::ALL[1], &TimeZone::UTC);
+        let text = format!("{explained:?}");
+        assert_eq!(
+            text.contains("stopped counting"),
+            expected == "NONE",
+            "{text}"
+        );
+    }
+}

@@ -1,6 +1,6 @@
 //! What the consortium's counter has answered: the users of shared identifiers, and the last check.
 
-use interlock_record::{IdType, Measure, Time};
+use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -81,6 +81,41 @@ pub struct CheckReasonsView {
     /// Whether a drawdown was checked, and not an application.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drawdown: bool,
+}
+
+impl LastCheckView {
+    /// The measure that its findings still support at `now`. Later applications and repayments
+    /// show only in a new check.
+    pub fn measure_at(&self, now: Time) -> Term<Measure> {
+        let lasting = self
+            .findings()
+            .filter(|(_, end)| end.is_none_or(|end| now < end));
+        lasting
+            .map(|(measure, _)| measure)
+            .max()
+            .unwrap_or(Term::Known(Measure::None))
+    }
+
+    /// When the last of its findings stopped counting, if that was by `now`.
+    pub fn ended_by(&self, now: Time) -> Option<Time> {
+        if self.measure_at(now) != Measure::None {
+            return None;
+        }
+        self.findings().filter_map(|(_, end)| end).max()
+    }
+
+    /// When the uses that it counted for an identifier have all left the longest window.
+    pub fn end_of(&self, shared: &SharedIdentifierView) -> Option<Time> {
+        let days = shared.windows.iter().map(|it| it.days).max()?;
+        Some(self.at?.plus(Span::from_days(days.try_into().ok()?)))
+    }
+
+    /// Each measure that it required, and when the reason stops counting.
+    fn findings(&self) -> impl Iterator<Item = (Term<Measure>, Option<Time>)> {
+        let rules = self.activities.iter().map(|it| (it.measure, it.until));
+        let shared = self.shared_identifiers.iter().filter(|it| it.review);
+        rules.chain(shared.map(|it| (Term::Known(Measure::Review), self.end_of(it))))
+    }
 }
 
 impl From<v1::SharedIdentifier> for SharedIdentifierView {

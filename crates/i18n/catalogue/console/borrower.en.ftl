@@ -72,11 +72,10 @@ ui_answer_meaning =
        *[other] Ask your administrator to upgrade the console.
     }
 ui_answer_until = Until
-ui_answer_earliest = { $date } at the earliest
 ui_answer_if_unchanged =
     { KNOWN($next) ->
-        [yes] if nothing new is reported; { $next }
-       *[no] if nothing new is reported
+        [yes] unless repaid or corrected, or more is reported; { $next }
+       *[no] unless repaid or corrected, or more is reported
     }
 ui_answer_no_end = No end date
 ui_answer_own_until = We lift it

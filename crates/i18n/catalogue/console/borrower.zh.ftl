@@ -72,11 +72,10 @@ ui_answer_meaning =
        *[other] 请联系管理员升级控制台。
     }
 ui_answer_until = 持续至
-ui_answer_earliest = 最早 { $date }
 ui_answer_if_unchanged =
     { KNOWN($next) ->
-        [yes] 如无新的报送；{ $next }
-       *[no] 如无新的报送
+        [yes] 如未还款或更正，且无新的报送；{ $next }
+       *[no] 如未还款或更正，且无新的报送
     }
 ui_answer_no_end = 暂无结束日期
 ui_answer_own_until = 本机构解除为止

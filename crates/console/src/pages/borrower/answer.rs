@@ -2,7 +2,7 @@
 
 use askama::Template;
 use interlock_client::explanation::{activity_reason, partial_counts};
-use interlock_client::view::{AppliedBecause, EndedBecause, Term, member_list};
+use interlock_client::view::{AppliedBecause, EndedBecause, LastCheckView, Term, member_list};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
 
@@ -53,14 +53,16 @@ impl<'a> Answer<'a> {
         let text = |message: &Message| message.text(staff.locale.language);
 
         let mut warnings = warnings(staff, subject, case);
+        let now = staff.source.as_of;
         let mut meaning = msg!(ui_answer_meaning, measure);
         // Without a counter, the account's measure already reflects today's applications and loans.
         if case.account.counter.is_some()
-            && let Some(check) = case.last_check().filter(|it| it.measure > measure)
+            && let Some(check) = case.last_check()
+            && check.measure_at(now) > measure
         {
             let date = check.at.map(|at| staff.locale.date(at)).unwrap_or_default();
             if is_restricted || !case.account.local.is_empty() {
-                let measure = msg!(ui_measure, measure = check.measure);
+                let measure = msg!(ui_measure, measure = check.measure_at(now));
                 let warning = if check.drawdown {
                     msg!(ui_drawdown_differs, date, measure)
                 } else {
@@ -69,7 +71,7 @@ impl<'a> Answer<'a> {
                 warnings.push((warning, None));
             } else {
                 // "No restriction" would contradict what the applicant was told.
-                measure = check.measure;
+                measure = check.measure_at(now);
                 meaning = if check.drawdown {
                     msg!(ui_drawdown_verdict, date)
                 } else {
@@ -90,7 +92,10 @@ impl<'a> Answer<'a> {
             }),
             measure,
             meaning,
-            check: case.last_check().cloned().map(|check| LastCheck { check }),
+            check: case
+                .last_check()
+                .cloned()
+                .map(|check| LastCheck { check, now }),
             since: if is_restricted && own.is_none() {
                 case.account.borrower.since
             } else {
@@ -124,7 +129,7 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
         return (Message::verbatim(staff.locale.time(end)), next);
     }
     (
-        msg!(ui_answer_earliest, date = staff.locale.date(end)),
+        Message::verbatim(staff.locale.date(end)),
         Some(msg!(ui_answer_if_unchanged, next)),
     )
 }
@@ -192,6 +197,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     {
         notes.push(msg!(ui_check_none));
     }
+    notes.extend(case.last_check().and_then(|it| past_check(staff, it)));
 
     notes.extend(case.account.local.iter().map(|action| {
         let until = action.until.map(|at| staff.locale.time(at));
@@ -255,6 +261,18 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     );
     notes.extend(unheard(staff, &case.account.freshness.members_unheard));
     notes
+}
+
+/// A note on a check whose measure no longer applies.
+fn past_check(staff: &Staff, check: &LastCheckView) -> Option<Message> {
+    let end = staff.locale.date(check.ended_by(staff.source.as_of)?);
+    let date = staff.locale.date(check.at?);
+    let measure = msg!(ui_measure, measure = check.measure);
+    Some(if check.drawdown {
+        msg!(ui_drawdown_past, date, measure, end)
+    } else {
+        msg!(ui_check_past, date, measure, end)
+    })
 }
 
 /// A note on the members whose latest reports may be missing. A degraded node has a banner instead.

@@ -1,9 +1,9 @@
 //! The counts in this member's last application or drawdown check.
 
 use askama::Template;
-use interlock_client::Measure;
 use interlock_client::explanation::{activity_reason, duration};
 use interlock_client::view::{LastCheckView, SharedCountsView, Term};
+use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 
 use crate::filters;
@@ -12,6 +12,7 @@ use crate::filters;
 #[template(path = "borrower/check.html")]
 pub(super) struct LastCheck {
     pub check: LastCheckView,
+    pub now: Time,
 }
 
 impl LastCheck {
@@ -19,13 +20,18 @@ impl LastCheck {
         title(&self.check)
     }
 
-    /// Each finding with the measure that it requires, the most severe first.
-    fn reasons(&self) -> Vec<(Term<Measure>, Message)> {
+    fn is_past(&self) -> bool {
+        self.check.ended_by(self.now).is_some()
+    }
+
+    /// Each finding with the measure that it required, and its end if that has passed. The most severe is first.
+    fn reasons(&self) -> Vec<(Term<Measure>, Message, Option<Time>)> {
+        let if_past = |end: Option<Time>| end.filter(|end| *end <= self.now);
         let rules = self
             .check
             .activities
             .iter()
-            .map(|it| (it.measure, activity_reason(it)));
+            .map(|it| (it.measure, activity_reason(it), if_past(it.until)));
         let shared = self
             .check
             .shared_identifiers
@@ -36,10 +42,11 @@ impl LastCheck {
                 (
                     Term::Known(Measure::Review),
                     msg!(ui_check_shared, identifier),
+                    if_past(self.check.end_of(it)),
                 )
             });
         let mut reasons: Vec<_> = rules.chain(shared).collect();
-        reasons.sort_by_key(|(measure, _)| std::cmp::Reverse(*measure));
+        reasons.sort_by_key(|(measure, ..)| std::cmp::Reverse(*measure));
         reasons
     }
 }

@@ -23,6 +23,7 @@
 mod address;
 mod borrower;
 mod client;
+mod complaint;
 mod erased;
 mod error;
 mod failover;
@@ -43,6 +44,7 @@ pub mod view;
 pub use address::NodeAddress;
 pub use borrower::Borrower;
 pub use client::{Client, Messages, Options};
+pub use complaint::Complaint;
 pub use error::{Error, Refusal};
 pub use follow::{Followed, Follower, Start, Watch, decisions_from};
 pub use interlock_i18n::Language;

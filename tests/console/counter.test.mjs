@@ -256,3 +256,39 @@ test("an outage is attributed to the counter, and shows no counts", async (t) =>
   assert.equal(await page.locator("#budget").count(), 0);
   await checkAllWidths(page);
 });
+
+test("a complaint is answered in part, and its answers are approved, by selecting rows", async (t) => {
+  const sandbox = new Server(["dev", "--production", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
+  const { socket, people } = await sandbox.report();
+  const [clerk, approver] = await Promise.all(people.map((it) => openPage(t, { url: it.console })));
+  t.after(() => sandbox.stop());
+  const run = (command, node = socket) => interlock([...command.split(" "), "--id-number", "999999199001010163", "--node", node]);
+  for (const n of [1, 2, 3, 4]) await run(`loan report D-${n} --as-of 1d --status CURRENT --record-activity --granted-at ${100 - n}d`);
+  await run("activity dispute --ground NOT_MINE");
+
+  async function openComplaint(page, index, row) {
+    await page.goto(people[index].console);
+    await page.goto("/work");
+    await follow(page.locator("table.work tr", { hasText: row }).getByRole("link"));
+  }
+
+  await openComplaint(clerk, 0, "4 disputes from one complaint");
+  await clerk.getByLabel("Select all").check();
+  await clerk.getByLabel("Select: Loan D-1").uncheck();
+  await clerk.locator("input[value=UPHELD]").check();
+  await clerk.locator("#why").fill("Forged signature");
+  await checkAllWidths(clerk);
+  await press(clerk, "Answer the selected disputes");
+  assert.match(await text(clerk, "#flash"), /Loan D-2, Loan D-3, Loan D-4: Not in effect yet/);
+  assert.deepEqual(await clerk.locator("#answers th a").allInnerTexts(), ["Loan D-1"]);
+
+  await openComplaint(approver, 1, "Answers to 3 disputes");
+  await chooseLanguage(approver, "zh");
+  await approver.reload();
+  await checkAllWidths(approver);
+  await approver.locator("#requests").getByLabel("全选").check();
+  await approver.locator("#decision-why").fill("已核对");
+  await press(approver, "批准所选申请");
+  assert.equal(await approver.locator("#requests").count(), 0);
+  assert.equal(await approver.locator("#answers :checked").count(), 0);
+});

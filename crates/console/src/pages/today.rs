@@ -118,7 +118,8 @@ fn tiles(
         items
             .iter()
             .filter(|it| it.kind == kind && it.stage() == Stage::Open && !it.is_own_request())
-            .count() as u64
+            .map(|it| it.count as u64)
+            .sum::<u64>()
     };
     let requests = open(Kind::Approvals);
 
@@ -159,7 +160,7 @@ fn tiles(
         .iter()
         .filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
     let own = Tile {
-        count: words::number(waiting.count()),
+        count: words::number(waiting.map(|it| it.count).sum::<usize>()),
         name: msg!(ui_today_tile, kind = "MINE"),
         path: Position {
             whose: Whose::Mine,

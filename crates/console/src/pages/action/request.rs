@@ -12,6 +12,8 @@ use super::task::{Choice, Task, YES};
 pub(crate) enum Request {
     /// One whose effect the node can preview.
     Action(Box<Action>),
+    /// One of several approvals. Its result omits the borrower's measure, which the next one may change.
+    ApproveOne(v1::ApproveRequest),
     Reject(v1::RejectRequest),
     Remedy(u64),
     Told(u64),

@@ -52,6 +52,13 @@ impl Request {
                 };
                 return Ok(with_effect(notice, effect));
             }
+            Self::ApproveOne(request) => {
+                let response: v1::ActResponse = send!(client, request);
+                return Ok(with_effect(
+                    (Tone::Done, msg!(ui_done_acted)),
+                    response.effect,
+                ));
+            }
             Self::Reject(request) => client
                 .call(&request)
                 .await

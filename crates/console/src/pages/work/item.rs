@@ -9,6 +9,7 @@ use interlock_client::{Measure, Reason, Time};
 use interlock_i18n::{Message, msg};
 use interlock_report::person::NO_REASON;
 
+use super::complaint::{self, Part};
 use super::effect::{EffectSource, is_mild};
 use super::{Kind, Position, Stage};
 use crate::layout::Section;
@@ -49,6 +50,10 @@ pub(crate) struct WorkItem {
     pub(super) may_be_routine: bool,
     /// Whether it is a report about one borrower, and its latest known effect is mild.
     pub(super) is_minor: bool,
+    /// Set if it is a dispute that this member must answer, or the request for such an answer.
+    pub(super) part: Option<Part>,
+    /// How many disputes or requests of one complaint it stands for; otherwise 1.
+    pub count: usize,
 }
 
 pub(super) enum ItemState {
@@ -164,6 +169,7 @@ impl WorkItem {
                 EffectSource::Note(msg!(ui_work_effect_for_respondent))
             },
             task: may_answer.then(|| Task::Answer(view.flag.clone())),
+            part: view.own.then(|| Part::of(open)),
             ..Self::new(
                 Kind::Disputes,
                 Some(subject),
@@ -318,6 +324,8 @@ impl WorkItem {
             request: 0,
             may_be_routine: false,
             is_minor: false,
+            part: None,
+            count: 1,
         }
     }
 
@@ -406,8 +414,14 @@ impl WorkItem {
         }
     }
 
-    /// The task's form, or else the Borrower page.
+    /// The complaint's page, the task's form, or else the Borrower page.
     pub(super) fn path(&self, staff: &Staff, position: &Position) -> Option<String> {
+        if self.count > 1
+            && let Some(part) = &self.part
+        {
+            return Some(complaint::path(&part.complaint, position));
+        }
+
         let page = self.subject.clone().map(|it| it.remember(staff));
         let query = position.query();
         match (&self.task, page) {
@@ -422,7 +436,7 @@ impl WorkItem {
     }
 }
 
-fn quote(by: &str, why: &str) -> Message {
+pub(super) fn quote(by: &str, why: &str) -> Message {
     if why == NO_REASON {
         Message::verbatim(by)
     } else {

@@ -10,6 +10,7 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
 use interlock_client::{Error, Measure, Reason, Rpc};
 
+use super::complaint::{Part, merge};
 use super::item::WorkItem;
 use super::rank::Urgency;
 use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
@@ -127,6 +128,7 @@ impl ListReader<'_> {
         let lapses: BTreeMap<_, _> = counting
             .filter_map(|it| Some((it.pending_answer, time(it.deadline)?)))
             .collect();
+        let answered: BTreeMap<_, _> = disputes.iter().map(|it| (it.pending_answer, it)).collect();
         let mut items: Vec<_> = disputes
             .iter()
             .map(|it| WorkItem::dispute(staff, it))
@@ -139,8 +141,10 @@ impl ListReader<'_> {
             let mut item = WorkItem::pending(staff, request, lapses.get(&request.id).copied());
             // Requests about one borrower depend on each other, as arrears and their repayment do.
             item.may_be_routine &= subjects(request).all(|tag| per_borrower[tag] == 1);
+            item.part = answered.get(&request.id).copied().map(Part::of);
             item
         }));
+        let mut items = merge(items);
         items.extend(
             own.decided
                 .into_iter()

@@ -2,6 +2,7 @@
 
 mod brake;
 mod claims;
+mod complaint;
 mod effect;
 mod item;
 mod list;
@@ -52,6 +53,7 @@ pub(super) fn routes() -> Router {
         .route("/restricted", tab(Tab::Restricted))
         .route("/next", get(next))
         .route("/decide", post(together::decide))
+        .nest("/complaint/{reference}", complaint::routes())
         .route("/brake", get(brake::show).post(brake::answer));
     // Up to 0.3.0 these pages were under `/queues`.
     Router::new()
@@ -65,7 +67,7 @@ struct Skipped(Mutex<Vec<Task>>);
 
 #[derive(Deserialize)]
 struct Skip {
-    /// The key of a task.
+    /// The keys of tasks, separated by commas.
     skip: Option<String>,
 }
 
@@ -157,14 +159,13 @@ async fn next(
 ) -> Page {
     staff.require(Section::Work.roles())?;
     let skipped = staff.session.state::<Skipped>();
-    let skip = skip.and_then(|text| {
-        text.split_once(':')
+    let keys = skip.iter().flat_map(|text| text.split(','));
+    let tasks = keys.filter_map(|key| {
+        key.split_once(':')
             .and_then(|(name, item)| Task::parse(name, item))
     });
-    let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
-    if has_room {
-        lock(&skipped.0).extend(skip);
-    }
+    let room = MAX_SKIPPED.saturating_sub(lock(&skipped.0).len());
+    lock(&skipped.0).extend(tasks.take(room));
 
     let position = Position {
         page: 0,

@@ -74,7 +74,8 @@ impl Row {
     /// The kind, with a request's number unless that is the row's label.
     fn kind(&self) -> Message {
         let id = self.item.request;
-        if self.item.kind == Kind::Approvals && self.item.label() != msg!(ui_work_request, id) {
+        let is_one_request = self.item.kind == Kind::Approvals && self.item.count == 1;
+        if is_one_request && self.item.label() != msg!(ui_work_request, id) {
             msg!(ui_work_numbered_request, id)
         } else {
             msg!(ui_work_kind, kind = self.item.kind.code())

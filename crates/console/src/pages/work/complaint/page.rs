@@ -1,0 +1,272 @@
+//! The page of a complaint: its disputes, and the answers that wait for a second person.
+
+use askama::Template;
+use axum::Extension;
+use axum::extract::{Path, Query};
+use futures_util::future::{join_all, try_join_all};
+use interlock_client::v1::{self, Role};
+use interlock_client::view::{ApprovedEffect, DisputeView, Term, time};
+use interlock_client::{ActivityKind, Complaint, Error};
+use interlock_i18n::{Message, msg};
+use interlock_record::{Outcome, StatementId};
+
+use super::super::effect::ItemEffect;
+use super::super::item::{WorkItem, quote};
+use super::super::{Claims, PATH, Position};
+use super::{claimed, field, outcomes, record};
+use crate::layout::{CASE_ROLES, Section, Tone};
+use crate::pages::action::Task;
+use crate::pages::borrower::subject::{Subject, masked};
+use crate::problem::Page;
+use crate::staff::Staff;
+use crate::{filters, words};
+
+/// The most rows in each table. Every row costs the node a preview.
+const MAX_ROWS: usize = 200;
+
+#[derive(Template)]
+#[template(path = "work/complaint.html")]
+struct ComplaintPage {
+    /// The page's path, without its query.
+    base: String,
+    position: Position,
+    borrower: Message,
+    /// The Borrower page, if the person may open it.
+    case_path: Option<String>,
+    facts: Vec<(Message, Message)>,
+    evidence: Message,
+    claimed_by: Option<String>,
+    /// The keys under which "next" skips the disputes and the answers; empty if nothing is to do.
+    skip: String,
+    unanswered: Rows,
+    outcomes: Vec<Outcome>,
+    waiting: Rows,
+}
+
+#[derive(Template)]
+#[template(path = "work/complaint_rows.html")]
+struct Rows {
+    shown: Vec<Row>,
+    /// The number of rows beyond [`MAX_ROWS`].
+    hidden: usize,
+    /// The title of the second column.
+    title: Message,
+}
+
+struct Row {
+    item: WorkItem,
+    record: Message,
+    /// The date and the reference of the record.
+    about: Option<Message>,
+    /// What the borrower says, or the answer.
+    claim: Option<Message>,
+    notes: Vec<Message>,
+    effect: ItemEffect,
+    /// The form for this row alone.
+    path: Option<String>,
+    /// The name and value of its check box, if the person can decide it.
+    checkbox: Option<(String, String)>,
+}
+
+pub(super) async fn show(
+    staff: Staff,
+    Path(reference): Path<String>,
+    Query(position): Query<Position>,
+    Extension(claims): Extension<Claims>,
+) -> Page {
+    staff.require(CASE_ROLES)?;
+    let Some(complaint) = staff.client.complaint(&reference).await? else {
+        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
+    };
+
+    let (unanswered, waiting): (Vec<_>, Vec<_>) = complaint
+        .disputes
+        .iter()
+        .partition(|it| it.pending_answer == 0);
+    let rows: Vec<_> = unanswered
+        .iter()
+        .take(MAX_ROWS)
+        .map(|it| Row::dispute(&staff, &position, it))
+        .collect();
+    let unanswered = Rows::new(
+        join_all(rows).await,
+        unanswered.len(),
+        msg!(ui_dispute_ground),
+    );
+    let rows: Vec<_> = waiting
+        .iter()
+        .take(MAX_ROWS)
+        .map(|it| Row::answer(&staff, &position, it))
+        .collect();
+    let waiting = Rows::new(
+        try_join_all(rows).await?,
+        waiting.len(),
+        msg!(ui_complaint_request),
+    );
+
+    let tasks = [&waiting, &unanswered].map(|it| claimed(it.items()));
+    let tasks: Vec<_> = tasks.into_iter().flatten().collect();
+    let first = complaint.first();
+    let subject = Subject::of_tag(
+        &staff,
+        &first.subject,
+        &first.customers,
+        &msg!(ui_purpose_dispute),
+    );
+    let page = ComplaintPage {
+        base: format!("{PATH}/complaint/{}", complaint.reference),
+        position,
+        borrower: subject.label.clone(),
+        case_path: staff
+            .may(Section::Borrower.roles())
+            .then(|| subject.remember(&staff)),
+        facts: facts(&staff, &complaint),
+        evidence: evidence(first),
+        claimed_by: tasks.first().and_then(|it| claims.claim(&staff, it)),
+        skip: tasks.iter().map(Task::key).collect::<Vec<_>>().join(","),
+        unanswered,
+        outcomes: outcomes(&complaint),
+        waiting,
+    };
+    Ok(staff.page(Section::Work, &msg!(ui_complaint), &page))
+}
+
+fn facts(staff: &Staff, complaint: &Complaint) -> Vec<(Message, Message)> {
+    let first = complaint.first();
+    let [since, deadline] = [complaint.since(), complaint.deadline()]
+        .map(|at| Message::verbatim(at.map(|at| staff.locale.time(at)).unwrap_or_default()));
+    vec![
+        (
+            msg!(ui_dispute_forwarder),
+            Message::verbatim(&first.forwarder_name),
+        ),
+        (
+            msg!(report_contact),
+            words::contact(&first.forwarder_contact),
+        ),
+        (msg!(report_opened), since),
+        (msg!(report_deadline), deadline),
+    ]
+}
+
+fn evidence(dispute: &v1::OpenDispute) -> Message {
+    let id = StatementId::from_slice(&dispute.flag);
+    let task = if id.is_some_and(StatementId::is_of_counter) {
+        "ANSWER_AT_COUNTER"
+    } else {
+        "ANSWER"
+    };
+    msg!(ui_dispute_evidence, task)
+}
+
+impl Rows {
+    fn new(rows: Vec<Row>, total: usize, title: Message) -> Self {
+        Self {
+            hidden: total - rows.len(),
+            shown: rows,
+            title,
+        }
+    }
+
+    fn items(&self) -> impl Iterator<Item = &WorkItem> {
+        self.shown.iter().map(|it| &it.item)
+    }
+
+    fn is_selectable(&self) -> bool {
+        self.shown.iter().any(|it| it.checkbox.is_some())
+    }
+}
+
+impl Row {
+    async fn dispute(staff: &Staff, position: &Position, open: &v1::OpenDispute) -> Self {
+        let item = WorkItem::dispute(staff, open);
+        let view = DisputeView::from(open.clone());
+        Self {
+            record: record(open),
+            about: about(staff, open),
+            claim: view.ground.map(|ground| msg!(ui_choice_ground, ground)),
+            notes: notes(&view),
+            effect: ItemEffect::current(staff, &item).await,
+            path: item.task.as_ref().and_then(|_| item.path(staff, position)),
+            checkbox: item.task.as_ref().map(|_| (field(open), "on".to_owned())),
+            item,
+        }
+    }
+
+    /// Without the role `review`, it has only the number of the request.
+    async fn answer(
+        staff: &Staff,
+        position: &Position,
+        open: &v1::OpenDispute,
+    ) -> Result<Self, Error> {
+        let id = open.pending_answer;
+        let mut row = Self::dispute(staff, position, open).await;
+        row.claim = Some(msg!(ui_work_request, id));
+        if !staff.may(&[Role::Review]) {
+            return Ok(row);
+        }
+        let Some(request) = staff.client.find_approval(id).await? else {
+            return Ok(row);
+        };
+
+        let answer = request.change.iter().flat_map(|it| &it.items).next();
+        if let Some(answer) = answer {
+            row.claim = Some(msg!(ui_choice_outcome, outcome = answer.term));
+        }
+        let author = quote(&request.requested_by, &request.why);
+        row.notes.insert(
+            0,
+            msg!(
+                ui_done,
+                subject = msg!(ui_work_request, id),
+                result = author
+            ),
+        );
+
+        row.item = WorkItem::pending(staff, &request, None);
+        row.effect = ItemEffect::listed(staff, &row.item).await;
+        row.path = row.item.path(staff, position);
+        if !request.own {
+            // A request that can no longer be approved can still be rejected.
+            let effect = request
+                .effect
+                .or(request.requested_effect)
+                .unwrap_or_default();
+            row.checkbox = Some((id.to_string(), ApprovedEffect::from(effect).to_string()));
+        }
+        Ok(row)
+    }
+}
+
+fn about(staff: &Staff, open: &v1::OpenDispute) -> Option<Message> {
+    let kind = match open.shared_id_type {
+        0 => Term::from_wire(open.activity_kind),
+        _ => Term::Known(ActivityKind::Applied),
+    };
+    let dated = time(open.activity_at)
+        .map(|at| msg!(ui_complaint_dated, kind, date = staff.locale.date(at)));
+    let parts = dated.into_iter().chain(words::record_note(&open.disputed));
+    Message::list(parts, Message::verbatim(" · "))
+}
+
+fn notes(dispute: &DisputeView) -> Vec<Message> {
+    let others = dispute
+        .other_cases
+        .iter()
+        .map(|it| match it.case_ref.as_str() {
+            "" => msg!(report_loan_unnumbered),
+            number => Message::verbatim(masked(number)),
+        });
+    let link = dispute.shared_id_type.map(|id_type| {
+        msg!(
+            ui_dispute_link,
+            identifier = msg!(notice_identifier, id_type)
+        )
+    });
+    let notes = [
+        words::items(others).map(|cases| msg!(ui_complaint_other_cases, cases)),
+        dispute.moot.then(|| msg!(node_dispute_moot)),
+        link,
+    ];
+    notes.into_iter().flatten().collect()
+}

@@ -73,6 +73,11 @@ impl Failure {
         }
     }
 
+    /// How the program would end.
+    pub(crate) const fn exit(&self) -> Exit {
+        self.exit
+    }
+
     /// The command line is not understood.
     pub(crate) fn usage(message: impl Into<String>) -> Self {
         Self::new(Exit::Usage, message)

@@ -2,6 +2,7 @@
 
 mod charters;
 mod checks;
+mod complaints;
 mod doctor;
 mod documents;
 mod drawdowns;

@@ -47,16 +47,16 @@ impl ActArgs {
         send: impl AsyncFn(&Client, Q) -> Result<ActView, Error>,
     ) -> anyhow::Result<Exit> {
         let borrower = self.subject.required()?;
+        let (by, why) = self.person.fields(&self.node).await?;
         let node = self.node.connect().await?;
         let done = node.for_borrower(borrower, async |subject, borrower| {
-            let PersonArgs { by, why } = self.person.clone();
             send(
                 &node,
                 request(ActFields {
                     subject,
                     borrower,
-                    by,
-                    why,
+                    by: by.clone(),
+                    why: why.clone(),
                     idempotency_key: random_key()?,
                 }),
             )

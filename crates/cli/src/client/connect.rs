@@ -62,6 +62,11 @@ pub(crate) async fn next_or_outage<W: Watch>(
     Ok(None)
 }
 
+/// Whether the environment has a token.
+pub(super) fn has_token() -> bool {
+    env::var_os(TOKEN_VARIABLE).is_some_and(|token| !token.is_empty())
+}
+
 /// The certificates that the environment trusts for this address.
 pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
     if !address.is_tls() {

@@ -3,11 +3,13 @@
 mod act;
 mod borrower;
 mod connect;
+mod each;
 mod list;
 mod own_flag;
 mod person;
 mod purpose;
 mod readiness;
+mod record_ref;
 mod refusal;
 mod subjects;
 mod usual;
@@ -22,15 +24,17 @@ use interlock_record::Span;
 pub(crate) use act::{ActArgs, ActFields};
 pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
 pub(crate) use connect::{connect, next_message, next_or_outage};
+pub(crate) use each::{Sent, send_each};
 pub(crate) use list::{ListArgs, Origin};
 pub(crate) use own_flag::own_flag;
 pub(crate) use person::{OptionalPersonArgs, PersonArgs, ReasonArgs};
 pub(crate) use purpose::PurposeArgs;
 pub(crate) use readiness::ReadinessArgs;
+pub(crate) use record_ref::{RecordRef, id_bytes};
 pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use subjects::{Named, SubjectArgs, Subjects};
 pub(crate) use usual::{ask_by_default, connect_anonymously, is_found_unnamed};
-pub(crate) use write::{OverQuota, ReasonedWriteArgs, WriteArgs, id_bytes, show_written};
+pub(crate) use write::{OverQuota, ReasonedWriteArgs, WriteArgs, show_written};
 
 use crate::exit::Failure;
 

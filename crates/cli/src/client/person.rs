@@ -1,39 +1,82 @@
 //! Who does something and why.
 
 use clap::Args;
-use interlock_client::{Client, v1};
+use interlock_client::{Client, Error, v1};
+
+use super::NodeArgs;
+use super::connect::has_token;
+use crate::exit::Failure;
 
 /// Who does it and why: both go into the node's audit log.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PersonArgs {
-    /// The person taking this action.
+    /// The person taking this action. Required unless the token names a person.
     #[arg(
         long,
         value_name = "NAME",
         env = "INTERLOCK_BY",
         help_heading = "Audit"
     )]
-    pub by: String,
+    by: Option<String>,
     /// The reason. Never include a borrower's identifier: the text is stored permanently.
     #[arg(long, value_name = "TEXT", help_heading = "Audit")]
-    pub why: String,
+    why: String,
+}
+
+impl PersonArgs {
+    /// `by` and `why`, as requests have them.
+    ///
+    /// # Errors
+    /// [`Failure`] when neither `--by` nor the token names a person.
+    pub(crate) async fn fields(&self, node: &NodeArgs) -> Result<(String, String), Failure> {
+        Ok((author(self.by.as_deref(), node).await?, self.why.clone()))
+    }
 }
 
 /// The same where it may be left out.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct OptionalPersonArgs {
-    /// The person taking this action, for the node's audit log.
+    /// The person taking this action, for the node's audit log. Required with --why, unless the
+    /// token names a person.
     #[arg(long, value_name = "NAME", requires = "why", help_heading = "Audit")]
     by: Option<String>,
     /// The reason. Never include a borrower's identifier: the text is stored permanently.
-    #[arg(long, value_name = "TEXT", requires = "by", help_heading = "Audit")]
+    #[arg(long, value_name = "TEXT", help_heading = "Audit")]
     why: Option<String>,
 }
 
 impl OptionalPersonArgs {
-    /// As requests have it.
-    pub(crate) fn into_fields(self) -> (String, String) {
-        (self.by.unwrap_or_default(), self.why.unwrap_or_default())
+    /// As [`PersonArgs::fields`]; both are empty without `--why`.
+    ///
+    /// # Errors
+    /// As there.
+    pub(crate) async fn fields(&self, node: &NodeArgs) -> Result<(String, String), Failure> {
+        let Some(why) = &self.why else {
+            return Ok((String::new(), String::new()));
+        };
+        Ok((author(self.by.as_deref(), node).await?, why.clone()))
+    }
+}
+
+/// A request's `by`. It is empty if the node takes the person from the token.
+async fn author(by: Option<&str>, node: &NodeArgs) -> Result<String, Failure> {
+    if let Some(by) = by {
+        return Ok(by.to_owned());
+    }
+    if has_token() && is_person(&node.connect().await?).await? {
+        return Ok(String::new());
+    }
+    Err(Failure::usage(
+        "--why needs --by <NAME>, unless you use a token that names a person",
+    ))
+}
+
+/// Whether the caller's token names a person. A node that is too old to tell has no such tokens.
+async fn is_person(node: &Client) -> Result<bool, Error> {
+    match node.call(&v1::GetCallerRequest {}).await {
+        Ok(caller) => Ok(caller.token.is_some_and(|it| !it.person.is_empty())),
+        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => Ok(false),
+        Err(error) => Err(error),
     }
 }
 
@@ -49,14 +92,7 @@ pub(crate) struct ReasonArgs {
 impl ReasonArgs {
     /// Whether the caller has a person's token, and gives no reason.
     pub(crate) async fn is_missing(&self, node: &Client) -> bool {
-        if self.why.is_some() {
-            return false;
-        }
-        let caller = node.call(&v1::GetCallerRequest {}).await;
-        caller
-            .ok()
-            .and_then(|it| it.token)
-            .is_some_and(|it| !it.person.is_empty())
+        self.why.is_none() && is_person(node).await.unwrap_or(false)
     }
 
     /// A client that sends the reason with each call.

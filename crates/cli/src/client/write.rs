@@ -3,7 +3,6 @@
 use clap::Args;
 use interlock_client::view::{PublishView, StatementEffect};
 use interlock_client::{Client, Error, random_key};
-use interlock_record::StatementId;
 use interlock_wire::v1;
 
 use super::{NodeArgs, ReasonArgs, write_failure};
@@ -18,7 +17,7 @@ const MAX_KEY_BYTES: usize = 128;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct WriteArgs<R: Args + AttachReason = NoReason> {
     #[command(flatten)]
-    node: NodeArgs,
+    pub(crate) node: NodeArgs,
     /// A unique key for this write: retries with the same key write only once. Default: a random
     /// key.
     #[arg(long, value_name = "KEY", value_parser = key)]
@@ -136,11 +135,6 @@ pub(crate) fn show_written(output: &mut Output, view: &PublishView) -> anyhow::R
         say(&warning);
     }
     Ok(())
-}
-
-/// The bytes of each id.
-pub(crate) fn id_bytes(ids: &[StatementId]) -> Vec<Vec<u8>> {
-    ids.iter().map(|id| id.as_bytes().to_vec()).collect()
 }
 
 #[cfg(test)]

@@ -122,7 +122,7 @@ impl ExportCommand {
         | Self::StaleLoans { common }
         | Self::Checks { common, .. }
         | Self::Audit { common, .. }) = &self;
-        let (by, why) = common.person.clone().into_fields();
+        let (by, why) = common.person.fields(&common.node).await?;
 
         let request = match &self {
             &Self::Decisions { customers, .. } => {

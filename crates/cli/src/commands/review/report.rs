@@ -88,7 +88,7 @@ impl ReportCommand {
         let (Self::Person { common, .. }
         | Self::Month { common, .. }
         | Self::Results { common, .. }) = &self;
-        let (by, why) = common.person.clone().into_fields();
+        let (by, why) = common.person.fields(&common.node).await?;
         let file = common.create_file(output)?;
 
         match &self {

@@ -63,7 +63,7 @@ impl Dispute {
         } else {
             (self.subject.fields()?, None)
         };
-        let (by, why) = self.person.into_fields();
+        let (by, why) = self.person.fields(&self.node).await?;
         let request = v1::DisputeActivityRequest {
             identifiers_of,
             subject,

@@ -1,14 +1,15 @@
 //! `interlock dispute list`.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
 use interlock_client::view::DisputePage;
-use interlock_record::{Reason, StatementId};
+use interlock_record::Reason;
 use interlock_wire::v1;
 
 use super::other_cases_warning;
-use crate::client::{NodeArgs, PageArgs};
+use crate::client::{NodeArgs, PageArgs, RecordRef};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::table::Table;
@@ -31,9 +32,10 @@ pub(crate) struct List {
     /// Only disputes of flags with this reason.
     #[arg(long, ignore_case = true, value_parser = term::<Reason>())]
     reason: Option<Reason>,
-    /// Only the dispute that covers this flag, application or loan: 64 hexadecimal digits.
+    /// Only the dispute that covers this flag, application or loan: its id, or at least the first
+    /// 8 digits.
     #[arg(long, value_name = "ID")]
-    flag: Option<StatementId>,
+    flag: Option<RecordRef>,
     #[command(flatten)]
     part: PageArgs,
     #[command(flatten)]
@@ -43,11 +45,15 @@ pub(crate) struct List {
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let PageArgs { limit, page } = self.part;
+        let flag = match &self.flag {
+            Some(flag) => flag.id(&self.node).await?.0.to_vec(),
+            None => Vec::new(),
+        };
         let request = v1::ListDisputesRequest {
             own_only: self.own,
             others_only: self.others,
             reason: self.reason.map(v1::Reason::from).unwrap_or_default().into(),
-            flag: self.flag.map(|id| id.0.to_vec()).unwrap_or_default(),
+            flag,
             limit,
             page,
         };
@@ -76,6 +82,12 @@ impl List {
                 say(&format!(
                     "{flag}: nothing that this dispute covers counts any more: answer CORRECTED to close it"
                 ));
+            }
+
+            let mut borrowers = BTreeSet::new();
+            let mut own = page.disputes.iter().filter(|it| it.own);
+            if own.any(|it| !borrowers.insert(&it.subject)) {
+                say("to answer a borrower's disputes together, see `interlock dispute complaints`");
             }
         }
         Ok(Exit::Done)

@@ -1,8 +1,10 @@
 //! `interlock dispute`: a borrower's objection to a flag, and the answer to it.
 
+mod complaints;
 mod list;
 mod open;
 mod resolve;
+mod selection;
 
 use clap::Subcommand;
 use interlock_client::view::DisputeView;
@@ -14,6 +16,7 @@ use crate::output::Output;
 #[derive(Debug, Subcommand)]
 pub(crate) enum DisputeCommand {
     List(list::List),
+    Complaints(complaints::Complaints),
     Open(Box<open::Open>),
     Resolve(resolve::Resolve),
 }
@@ -22,6 +25,7 @@ impl DisputeCommand {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         match self {
             Self::List(list) => list.run(output).await,
+            Self::Complaints(list) => list.run(output).await,
             Self::Open(open) => open.run(output).await,
             Self::Resolve(resolve) => resolve.run(output).await,
         }

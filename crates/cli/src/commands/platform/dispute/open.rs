@@ -2,10 +2,10 @@
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_record::{DisputeGround, StatementId};
+use interlock_record::DisputeGround;
 use interlock_wire::v1;
 
-use crate::client::{BorrowerArgs, OptionalPersonArgs, WriteArgs};
+use crate::client::{BorrowerArgs, OptionalPersonArgs, RecordRef, WriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -19,11 +19,12 @@ use crate::term::{term, wire};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock dispute open 5d41...c592 --ground REPAID")]
+  interlock dispute open 5d41402abc4b --ground REPAID")]
 pub(crate) struct Open {
-    /// The flag id, 64 hexadecimal digits, as shown by `interlock explain`.
+    /// The flag's id, as shown by `interlock explain`, or its first 12 digits. The 8 digits in a
+    /// letter are enough if you name the borrower, or if the flag is this member's.
     #[arg(value_name = "FLAG")]
-    flag: StatementId,
+    flag: RecordRef,
     /// What the borrower says is wrong. Requires a charter with rules = 3 or later.
     #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]
     ground: Option<DisputeGround>,
@@ -38,9 +39,13 @@ pub(crate) struct Open {
 impl Open {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let borrower = self.borrower.optional()?;
-        let (by, why) = self.person.into_fields();
+        let (by, why) = self.person.fields(&self.write.node).await?;
+        let flag = self
+            .flag
+            .id_about(borrower.as_ref(), &self.write.node)
+            .await?;
         let request = |idempotency_key| v1::OpenDisputeRequest {
-            flag: self.flag.as_bytes().to_vec(),
+            flag: flag.as_bytes().to_vec(),
             idempotency_key,
             by,
             why,

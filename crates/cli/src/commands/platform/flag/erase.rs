@@ -5,7 +5,7 @@ use interlock_client::Client;
 use interlock_record::{EraseGround, StatementId};
 use interlock_wire::v1;
 
-use crate::client::{ReasonedWriteArgs, own_flag};
+use crate::client::{ReasonedWriteArgs, RecordRef, own_flag};
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
@@ -24,11 +24,11 @@ this is one vote towards a quorum, unless the statement is your own and is past 
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock flag erase 5d41...c592 --ground LAW")]
+  interlock flag erase 5d41402abc4b --ground LAW")]
 pub(crate) struct Erase {
-    /// The statement id, 64 hexadecimal digits.
+    /// The statement id, or its first 12 digits.
     #[arg(value_name = "STATEMENT")]
-    statement: StatementId,
+    statement: RecordRef,
     /// The grounds for erasure.
     #[arg(long, ignore_case = true, value_parser = term::<EraseGround>())]
     ground: EraseGround,
@@ -40,34 +40,31 @@ pub(crate) struct Erase {
 
 impl Erase {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let statement = self.statement.id(&self.write.node).await?;
         if self.consent.is_asked() {
-            self.consent.ask(self.preview().await?).await?;
+            self.consent.ask(self.preview(statement).await?).await?;
         }
         let request = |idempotency_key| v1::EraseRequest {
-            statement: self.statement.as_bytes().to_vec(),
+            statement: statement.as_bytes().to_vec(),
             ground: wire(self.ground),
             idempotency_key,
         };
         let exit = self.write.publish(output, request, Client::erase).await?;
-        if !output.is_json() && !self.statement.is_of_counter() {
+        if !output.is_json() && !statement.is_of_counter() {
             output.line(WHAT_FOLLOWS)?;
         }
         Ok(exit)
     }
 
     /// What will be gone.
-    async fn preview(&self) -> Result<String, Failure> {
-        if self.statement.is_of_counter() {
-            return Ok(format!(
-                "The counter will delete your entry {}.",
-                self.statement
-            ));
+    async fn preview(&self, statement: StatementId) -> Result<String, Failure> {
+        if statement.is_of_counter() {
+            return Ok(format!("The counter will delete your entry {statement}."));
         }
         let node = self.write.connect().await?;
-        let what = own_flag(&node, self.statement).await?;
+        let what = own_flag(&node, statement).await?;
         Ok(format!(
-            "Every member will destroy the content of {}.\n{what}",
-            self.statement
+            "Every member will destroy the content of {statement}.\n{what}"
         ))
     }
 }

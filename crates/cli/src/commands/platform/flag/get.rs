@@ -5,12 +5,11 @@ use std::fmt;
 use clap::Args;
 use interlock_client::Borrower;
 use interlock_client::view::FlagView;
-use interlock_record::StatementId;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::list::table;
-use crate::client::{BorrowerArgs, NodeArgs};
+use crate::client::{BorrowerArgs, NodeArgs, RecordRef, id_bytes};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
@@ -22,9 +21,9 @@ use crate::output::Output;
 Example:
   interlock flag get --case-ref C-2041")]
 pub(crate) struct Get {
-    /// Flag ids, 64 hexadecimal digits each.
+    /// Flag ids, or at least the first 8 digits of each.
     #[arg(value_name = "FLAG", conflicts_with = "case_ref")]
-    statements: Vec<StatementId>,
+    statements: Vec<RecordRef>,
     /// The case number the flags were raised with.
     #[arg(long, value_name = "TEXT")]
     case_ref: Option<String>,
@@ -50,7 +49,7 @@ impl Get {
             .map(|it| Borrower::from(it).into_fields())
             .unwrap_or_default();
         let request = v1::GetFlagsRequest {
-            statements: self.statements.iter().map(|id| id.0.to_vec()).collect(),
+            statements: id_bytes(&self.statements, &self.node).await?,
             case_ref: self.case_ref.unwrap_or_default(),
             subject,
             borrower,

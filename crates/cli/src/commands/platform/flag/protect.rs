@@ -46,7 +46,7 @@ impl Protect {
         for tag in borrower.identifiers.iter_mut().filter(|it| it.id_type == 0) {
             tag.id_type = self.id_type.map_or(0, wire);
         }
-        let (by, why) = self.person.into_fields();
+        let (by, why) = self.person.fields(&self.write.node).await?;
         let request = |idempotency_key| v1::ProtectRequest {
             borrower: Some(borrower.clone()),
             end: self.end,

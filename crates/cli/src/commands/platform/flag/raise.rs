@@ -2,10 +2,12 @@
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_record::{Digest, IdType, Measure, Reason, Severity, StatementId};
+use interlock_record::{Digest, IdType, Measure, Reason, Severity};
 use interlock_wire::v1;
 
-use crate::client::{ListArgs, Named, OverQuota, ReasonedWriteArgs, SubjectArgs, id_bytes};
+use crate::client::{
+    ListArgs, Named, OverQuota, ReasonedWriteArgs, RecordRef, SubjectArgs, id_bytes,
+};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -77,7 +79,7 @@ pub(crate) struct Raise {
     /// A flag that this one was derived from; may be repeated. A derived flag does not count as a
     /// witness.
     #[arg(long, value_name = "FLAG")]
-    derived_from: Vec<StatementId>,
+    derived_from: Vec<RecordRef>,
     /// Treat the flag as new, even though it was observed before the case was repaid.
     #[arg(long)]
     again: bool,
@@ -107,7 +109,9 @@ impl Raise {
             .observed_at
             .map(|at| timestamp(at.told("--observed-at")));
         let expires_at = self.expires_at.map(|at| timestamp(at.told("--until")));
+        let derived_from = id_bytes(&self.derived_from, &self.write.node).await?;
         let draft = |subject| v1::FlagDraft {
+            derived_from: derived_from.clone(),
             observed_at,
             expires_at,
             ..self.draft(subject)
@@ -138,7 +142,6 @@ impl Raise {
                 .unwrap_or_default(),
             rule_version: self.rule_version.clone(),
             case_ref: self.case_ref.clone(),
-            derived_from: id_bytes(&self.derived_from),
             is_new: self.again,
             notice_ref: self.notice_ref.clone(),
             ..Default::default()

@@ -131,7 +131,7 @@ impl fmt::Display for Planned {
 
 impl Recall {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (by, why) = self.person.into_fields();
+        let (by, why) = self.person.fields(&self.write.node).await?;
         let request = v1::RecallRequest {
             from: self.from.map(|from| timestamp(from.told("--since"))),
             to: self.to.map(|to| timestamp(to.told("--until"))),

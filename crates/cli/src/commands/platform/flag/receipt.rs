@@ -2,10 +2,10 @@
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_record::{Measure, StatementId};
+use interlock_record::Measure;
 use interlock_wire::v1;
 
-use crate::client::{ReasonedWriteArgs, SubjectArgs, id_bytes};
+use crate::client::{ReasonedWriteArgs, RecordRef, SubjectArgs, id_bytes};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -24,7 +24,7 @@ pub(crate) struct Receipt {
     /// A flag that caused the measure; may be repeated. The receipt then counts only while one of
     /// them is live.
     #[arg(long, value_name = "FLAG")]
-    caused_by: Vec<StatementId>,
+    caused_by: Vec<RecordRef>,
     #[command(flatten)]
     write: ReasonedWriteArgs,
 }
@@ -32,10 +32,11 @@ pub(crate) struct Receipt {
 impl Receipt {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let subject = self.subject.one()?.subject;
+        let caused_by = id_bytes(&self.caused_by, &self.write.node).await?;
         let request = |idempotency_key| v1::ReportReceiptRequest {
             subject: Some(subject),
             measure: wire(self.measure),
-            caused_by: id_bytes(&self.caused_by),
+            caused_by,
             idempotency_key,
         };
         self.write

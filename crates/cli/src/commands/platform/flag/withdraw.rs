@@ -6,7 +6,7 @@ use interlock_client::{Borrower, Client};
 use interlock_record::{Reason, StatementId, WithdrawCause};
 use interlock_wire::v1;
 
-use crate::client::{BorrowerArgs, OptionalPersonArgs, WriteArgs};
+use crate::client::{BorrowerArgs, OptionalPersonArgs, RecordRef, WriteArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
@@ -19,13 +19,13 @@ use crate::term::{term, wire};
     group(ArgGroup::new("which").args(["statement", "reason"]).required(true)),
     after_help = "\
 Example:
-  interlock flag withdraw 5d41...c592 --cause ERROR
+  interlock flag withdraw 5d41402abc4b --cause ERROR
   interlock flag withdraw --id-number 11010519491231002X --reason OVERDUE --cause REPAID"
 )]
 pub(crate) struct Withdraw {
-    /// The id of the flag or cure, 64 hexadecimal digits.
+    /// The id of the flag or cure, or its first 12 digits.
     #[arg(value_name = "STATEMENT")]
-    statement: Option<StatementId>,
+    statement: Option<RecordRef>,
     #[command(flatten)]
     subject: BorrowerArgs,
     /// The reason the flag was raised for.
@@ -48,12 +48,12 @@ pub(crate) struct Withdraw {
 
 impl Withdraw {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let statements = match (self.statement, self.reason) {
-            (Some(statement), _) => vec![statement.as_bytes().to_vec()],
+        let (by, why) = self.person.fields(&self.write.node).await?;
+        let statements = match (&self.statement, self.reason) {
+            (Some(statement), _) => vec![statement.id(&self.write.node).await?.0.to_vec()],
             (None, Some(reason)) => self.live_flags(reason).await?,
             (None, None) => return Err(Failure::usage("expected a flag, or a reason").into()),
         };
-        let (by, why) = self.person.into_fields();
         let key = self.write.key()?;
         let mut exit = Exit::Done;
         for (statement, number) in statements.into_iter().zip(1..) {

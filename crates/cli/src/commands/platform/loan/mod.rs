@@ -2,6 +2,7 @@
 
 mod check;
 mod import;
+mod records;
 mod report;
 mod show;
 
@@ -16,6 +17,7 @@ pub(crate) enum LoanCommand {
     Report(Box<report::Report>),
     Import(import::Import),
     Show(show::Show),
+    Records(records::Records),
     Check(Box<check::Check>),
 }
 
@@ -25,6 +27,7 @@ impl LoanCommand {
             Self::Report(command) => command.run(output).await,
             Self::Import(command) => command.run(output).await,
             Self::Show(command) => command.run(output).await,
+            Self::Records(command) => command.run(output).await,
             Self::Check(command) => command.run(output).await,
         }
     }

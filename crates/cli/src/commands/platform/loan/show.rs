@@ -164,12 +164,20 @@ fn state(state: &LoanStateView) -> String {
 }
 
 fn flag(flag: &FlagView) -> String {
-    let state = match flag.standing {
+    format!(
+        "{}, {}, {}",
+        flag.severity,
+        flag_state(flag),
+        flag.statement
+    )
+}
+
+pub(super) fn flag_state(flag: &FlagView) -> &'static str {
+    match flag.standing {
         Standing::Counts if flag.cured == 0 => "CURED",
         Standing::Counts if flag.dispute_deadline.is_some() => "DISPUTED",
         standing => standing.name(),
-    };
-    format!("{}, {state}, {}", flag.severity, flag.statement)
+    }
 }
 
 #[cfg(test)]

@@ -58,7 +58,7 @@ struct Exported {
 impl Export {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (subject, borrower) = self.subject.fields()?;
-        let (by, why) = self.person.into_fields();
+        let (by, why) = self.person.fields(&self.node).await?;
         let request = v1::ExportDecisionRequest {
             subject,
             borrower,

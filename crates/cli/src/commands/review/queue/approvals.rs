@@ -3,15 +3,15 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_client::random_key;
 use interlock_client::view::{
     ActView, ApprovalView, ApprovedEffect, EffectView, PendingChangeView, PendingItemView,
     WithEffect,
 };
+use interlock_client::{Client, random_key};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{NodeArgs, PageArgs, PersonArgs};
+use crate::client::{NodeArgs, PageArgs, PersonArgs, Sent, send_each};
 use crate::consent;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted, printable};
@@ -38,6 +38,9 @@ pub(crate) struct Approvals {
 /// The approval covers the effect that the request had when it was made. If more people would now
 /// enter or leave FREEZE or a more severe measure, the command shows the new effect and asks again.
 /// Without a terminal, it exits with code 5 and prints the --effect that approves it.
+///
+/// Several requests, such as the answers to one complaint, are checked and approved one by one. One
+/// that is refused does not stop the others, and the command then exits with code 5.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -63,8 +66,9 @@ pub(crate) struct Reject {
 
 #[derive(Debug, Args)]
 struct ApprovalAnswer {
-    /// The request, as listed by `interlock review approvals`.
-    id: u64,
+    /// One or more requests, as listed by `interlock review approvals`.
+    #[arg(value_name = "ID", required = true)]
+    ids: Vec<u64>,
     #[command(flatten)]
     person: PersonArgs,
     #[command(flatten)]
@@ -184,60 +188,78 @@ impl Pending {
 
 impl Approve {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let ApprovalAnswer {
-            id,
-            person: PersonArgs { by, why },
-            node,
-        } = self.answer;
+        let ApprovalAnswer { ids, person, node } = self.answer;
+        if self.effect.is_some() && ids.len() > 1 {
+            return Err(
+                Failure::usage("--effect is about one request: approve that one alone").into(),
+            );
+        }
+        let (by, why) = person.fields(&node).await?;
         let node = node.connect().await?;
-        // If the request is not pending, the node's refusal says why.
-        let v1::Approval {
-            requested_effect,
-            change,
-            ..
-        } = node.find_approval(id).await?.unwrap_or_default();
-
-        let is_import = change.is_some_and(|it| it.act == "IMPORT");
-        let approved_effect = self.effect.map(Into::into).or(requested_effect);
-        let mut request = v1::ApproveRequest {
+        let request = |id| v1::ApproveRequest {
             id,
-            by,
-            why,
-            approved_effect,
+            by: by.clone(),
+            why: why.clone(),
+            approved_effect: self.effect.clone().map(Into::into),
             ..Default::default()
         };
 
-        let done: WithEffect<ActView> = loop {
-            request.idempotency_key = random_key()?;
-            match node.write(&request, request.idempotency_key.clone()).await {
-                Err(error) if error.exceeds_approved_effect() => {
-                    let current = node
-                        .find_approval(id)
-                        .await?
-                        .and_then(|it| it.effect)
-                        .ok_or(error)?;
-                    let effect = effect_to_offer(current, request.approved_effect.as_ref());
-                    ask_again(id, &effect).await?;
-                    request.approved_effect = Some(effect);
-                }
-                result => break result?,
-            }
+        let [id] = ids[..] else {
+            let send = async |it: &RequestId| {
+                let (_, effect) = approve(&node, request(it.id)).await?;
+                Ok(Sent::Done(effect.unwrap_or_default()))
+            };
+            return send_each(output, &RequestId::all(ids), send).await;
         };
 
+        let (done, effect) = approve(&node, request(id)).await?;
         output.result(&done.shown())?;
         if !output.is_json()
-            && let Some(effect) = done.effect
+            && let Some(effect) = effect
         {
             output.flush()?;
-            let when = if is_import {
-                " once the requester runs the import again"
-            } else {
-                ""
-            };
-            say(&format!("effect{when}: {}", effect.shown()));
+            say(&effect);
         }
         Ok(Exit::Done)
     }
+}
+
+/// Approves a request, by default with the effect that it had when it was made. Also returns a line
+/// on the effect that it had now.
+async fn approve(
+    node: &Client,
+    mut request: v1::ApproveRequest,
+) -> Result<(WithEffect<ActView>, Option<String>), Failure> {
+    let id = request.id;
+    // If the request is not pending, the node's refusal says why.
+    let pending = node.find_approval(id).await?.unwrap_or_default();
+    request.approved_effect = request.approved_effect.or(pending.requested_effect);
+
+    let done: WithEffect<ActView> = loop {
+        request.idempotency_key = random_key()?;
+        match node.write(&request, request.idempotency_key.clone()).await {
+            Err(error) if error.exceeds_approved_effect() => {
+                let current = node
+                    .find_approval(id)
+                    .await?
+                    .and_then(|it| it.effect)
+                    .ok_or(error)?;
+                let effect = effect_to_offer(current, request.approved_effect.as_ref());
+                ask_again(id, &effect).await?;
+                request.approved_effect = Some(effect);
+            }
+            result => break result?,
+        }
+    };
+
+    let when = if pending.change.is_some_and(|it| it.act == "IMPORT") {
+        " once the requester runs the import again"
+    } else {
+        ""
+    };
+    let effect = done.effect.as_ref();
+    let effect = effect.map(|it| format!("effect{when}: {}", it.shown()));
+    Ok((done, effect))
 }
 
 /// If the node has refused the very numbers that it lists, it has run out of time to confirm them.
@@ -267,19 +289,43 @@ async fn ask_again(id: u64, effect: &v1::EffectSummary) -> Result<(), Failure> {
 
 impl Reject {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let ApprovalAnswer {
+        let ApprovalAnswer { ids, person, node } = self.answer;
+        let (by, why) = person.fields(&node).await?;
+        let node = node.connect().await?;
+        let request = |id| v1::RejectRequest {
             id,
-            person: PersonArgs { by, why },
-            node,
-        } = self.answer;
-        let request = v1::RejectRequest {
-            id,
-            by,
-            why,
+            by: by.clone(),
+            why: why.clone(),
             ..Default::default()
         };
-        output.result(&node.connect().await?.reject(request).await?.shown())?;
+
+        let [id] = ids[..] else {
+            let send = async |it: &RequestId| {
+                node.reject(request(it.id)).await?;
+                Ok(Sent::Done(String::new()))
+            };
+            return send_each(output, &RequestId::all(ids), send).await;
+        };
+        output.result(&node.reject(request(id)).await?.shown())?;
         Ok(Exit::Done)
+    }
+}
+
+/// One of several requests that a command decides.
+#[derive(Serialize)]
+struct RequestId {
+    id: u64,
+}
+
+impl RequestId {
+    fn all(ids: Vec<u64>) -> Vec<Self> {
+        ids.into_iter().map(|id| Self { id }).collect()
+    }
+}
+
+impl fmt::Display for RequestId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "request {}", self.id)
     }
 }
 

@@ -51,14 +51,15 @@ struct Answered {
 
 impl Brake {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (by, why) = self.person.fields(&self.node).await?;
         let node = self.node.connect().await?;
         self.consent
             .ask_about(async || Ok(preview(&node, self.answer).await))
             .await?;
         let request = v1::AnswerBrakeRequest {
             let_through: self.answer == Answer::LetThrough,
-            by: self.person.by,
-            why: self.person.why,
+            by,
+            why,
             idempotency_key: random_key()?,
         };
         let v1::AnswerBrakeResponse {

@@ -30,8 +30,8 @@ pub(super) fn as_application(request: v1::CheckDrawdownRequest) -> v1::CheckAppl
 pub(super) fn no_running_loan() -> Status {
     refusal(
         ErrorReason::NoSuchEntry,
-        "this borrower has no running, shared loan with that number, or it is too old to count: \
-         name another loan, or check the drawdown as an application",
+        "this borrower has no running, shared loan with that number, or it is too old to count, \
+         or a dispute has ended its count: name another loan, or check the drawdown as an application",
     )
 }
 

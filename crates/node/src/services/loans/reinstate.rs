@@ -3,7 +3,7 @@
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{LoanCaveat, LoanReport};
-use interlock_record::MAX_CASE_REF_BYTES;
+use interlock_record::{MAX_CASE_REF_BYTES, Span};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
@@ -56,17 +56,26 @@ impl LoansService {
         }
         let (row, standing) = violations.finish(stored)?;
 
-        // Repeating the latest report claims nothing new about the loan, but only a report from
-        // after the dispute can reinstate it.
+        // Repeating the latest report claims nothing new about the loan. But only a report from after
+        // the dispute can reinstate it: the earliest such date supersedes the fewest real reports.
         let mut state = row.latest.clone();
-        if Some(state.as_of) <= standing.reversible_since() {
-            state.as_of = self.now().micros();
+        if let Some(lost_at) = standing.reversible_since()
+            && state.as_of <= lost_at
+        {
+            let just_after = lost_at + Span::from_secs(1).micros();
+            state.as_of = just_after.min(self.now().micros());
         }
         if self.settings.loans.confirm_reinstatement || !notice.is_empty() {
             state.notice = non_empty(notice);
         }
 
-        let checked = standing.check_reinstatement(&row, &state, author, &self.settings.loans);
+        // A retry must not be refused because the first attempt has succeeded.
+        let is_retry = row.reinstated_at == Some(state.as_of) && row.latest == state;
+        let checked = if is_retry {
+            Ok(())
+        } else {
+            standing.check_reinstatement(&row, &state, author, &self.settings.loans)
+        };
         Ok(checked.map(|()| LoanReport {
             new_facts: true,
             ..LoanReport::repeating(request.loan, &row, state)

@@ -498,7 +498,7 @@ fn contradicts(known: &LoanState, new: &LoanState) -> bool {
         || (new.buyer.is_some() && new.buyer != known.buyer)
         || differ(known.balance, new.balance)
         || differ(known.overdue_amount, new.overdue_amount)
-        || (new.is_trivial && known.overdue_amount.is_none())
+        || (new.is_trivial && new.overdue_amount.is_some() && known.overdue_amount.is_none())
 }
 
 /// The parts of a state that matter only while it is the current one.

@@ -8,6 +8,7 @@ use jiff::tz::{Offset, TimeZone};
 
 use super::documents::omits;
 use super::{Merged, MergedLoan, fingerprint, time};
+use crate::ledger::rows::LoanStatus;
 use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
@@ -24,6 +25,7 @@ impl MergedLoan {
         settings: &LoanSettings,
         reader: EvidenceReader<'_>,
     ) -> Result<Merged, LoanCaveat> {
+        self.keep_verdict(report);
         let as_sent = report.correction.then(|| fingerprint(report));
         let matched = self.match_correction(report, settings);
         let is_late = report.state.as_of < self.newest_as_of();
@@ -66,6 +68,21 @@ impl MergedLoan {
             interpretation,
             ..merged
         })
+    }
+
+    /// Keeps a write-off flagged if its correction is a retry, and its amounts were not trivial
+    /// when it first arrived. Otherwise the retry would pass for a new correction.
+    fn keep_verdict(&self, report: &mut Cow<'_, LoanReport>) {
+        let state = &report.state;
+        if !(report.correction && state.is_trivial && state.status() == LoanStatus::WrittenOff) {
+            return;
+        }
+
+        let mut as_judged = LoanReport::clone(report);
+        as_judged.state.is_trivial = false;
+        if self.has_seen(&as_judged) && !self.has_seen(report) {
+            *report = Cow::Owned(as_judged);
+        }
     }
 
     /// Gives a correction the `as_of` of the report that it corrects: the one with its exact time,

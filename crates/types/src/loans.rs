@@ -84,17 +84,24 @@ impl LoanState {
     pub fn with_minimum(self, minimum: Option<u64>) -> Self {
         let owed = match self.status() {
             LoanStatus::Overdue => self.overdue_amount,
-            // A write-off may clear the overdue amount in the books, and makes the whole balance due.
-            LoanStatus::WrittenOff => {
-                let amounts = self.overdue_amount.filter(|it| *it > 0).zip(self.balance);
-                amounts.map(|(overdue, balance)| overdue.max(balance))
-            }
+            // A write-off makes the whole balance due. Books then zero the amounts, so zero is unknown.
+            LoanStatus::WrittenOff => self.overdue_amount.max(self.balance).filter(|it| *it > 0),
             _ => None,
         };
         Self {
             is_trivial: owed.is_some() && owed < minimum,
             ..self
         }
+    }
+
+    /// Whether it is current or settled, but has more overdue than a remainder below the minimum.
+    pub fn has_contradicting_arrears(&self, minimum: Option<u64>) -> bool {
+        self.status().is_paid() && is_debt(self.overdue_amount, minimum)
+    }
+
+    /// Whether it is settled, but has a larger balance than a remainder below the minimum.
+    pub fn has_contradicting_balance(&self, minimum: Option<u64>) -> bool {
+        self.status() == LoanStatus::Settled && is_debt(self.balance, minimum)
     }
 
     /// The severity of the flag that it requires, if any.
@@ -111,6 +118,11 @@ impl LoanState {
     pub fn is_caught_up(&self) -> bool {
         self.status().is_paid() || self.is_trivial
     }
+}
+
+/// Whether an amount is above zero, and not below the member's minimum.
+fn is_debt(amount: Option<u64>, minimum: Option<u64>) -> bool {
+    amount > Some(0) && amount >= minimum
 }
 
 /// What counts as a bad loan.
@@ -130,4 +142,54 @@ impl BadLoanCriteria {
     };
     /// The longest window.
     pub const MAX_WINDOW_DAYS: u16 = 730;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::LoanStatus::{Current, Overdue, Settled, WrittenOff};
+    use super::*;
+
+    #[test]
+    fn only_a_known_remainder_below_the_minimum_is_no_debt() {
+        for (status, overdue_amount, balance, expected) in [
+            (Overdue, Some(99), Some(5_000), "trivial"),
+            (Overdue, Some(100), None, "valid"),
+            (Overdue, None, Some(99), "valid"),
+            (WrittenOff, Some(2), None, "trivial"),
+            (WrittenOff, Some(0), Some(2), "trivial"),
+            (WrittenOff, Some(2), Some(100), "valid"),
+            (WrittenOff, Some(0), Some(0), "valid"),
+            (WrittenOff, None, None, "valid"),
+            (Current, Some(99), Some(5_000), "valid"),
+            (Current, Some(100), None, "contradictory"),
+            (Settled, Some(99), Some(99), "valid"),
+            (Settled, Some(0), Some(100), "contradictory"),
+        ] {
+            let state = LoanState {
+                status: status.into(),
+                overdue_amount,
+                balance,
+                ..LoanState::default()
+            };
+            let judge = |minimum| {
+                if state.has_contradicting_arrears(minimum)
+                    || state.has_contradicting_balance(minimum)
+                {
+                    "contradictory"
+                } else if state.clone().with_minimum(minimum).is_trivial {
+                    "trivial"
+                } else {
+                    "valid"
+                }
+            };
+            assert_eq!(judge(Some(100)), expected, "{state:?}");
+
+            let without_minimum = if status.is_paid() {
+                "contradictory"
+            } else {
+                "valid"
+            };
+            assert_eq!(judge(None), without_minimum, "{state:?}");
+        }
+    }
 }

@@ -114,7 +114,7 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
     import(acme, &format!("{LIST} @31"), before);
     let list = "借据号,身份证号,逾期天数,贷款余额,逾期金额,欠息,受让方\n\
         A,#1,125,900,15,,\nB,#2,125,12500.5,8200,,\nC,#3,125,900,0,400,\n\
-        D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,acme\n";
+        D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,#6\n";
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @1{option}"), list);
         assert_eq!(

@@ -80,7 +80,6 @@ async fn reports_lock_and_a_repayment_lifts_the_lock() {
             "granted_at",
         ),
         ("L-1 --as-of 1d --status CURRENT --buyer bolt", "buyer"),
-        ("L-1 --as-of 1d --status SOLD --buyer acme", "buyer"),
         ("L-1 --as-of 1d --status SETTLED --balance 1,200", "balance"),
         ("L-1 --as-of 1d --status SETTLED --balance 5", "balance"),
         (
@@ -208,7 +207,11 @@ async fn only_arrears_below_the_minimum_go_unflagged() {
             format!("{written_off} --overdue-amount 15 --balance 15"),
             false,
         ),
-        (format!("{written_off} --overdue-amount 15"), true),
+        (format!("{written_off} --overdue-amount 15"), false),
+        (
+            format!("{written_off} --overdue-amount 0 --balance 15"),
+            false,
+        ),
         (
             format!("{written_off} --overdue-amount 15 --balance 5000"),
             true,

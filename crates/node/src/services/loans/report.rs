@@ -79,6 +79,16 @@ impl ParsedState {
             buyer: non_empty(item.buyer.trim()),
         }
     }
+
+    /// A state with only the status and the amounts, to compare with the member's minimum.
+    fn amounts(&self) -> Option<LoanState> {
+        Some(LoanState {
+            status: self.status?.into(),
+            balance: self.balance.map(|it| it.0),
+            overdue_amount: self.overdue_amount.map(|it| it.0),
+            ..LoanState::default()
+        })
+    }
 }
 
 impl LoansService {
@@ -214,6 +224,8 @@ impl LoansService {
         let is_in_arrears = parsed.status.is_some_and(LoanStatus::is_in_arrears);
         let is_paid = parsed.status.is_some_and(LoanStatus::is_paid);
         let is_overdue = parsed.status == Some(LoanStatus::Overdue);
+        let minimum = self.min_overdue_amount.map(|it| it.0);
+        let amounts = parsed.amounts().map(|it| it.with_minimum(minimum));
 
         if item.as_of.is_none() {
             refuse("as_of", "required, but not given");
@@ -244,31 +256,36 @@ impl LoansService {
                 "required for an overdue or written-off loan",
             );
         }
-        if is_in_arrears && self.needs_notice && item.notice_ref.is_empty() {
+        // Trivial arrears end a flag, so the borrower needs no notice of them.
+        let may_flag = is_in_arrears && !amounts.as_ref().is_some_and(|it| it.is_trivial);
+        if may_flag && self.needs_notice && item.notice_ref.is_empty() {
             refuse(
                 "notice_ref",
                 "required by this node's configuration, but not given",
             );
         }
 
-        if let Some(buyer) = &parsed.buyer {
-            if parsed.status != Some(LoanStatus::Sold) {
-                refuse("buyer", "expected only for a sold loan");
-            }
-            if buyer.eq_ignore_ascii_case(self.me.as_str()) {
-                refuse("buyer", "expected someone other than this member");
-            }
+        if parsed.buyer.is_some() && parsed.status != Some(LoanStatus::Sold) {
+            refuse("buyer", "expected only for a sold loan");
         }
 
-        let zero = Some(Amount(0));
-        if is_paid && parsed.overdue_amount > zero {
-            refuse("overdue_amount", "expected 0 for a current or settled loan");
+        let Some(amounts) = amounts else { return };
+        if amounts.has_contradicting_arrears(minimum) {
+            let message = match minimum {
+                Some(_) => "expected less than min_overdue_amount for a current or settled loan",
+                None => "expected 0 for a current or settled loan",
+            };
+            refuse("overdue_amount", message);
         }
-        if is_overdue && parsed.overdue_amount == zero {
+        if is_overdue && amounts.overdue_amount == Some(0) {
             refuse("overdue_amount", "expected more than 0 for an overdue loan");
         }
-        if parsed.status == Some(LoanStatus::Settled) && parsed.balance > zero {
-            refuse("balance", "expected 0 for a settled loan");
+        if amounts.has_contradicting_balance(minimum) {
+            let message = match minimum {
+                Some(_) => "expected less than min_overdue_amount for a settled loan",
+                None => "expected 0 for a settled loan",
+            };
+            refuse("balance", message);
         }
     }
 }

@@ -319,7 +319,7 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::UnconfirmedBorrower => (
             Code::LoanNeedsConfirmation.with("change", "BORROWER"),
-            "the loan's earlier reports name another borrower: if they were wrong, mark this report as a correction".into(),
+            "the loan's earlier reports name another borrower: if this is the same person with a new document, send both documents once. Only if those reports were wrong, mark this one as a correction, which withdraws them".into(),
         ),
         LoanCaveat::UnconfirmedBuyBack(at) => (
             Code::LoanNeedsConfirmation.with("change", "BUY_BACK"),

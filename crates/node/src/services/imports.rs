@@ -130,6 +130,7 @@ impl Imports for ImportsService {
 
         let this = self.0.read.clone();
         let require_map = self.1.require_map;
+        let require_notice = self.0.needs_notice;
         let listed = read_store(move || {
             let mut rows = match id {
                 0 => ImportRow::list(&this.store, last, limit + 1)?,
@@ -168,6 +169,7 @@ impl Imports for ImportsService {
                 imports,
                 next_page,
                 require_map,
+                require_notice,
             })
         });
         Ok(Response::new(listed.await?))

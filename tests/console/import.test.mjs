@@ -260,7 +260,10 @@ test("the form asks for the overdue amount, warns without one, and adds up its p
   const page = await signIn(t, site, token, { language: "en" });
   await upload(page, "LOANS", `loan,id_number,dpd,qa,qb\nU-1,${idNumber(60)},95,3.00,0.50\n`);
   await planLoans(page);
-  assert.deepEqual(await page.locator("#fields .undecided label[for]").allInnerTexts(), ["Overdue amount"]);
+  assert.deepEqual(await page.locator("#fields .undecided label[for]").allInnerTexts(), [
+    "Loan status",
+    "Overdue amount",
+  ]);
   await acceptFields(page);
   assert.match(await page.locator("#examples").innerText(), /even trivial arrears are flagged/);
 
@@ -272,6 +275,23 @@ test("the form asks for the overdue amount, warns without one, and adds up its p
   await page.getByLabel("Unit of amounts").selectOption("1");
   await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /95 days overdue with 3\.50 in arrears/);
+});
+
+test("the form asks for the day of the list, and for the loan date once loans are shared", async (t) => {
+  const page = await signIn(t, site, token, { language: "en" });
+  const list = `loan,id_number,dpd,Overdue Amount,Corte,Cair\nDAY-1,${idNumber(71)},0,0,2025-01-31,2024-06-01\n`;
+  await upload(page, "LOANS", list);
+  const open = () => page.locator("#fields .undecided label[for]").allInnerTexts();
+  assert.deepEqual(await open(), ["Loan status", "Whether written off", "Day of the list"]);
+  await page.locator("[name=record_activity]").check();
+  await page.locator("#as_of_time").fill("18:00");
+  await acceptFields(page, { list_day: 4 });
+
+  assert.deepEqual(await open(), ["Loan date"]);
+  await acceptFields(page, { granted_at: 5 });
+  await page.locator("#amount_unit").selectOption("1");
+  await planLoans(page);
+  assert.match(await page.locator("#examples").innerText(), /dated more than a day away/);
 });
 
 test("outside China, the console of a node on UTC asks for the list's time zone", async (t) => {

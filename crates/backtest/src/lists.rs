@@ -68,9 +68,7 @@ impl ListsBuilder {
         self.dates.entry(lender).or_default().insert(as_of);
         let numbers = self.loans.entry(lender).or_default();
         for loan in loans {
-            let state = loan
-                .reported(lender, as_of)
-                .with_minimum(min_overdue_amount);
+            let state = loan.reported(as_of).with_minimum(min_overdue_amount);
             let next = numbers.len();
             match self.identifiers.add(&loan.borrower) {
                 Ok(borrower) => self.rows.push(Row {

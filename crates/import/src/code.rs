@@ -137,6 +137,7 @@ impl Field {
             .map(Status::name)
             .to_vec(),
             Self::Settled
+            | Self::Recovered
             | Self::Buyer
             | Self::Arrears
             | Self::Extended

@@ -58,6 +58,8 @@ named! {
         Settled "settled",
         Sold "sold",
         WrittenOff "written_off",
+        /// Whether, when or how much of a write-off was paid after all.
+        Recovered "recovered",
         Buyer "buyer",
         OverdueSince "overdue_since",
         MaturesAt "matures_at",
@@ -168,7 +170,7 @@ impl Field {
     pub(crate) const fn is_event(self) -> bool {
         matches!(
             self,
-            Self::Settled | Self::Sold | Self::WrittenOff | Self::Extended
+            Self::Settled | Self::Sold | Self::WrittenOff | Self::Recovered | Self::Extended
         )
     }
 

@@ -16,6 +16,7 @@ pub(crate) const LOAN_CHECKS: &[&str] = &[
     Field::Settled.name(),
     Field::Sold.name(),
     Field::WrittenOff.name(),
+    Field::Recovered.name(),
     Field::Buyer.name(),
     Field::OverdueSince.name(),
     Field::MaturesAt.name(),

@@ -311,7 +311,9 @@ impl<'a> Matcher<'a> {
                 .filter(is_read)
                 .map(|(_, place)| *place)
                 .collect();
-            if read.len() > 1 && !column.is_repeatable() {
+            // A map may name the columns of an old and a renewed passport.
+            let is_renewal = best.0 == 0 && column.id_type() == Some(IdType::Passport);
+            if read.len() > 1 && !column.is_repeatable() && !is_renewal {
                 let texts: Vec<&str> = read
                     .iter()
                     .map(|place| titles[*place].text.as_str())

@@ -263,14 +263,18 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     terminal
         .current_dir(acme.path(""))
         .env("TZ", "Africa/Nairobi");
-    assert_shows(&typing(terminal, "\n0\nn\n"), 6, &["time zone UTC+03:00"]);
+    assert_shows(
+        &typing(terminal, "\n0\n0\nn\n"),
+        6,
+        &["time zone UTC+03:00"],
+    );
 }
 
 #[tokio::test]
 async fn the_screen_shows_a_symbol_without_its_amount() {
     let consortium = with_quota("500/1h").await;
     let table = "loan,id_number,dpd,overdue_amount\nA,#1,95,Rp 8500\n";
-    let exit = typed(&consortium.nodes[0], &list(2, ""), table, "- - - n");
+    let exit = typed(&consortium.nodes[0], &list(2, ""), table, "- 0 - - n");
     assert_shows(&exit, 6, &["Rp 8500", " rp "]);
 }
 
@@ -282,7 +286,10 @@ async fn outside_china_a_draft_has_the_local_time_zone() {
     let acme = &consortium.nodes[0];
     fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
     // UTC says nothing about where a server's lender is, so the screen asks.
-    for (zone, keys) in [("Africa/Nairobi", "\n0\nn\n"), ("UTC", "\n0\n+03:00\nn\n")] {
+    for (zone, keys) in [
+        ("Africa/Nairobi", "\n0\n0\nn\n"),
+        ("UTC", "\n0\n0\n+03:00\nn\n"),
+    ] {
         let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
         terminal
             .current_dir(acme.path(""))
@@ -323,7 +330,7 @@ async fn the_form_can_be_reopened_and_adds_up_the_overdue_amount() {
         &consortium.nodes[0],
         &list(1, ""),
         table,
-        "- 0 f 8 4,5 - 1 n",
+        "- 0 0 f 8 4,5 - 1 n",
     );
     assert_shows(
         &done,
@@ -535,7 +542,7 @@ fn a_backtest_confirms_one_map_for_each_header() {
         "--map acme@2026-03-31=acme-2026-03-31-map.toml",
     ];
     assert_shows(
-        &run(&format!("{march} --confirm-map"), "- 0 y - 1 loan y -"),
+        &run(&format!("{march} --confirm-map"), "- 0 0 y - 1 loan y -"),
         0,
         &maps,
     );

@@ -5,6 +5,7 @@ mod columns;
 mod countries;
 mod customers;
 mod entries;
+mod life;
 mod loans;
 mod maps;
 mod quota;

@@ -222,7 +222,7 @@ fn a_loan_that_is_sold_to_a_member_is_one_witness() {
     for (buyer, measure) in [
         ("bolt", "REDUCE_LIMIT"),
         ("collector", "LOCK"),
-        ("acme", "LOCK"),
+        ("acme", "REDUCE_LIMIT"),
     ] {
         let (directory, arguments) = with_lists(&[
             ("acme@2026-09-30", "OVERDUE,95,,"),

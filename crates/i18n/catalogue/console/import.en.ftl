@@ -100,6 +100,7 @@ ui_import_field =
         [SETTLED] Whether repaid
         [SOLD] Whether sold
         [WRITTEN_OFF] Whether written off
+        [RECOVERED] Recovery of a write-off
         [BUYER] Buyer of the loan
         [OVERDUE_SINCE] Start of the arrears
         [MATURES_AT] Maturity date
@@ -115,7 +116,7 @@ ui_import_field =
         [IMPERSONATED] Whether the identity was stolen
         [INSTALMENT] Instalment number
         [CURRENCY] Currency or unit
-        [LIST_DAY] Day of the data, as a check
+        [LIST_DAY] Day of the list
         [LIST_MONTH] Month of the data, as a check
         [REPORT_DATE] Date of the report, as a check
         [REMARK] Remark
@@ -139,6 +140,8 @@ ui_import_status =
 ui_import_questions = About this file
 ui_import_as_of = Date of the list
 ui_import_as_of_hint = The day on which the loans were in this state. To continue an import, give the same date.
+ui_import_as_of_time = Time of day (optional)
+ui_import_as_of_time_hint = Needed only if you have already reported some of the loans on that day.
 ui_import_measure = Measure that you applied to overdue loans
 ui_import_measure_hint = It is shared with each flag, and holds for rows that name none.
 ui_import_measure_in_file = As stated in each row
@@ -237,12 +240,14 @@ ui_import_form_hint =
         [STATUS] Such as active, repaid or written off. Its codes come next.
         [OVERDUE_AMOUNT] Without it, even trivial arrears are flagged. Several columns are added up.
         [BALANCE] All that is still owed. A loan with a balance does not count as repaid.
-        [GRANTED_AT] When the loan was paid out.
+        [GRANTED_AT] When the loan was paid out. Other members can count a loan only with it.
         [CLOSED_AT] When the loan was repaid in full.
         [NOTICE_REF] The reference of your notice to the borrower. Production settings require it for a flag.
         [APPLIED_MEASURE] Needed if it differs between loans.
         [SOLD] A mark, a date or an amount.
-        [WRITTEN_OFF] A mark, a date or an amount. Such a loan is unpaid, even with 0 days overdue.
+        [WRITTEN_OFF] A mark, a date or, best, the amount. Such a loan is unpaid, even with 0 days overdue.
+        [RECOVERED] A mark or date of the recovery in full, or the amount recovered. Without it, a write-off stays flagged even after it is paid.
+        [LIST_DAY] The day or month that the rows describe. It is checked against the date that you give, so that an old list changes nothing.
        *[ARREARS] Such as unpaid interest or a risk grade. A row that shows a debt there ends no flag.
     }
 ui_import_caution =
@@ -262,7 +267,7 @@ ui_import_doubt =
         [NEW] The map does not have this column.
         [MISSPELT] Its title may be misspelt.
         [KEY] Several columns could be the loan number. Choose the one that no two loans share.
-        [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused.
+        [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused, except for remainders below your minimum.
         [UNCLEAR_CHECK] It may show that a loan is unpaid, written off or sold.
        *[other] { $doubt }
     }
@@ -349,6 +354,7 @@ ui_import_setting =
         [DECIMAL_MARK] Decimal mark
         [AMOUNT_UNIT] Unit of amounts
         [DAYS_APPLY_TO] Days overdue apply to
+        [DAYS_SINCE] Days overdue are counted from
         [CAPTION_DATE] The list's date in the caption
        *[other] { $setting }
     }
@@ -365,6 +371,8 @@ ui_import_setting_value =
         [UNKNOWN] Unknown: send no amounts
         [ALL] All loans
         [RUNNING] Running loans only
+        [DUE_DATE] The oldest unpaid due date, which may be in the future
+        [FIRST_DAY] The first day of the arrears
         [NONE] None of these
        *[other] { $value }
     }
@@ -593,7 +601,7 @@ ui_cause_after_sale = This loan was sold to a member, so the debt may count twic
 ui_cause_history_incomplete = Earlier arrears do not count under all of this borrower's documents. Import the past lists to add them.
 ui_cause_flag_waits = The renewed or milder flag waits for room in the quota. The node then sends it automatically.
 ui_cause_borrower_assumed = This row has none of the borrower's known identifiers, but the loan keeps its borrower. To change the borrower, give an identity document.
-ui_cause_unconfirmed_borrower = The loan's earlier reports name another borrower. If they were wrong, mark the list as a correction.
+ui_cause_unconfirmed_borrower = The loan's earlier reports name another borrower. If this is the same person with a new document, list both documents once, each in a column of its own. Only if those reports were wrong, mark the list as a correction, which withdraws them.
 ui_cause_unconfirmed_buy_back = This loan was sold to a member. If you have bought it back, mark the list as a correction.
 ui_cause_correction_matched = This row corrects the only report with the same date.
 ui_cause_nothing_corrected = This correction matches no report, and is stored as a new one. Check the date of the list.
@@ -608,7 +616,7 @@ ui_cause_repeat_left = This import may have been incomplete, and its list was im
 ui_cause_returned_flags_left = Flags and repayments of this date that other members returned after a loss of data may stay. If the list was not imported again in full, import it and undo that import too.
 ui_cause_flag_left = A loan stays flagged by a separate entry, or by a report that this node has lost. If that flag is wrong too, report the loan as reported in error.
 ui_cause_dispute_moot = The disputed reports no longer count. The dispute stays open until you answer it or its deadline passes.
-ui_cause_moves_loan = This loan was reported for another person. Check the loan number. If the earlier report was wrong, mark the list as a correction.
+ui_cause_moves_loan = This loan was reported for another person. Check the loan number. If this is the same person with a new document, list both documents once, each in a column of its own. Only if the earlier reports were wrong, mark the list as a correction, which withdraws them.
 ui_cause_refused_code = The map says to refuse rows with this value.
 ui_cause_not_a_code = This value cannot be a code. Check the cell, and what the column is read as.
 ui_cause_no_caption_date = The map expects the list's date in a caption, but the file has none. Check the date that you entered.
@@ -630,17 +638,21 @@ ui_cause_quote = A cell has a line break, or a quotation mark that is not closed
 ui_cause_other_sheet = A sheet that is not read may hold rows of the table.
 ui_cause_repeated = It repeats an earlier row.
 ui_cause_not_a_loan = Its status says that it is not a loan.
+ui_cause_still_counts = Its status says that it is not a loan, but you have reported this loan, and it still counts. If it was paid back, choose “Repaid in full” for this status. If it was never paid out, choose “Our mistake”.
+ui_cause_same_day = This row would end a flag or a running loan, but a report from later on the same day exists. If the row is newer, go back and add a time of day to the date of the list.
+ui_cause_stale_arrears = The loan is repaid and its balance is 0, so this amount is taken for a waived one, and is left out.
+ui_cause_future_arrears = Arrears cannot begin after the date of the list. If these are due dates, choose that under “Days overdue are counted from”.
 ui_cause_not_data = A title, total or note.
 ui_cause_hidden = Hidden or filtered out.
 ui_cause_unread_sheet = On a sheet that is not read.
 ui_cause_too_old = Too long ago to count.
 ui_cause_no_match = It has ended, but nothing is recorded for this borrower under this number.
 ui_cause_flagged_elsewhere = It is repaid, but this number is flagged for another borrower or identifier, and that flag stays.
-ui_cause_borrower_changed = This loan was reported for another borrower before. That report is withdrawn as a mistake.
+ui_cause_borrower_changed = This loan was reported for another borrower before. That report is withdrawn as a mistake. If this is the same person with a new document, list both documents instead.
 ui_cause_other_borrower = The same number is also recorded for another borrower or identifier.
 ui_cause_stays_ended = It was repaid or successfully disputed before, and stays ended.
-ui_cause_conflict = A different report with the same date exists. Use a later date, or mark the list as a correction.
-ui_cause_superseded = A report with a later date exists.
+ui_cause_conflict = A different report with the same date exists. If both are true, use a later date or time of day. If that report was wrong, mark the list as a correction.
+ui_cause_superseded = A report with a later date exists. If this row is newer, give a later date.
 ui_cause_upheld = Not flagged, because a dispute about this loan was upheld. If the arrears are new, update the loan on the borrower’s page, and tick “These are new arrears”.
 ui_cause_field_ignored = The report is accepted without an invalid value that it does not need, such as a phone, loan date or balance.
 ui_cause_not_shared = This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
@@ -656,7 +668,7 @@ ui_cause_relief = What it withdraws or repays takes effect at once.
 ui_cause_details_differ = The amounts and the buyer are not sent, because the stored report with this date has others or none. To replace it, mark the list as a correction.
 ui_cause_bad_application = The application number is not sent, because it is unreadable, ambiguous or too long, or contains an identifier.
 ui_cause_unread_grant = This date is not sent. It is unclear, later than the list, or differs between the loan's rows.
-ui_cause_bad_buyer = The amounts and the buyer are not sent, because the buyer is your own institution, is too long or contains an identifier.
+ui_cause_bad_buyer = The amounts and the buyer are not sent, because the buyer is too long or contains an identifier.
 ui_cause_other_unit = A caption gives the amounts in thousands or more. They are checked, but not sent.
 ui_cause_past_list = This looks like a past list. To load it without changing any current flag, go back and mark it as one.
 ui_cause_below_minimum = Not flagged, because the overdue amount is below the minimum. An earlier flag ends.

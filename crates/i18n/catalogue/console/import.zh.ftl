@@ -96,6 +96,7 @@ ui_import_field =
         [SETTLED] 是否结清
         [SOLD] 是否转让
         [WRITTEN_OFF] 是否核销
+        [RECOVERED] 核销后收回
         [BUYER] 受让方
         [OVERDUE_SINCE] 逾期起始日
         [MATURES_AT] 到期日
@@ -111,7 +112,7 @@ ui_import_field =
         [IMPERSONATED] 是否被冒用身份
         [INSTALMENT] 期次
         [CURRENCY] 币种或金额单位
-        [LIST_DAY] 数据所属日（仅核对）
+        [LIST_DAY] 数据所属日
         [LIST_MONTH] 数据所属月（仅核对）
         [REPORT_DATE] 报表日期（仅核对）
         [REMARK] 备注
@@ -135,6 +136,8 @@ ui_import_status =
 ui_import_questions = 文件说明
 ui_import_as_of = 数据日期
 ui_import_as_of_hint = 名单反映的是哪一天的状态。继续之前的导入时，请填写同一日期。
+ui_import_as_of_time = 时间（选填）
+ui_import_as_of_time_hint = 仅当其中的借款当天已报送过时需要填写。
 ui_import_measure = 本机构对逾期借款已采取的措施
 ui_import_measure_hint = 随标记一同报送，适用于未填写措施的行。
 ui_import_measure_in_file = 以文件中各行为准
@@ -233,12 +236,14 @@ ui_import_form_hint =
         [STATUS] 如未结清、已结清、已核销。下一步核对各代码的含义。
         [OVERDUE_AMOUNT] 缺少此项时，极小额的逾期也会被标记。选择多列时取其合计。
         [BALANCE] 尚欠的全部金额。仍有余额的借款不算结清。
-        [GRANTED_AT] 发放借款的日期。
+        [GRANTED_AT] 发放借款的日期。缺少此项时，其他成员无法统计这笔借款。
         [CLOSED_AT] 全部还清的日期。
         [NOTICE_REF] 向借款人发出的告知的编号。生产环境设置下，报送标记必须提供。
         [APPLIED_MEASURE] 各笔借款的措施不同时需要。
         [SOLD] 标志、日期或金额。
-        [WRITTEN_OFF] 标志、日期或金额。即使逾期天数为 0，这类借款也未还清。
+        [WRITTEN_OFF] 标志、日期或金额，最好是金额。即使逾期天数为 0，这类借款也未还清。
+        [RECOVERED] 全额收回的标志或日期，或已收回的金额。缺少此项时，已核销的借款即使还清也仍被标记。
+        [LIST_DAY] 各行数据所属的日期或月份。将与所填的数据日期核对，以免误导入旧名单。
        *[ARREARS] 如欠息或风险分类。这些列显示有欠款的行不会解除标记。
     }
 ui_import_caution =
@@ -258,7 +263,7 @@ ui_import_doubt =
         [NEW] 映射中没有这一列。
         [MISSPELT] 列名可能拼错了。
         [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
-        [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回。
+        [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回，低于最低金额的尾差除外。
         [UNCLEAR_CHECK] 这一列可能表明借款未还清、已核销或已转让。
        *[other] { $doubt }
     }
@@ -345,6 +350,7 @@ ui_import_setting =
         [DECIMAL_MARK] 小数点
         [AMOUNT_UNIT] 金额单位
         [DAYS_APPLY_TO] 逾期天数适用于
+        [DAYS_SINCE] 逾期天数的起算日
         [CAPTION_DATE] 标题中的数据日期
        *[other] { $setting }
     }
@@ -361,6 +367,8 @@ ui_import_setting_value =
         [UNKNOWN] 不确定，不报送金额
         [ALL] 所有借款
         [RUNNING] 仅未结清的借款
+        [DUE_DATE] 最早未还的应还日期，可能尚未到期
+        [FIRST_DAY] 开始逾期的第一天
         [NONE] 都不是
        *[other] { $value }
     }
@@ -561,7 +569,7 @@ ui_cause_after_sale = 这笔借款已转让给成员机构，债务可能被重�
 ui_cause_history_incomplete = 较早的逾期未计入该借款人的全部证件。请导入往期名单补齐。
 ui_cause_flag_waits = 续报或减轻后的标记正在等待配额，有配额后节点会自动发出。
 ui_cause_borrower_assumed = 该行没有借款人已知的任何号码，这笔借款仍记在原借款人名下。如需更换借款人，请填写证件号码。
-ui_cause_unconfirmed_borrower = 这笔借款此前报送的是另一位借款人。如此前报送有误，请勾选“更正旧名单”。
+ui_cause_unconfirmed_borrower = 这笔借款此前报送的是另一位借款人。如为同一人换发了证件，请将新旧证件各占一列，一并报送一次。仅当此前报送有误时，才勾选“更正旧名单”，此前的报送将被撤回。
 ui_cause_unconfirmed_buy_back = 这笔借款已转让给成员机构。如已回购，请勾选“更正旧名单”。
 ui_cause_correction_matched = 该行更正的是同一数据日期的唯一一次报送。
 ui_cause_nothing_corrected = 未找到要更正的报送，该行按新报送保存。请核对数据日期。
@@ -576,7 +584,7 @@ ui_cause_repeat_left = 本次导入可能未完成，且该名单在恢复备份
 ui_cause_returned_flags_left = 数据丢失后由其他成员返还的该日期标记和还款记录可能仍然有效。如该名单未完整重新导入，请重新导入后再撤销该次导入。
 ui_cause_flag_left = 有一笔借款仍有标记，来自另行录入的记录或本节点已丢失的报送。如该标记也有误，请将这笔借款报送为误报。
 ui_cause_dispute_moot = 有异议的记录已不再计入。该异议在答复或到期前仍未结束。
-ui_cause_moves_loan = 这笔借款此前报送在另一人名下，请核对借据号。如果是此前报错，请将名单标为更正。
+ui_cause_moves_loan = 这笔借款此前报送在另一人名下，请核对借据号。如为同一人换发了证件，请将新旧证件各占一列，一并报送一次。仅当此前报错时，才将名单标为更正，此前的报送将被撤回。
 ui_cause_refused_code = 按映射的设置，含此值的行予以退回。
 ui_cause_not_a_code = 该值不能作为代码，请核对单元格及该列的含义。
 ui_cause_no_caption_date = 按映射，标题中应有数据日期，但文件中没有。请核对所填日期。
@@ -598,17 +606,21 @@ ui_cause_quote = 单元格中有换行，或引号没有闭合。
 ui_cause_other_sheet = 未读取的工作表中可能也有数据。
 ui_cause_repeated = 与前面的行重复。
 ui_cause_not_a_loan = 状态表明这不是一笔借款。
+ui_cause_still_counts = 状态表明这不是一笔借款，但本机构已报送过这笔借款，且仍在计入。如已还清，请将该状态的含义选为已结清；如从未放款，请选为误报。
+ui_cause_same_day = 这一行本应解除标记或结束在贷，但同一天已有时间更晚的报送。如本行是较新的状态，请返回并在数据日期下补填时间。
+ui_cause_stale_arrears = 借款已结清且余额为 0，该金额视为已减免，不予报送。
+ui_cause_future_arrears = 逾期起始日不能晚于数据日期。如果这一列是应还日期，请在“逾期天数的起算日”中选择。
 ui_cause_not_data = 标题、合计或备注行。
 ui_cause_hidden = 该行已隐藏或被筛选掉。
 ui_cause_unread_sheet = 所在的工作表未读取。
 ui_cause_too_old = 时间过早，不再计入。
 ui_cause_no_match = 已结清，但该借款人名下没有这笔借款的记录。
 ui_cause_flagged_elsewhere = 已结清，但该借据号标记在另一借款人或另一证件名下，该标记不会解除。
-ui_cause_borrower_changed = 这笔借款此前报送在另一借款人名下，原报送将作为误报撤回。
+ui_cause_borrower_changed = 这笔借款此前报送在另一借款人名下，原报送将作为误报撤回。如为同一人换发了证件，请改为将新旧证件一并报送。
 ui_cause_other_borrower = 同一编号也登记在另一借款人或另一证件名下。
 ui_cause_stays_ended = 此前已结清或异议成立，不会重新计入。
-ui_cause_conflict = 同一数据日期已有不同的报送。请使用更晚的日期，或勾选“更正旧名单”。
-ui_cause_superseded = 已有日期更晚的报送。
+ui_cause_conflict = 同一数据日期已有不同的报送。如两者均属实，请使用更晚的日期或时间；如原报送有误，请勾选“更正旧名单”。
+ui_cause_superseded = 已有日期更晚的报送。如本行是较新的状态，请使用更晚的日期。
 ui_cause_upheld = 这笔借款的异议已成立，不再标记。如属新发生的逾期，请在借款人页面更新这笔借款，并勾选“这是异议成立后新发生的逾期”。
 ui_cause_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略。
 ui_cause_not_shared = 本名单未将这笔新借款计入多头借贷统计。如需计入，请勾选“将未结清的借款计入多头借贷统计”。
@@ -624,7 +636,7 @@ ui_cause_relief = 其中的撤回和还款立即生效。
 ui_cause_details_differ = 同一日期已有报送，其金额或受让方不同或未填写，因此本次不报送金额和受让方。如需替换，请将名单标为更正。
 ui_cause_bad_application = 申请编号无法识别、不唯一、过长或含有个人标识，因此不报送申请编号。
 ui_cause_unread_grant = 该日期不报送：无法识别、晚于名单日期，或同一借款各行不一致。
-ui_cause_bad_buyer = 受让方是本机构、名称过长或含有个人标识，因此不报送金额和受让方。
+ui_cause_bad_buyer = 受让方名称过长或含有个人标识，因此不报送金额和受让方。
 ui_cause_other_unit = 表头注明金额以千元、万元等为单位。金额仅用于核对，不报送。
 ui_cause_past_list = 这可能是往期名单。如不想改变当前标记，请返回并将其标为往期名单。
 ui_cause_below_minimum = 逾期金额低于最低金额，不予标记，原有标记解除。

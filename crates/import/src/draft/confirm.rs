@@ -198,6 +198,11 @@ impl Draft {
             }
         }
 
+        for suggestion in self.suggestions() {
+            questions.retain(|it| it.entry.line != suggestion.entry.line);
+            questions.push(suggestion);
+        }
+
         let mut map = self.with_guesses();
         let unchecked = self.unchecked_columns();
         // Merely setting `confirmed` must not ignore these columns.

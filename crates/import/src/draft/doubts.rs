@@ -41,6 +41,9 @@ impl Draft {
         self.may_end_flags = all
             .iter()
             .any(|(_, it)| it.current.rows + it.repaid.rows + it.unknown.rows > 0);
+        self.has_repaid_arrears = all
+            .iter()
+            .any(|(column, it)| column.field() == Some(Field::OverdueAmount) && it.repaid.set > 0);
 
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =

@@ -11,21 +11,23 @@ use interlock_tables::{Concern, usual_name};
 
 use super::profile::ValueType;
 use super::{ColumnDoubt, Draft, DraftColumn};
-use crate::Kind;
 use crate::field::Qualifier;
 use crate::map::IGNORE;
+use crate::{Kind, Status};
 
 const LOAN: &str = "loan";
 const ID_NUMBER: &str = "id_number";
 const BVN: &str = "bvn";
-const DAYS: &str = "days_overdue";
+pub(super) const DAYS: &str = "days_overdue";
 const STATUS: &str = "status";
 pub(super) const AMOUNT: &str = "overdue_amount";
 const BALANCE: &str = "balance";
 const WRITTEN_OFF: &str = "written_off";
 const OTHER_DEBT: &str = "arrears";
-const OVERDUE_SINCE: &str = "overdue_since";
-const FIELDS: [&str; 17] = [
+pub(super) const OVERDUE_SINCE: &str = "overdue_since";
+const RECOVERED: &str = "recovered";
+pub(super) const LIST_DAY: &str = "list_day";
+const FIELDS: [&str; 19] = [
     LOAN,
     BVN,
     ID_NUMBER,
@@ -43,6 +45,8 @@ const FIELDS: [&str; 17] = [
     "sold",
     WRITTEN_OFF,
     OTHER_DEBT,
+    RECOVERED,
+    LIST_DAY,
 ];
 
 /// The guesses and answers so far. Columns are named by their positions in [`Draft::columns`].
@@ -53,6 +57,8 @@ pub struct Form {
     /// What each column is read as, or `ignore`.
     names: Vec<&'static str>,
     value_types: Vec<ValueType>,
+    /// The columns that may have the day of the list.
+    dated_columns: Vec<usize>,
     answered_columns: BTreeSet<usize>,
     pub(super) open_fields: BTreeSet<&'static str>,
 }
@@ -95,8 +101,17 @@ impl Form {
                 msg!(ui_import_form_hint, field),
             ),
         };
-        let takes_several =
-            ["phone", DAYS, AMOUNT, "sold", WRITTEN_OFF, OTHER_DEBT].contains(&name);
+        let takes_several = [
+            "phone",
+            DAYS,
+            AMOUNT,
+            "sold",
+            WRITTEN_OFF,
+            OTHER_DEBT,
+            RECOVERED,
+            LIST_DAY,
+        ]
+        .contains(&name);
         let is_open = self.open_fields.contains(name);
         FormField {
             name,
@@ -135,6 +150,7 @@ impl Form {
                     (DAYS, ValueType::Dates) => OVERDUE_SINCE,
                     (OTHER_DEBT, ValueType::Dates) => "unpaid_since",
                     (OTHER_DEBT, ValueType::Codes) => "classification",
+                    (LIST_DAY, ValueType::Months) => "list_month",
                     _ => field,
                 };
             } else if is_replaced(form_field(name))
@@ -156,6 +172,17 @@ impl Form {
             }
         }
         self.open_fields.retain(|it| !is_replaced(it));
+
+        if columns.iter().any(|it| self.dated_columns.contains(it)) && !self.may_lack_list_day() {
+            self.open_fields.remove(LIST_DAY);
+        }
+    }
+
+    /// Whether a column may have the day of the list, and has no field that explains its dates.
+    fn may_lack_list_day(&self) -> bool {
+        self.dated_columns
+            .iter()
+            .any(|it| !self.answered_columns.contains(it) || self.names[*it] == IGNORE)
     }
 
     fn columns(&self, field: &str) -> Vec<usize> {
@@ -197,6 +224,9 @@ impl Draft {
                 .map(|it| name(it).unwrap_or(IGNORE))
                 .collect(),
             value_types: self.columns.iter().map(|it| it.value_type).collect(),
+            dated_columns: (0..self.columns.len())
+                .filter(|it| self.columns[*it].may_date_list())
+                .collect(),
             answered_columns: BTreeSet::new(),
             open_fields: BTreeSet::new(),
         });
@@ -213,6 +243,7 @@ impl Draft {
             .into_iter()
             .filter(|it| self.needs_answer(it, &form));
         form.open_fields = open.map(|it| it.name).collect();
+        self.asked.clone_from(&form.open_fields);
         self.form = Some(form);
     }
 
@@ -250,12 +281,72 @@ impl Draft {
                 .all(|it| form.names[*it] == OVERDUE_SINCE),
             AMOUNT => field.columns.len() != 1,
             _ if !field.columns.is_empty() => false,
-            STATUS => lacks(DAYS) || self.may_end_flags,
+            // A write-off or a sale may have 0 days overdue, in this list or in a later one.
+            STATUS => true,
+            LIST_DAY => form.may_lack_list_day(),
             // Otherwise one cell would end a flag, with no amount to check it against.
             BALANCE => self.may_end_flags && lacks(AMOUNT) && !lacks(STATUS),
-            WRITTEN_OFF => self.may_end_flags && lacks(AMOUNT) && lacks(STATUS),
+            // A write-off zeroes the overdue amount too, so that cannot show it.
+            WRITTEN_OFF => self.may_end_flags && lacks(STATUS),
             _ => false,
         }
+    }
+
+    /// Makes the form of a new map ask for these fields, which the import needs, unless columns have them.
+    pub fn require(&mut self, fields: &[&'static str]) {
+        self.required.extend(fields);
+        self.ask_for_needed_fields();
+    }
+
+    /// Asks once for each field that the import or the answers so far call for, if need be by
+    /// opening the form again.
+    pub(super) fn ask_for_needed_fields(&mut self) {
+        if !self.has_fields() || self.map.is_confirmed() || self.needs_no_map {
+            return;
+        }
+
+        let mut needed = self.required.clone();
+        needed.retain(|it| !self.reads(it));
+        needed.extend(self.fields_of_ended_loans());
+        needed.retain(|it| !self.asked.contains(it));
+        if needed.is_empty() {
+            return;
+        }
+
+        if self.form.is_none() {
+            self.open_form();
+        }
+        if let Some(form) = &mut self.form {
+            form.open_fields.extend(&needed);
+        }
+        self.asked.extend(needed);
+    }
+
+    /// The fields that would decide the flags of the list's repaid and written-off loans, and that
+    /// an unread column could have.
+    fn fields_of_ended_loans(&self) -> Vec<&'static str> {
+        let read_as = |name| self.columns.iter().filter(move |it| it.read_as == name);
+        let has_write_offs = self.reads(WRITTEN_OFF)
+            || read_as(Some(STATUS))
+                .flat_map(|it| &it.codes)
+                .filter_map(|it| it.meaning)
+                .any(|it| it.code == Status::WrittenOff.name());
+
+        let unread = || read_as(None).filter(|it| it.key.is_none());
+        let has_unread = unread().next().is_some();
+        let has_unread_sum = unread().any(|it| it.has_sums);
+
+        let mut fields = Vec::new();
+        if self.has_repaid_arrears && has_unread && !self.reads(BALANCE) {
+            fields.push(BALANCE);
+        }
+        if has_write_offs && has_unread_sum && !self.reads(WRITTEN_OFF) {
+            fields.push(WRITTEN_OFF);
+        }
+        if has_write_offs && has_unread && !self.reads(RECOVERED) {
+            fields.push(RECOVERED);
+        }
+        fields
     }
 
     /// Closes the form unless a field is open. Its answers show after [`Self::refresh`].
@@ -321,10 +412,25 @@ impl Draft {
     }
 }
 
+impl DraftColumn {
+    /// Whether it may have the day of the list, and is not checked as such.
+    pub(super) fn may_date_list(&self) -> bool {
+        let is_unchecked = self.key.is_none() && matches!(self.read_as, None | Some("report_date"));
+        let has_one_value = self.samples.len() == 1;
+        is_unchecked
+            && match self.value_type {
+                ValueType::Dates => has_one_value || !self.has_gaps,
+                ValueType::Months => has_one_value,
+                ValueType::Numbers | ValueType::Codes => false,
+            }
+    }
+}
+
 /// The field of the form under which a map's field is shown.
 fn form_field(name: &str) -> &str {
     match name {
         "other_days_overdue" => DAYS,
+        "as_of" | "list_month" => LIST_DAY,
         "classification" | "owed" | "interest" | "remaining" | "unpaid_since" | "enforced"
         | "paid_by_other" => OTHER_DEBT,
         name => name,

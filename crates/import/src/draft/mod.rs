@@ -11,6 +11,8 @@ mod settings;
 mod survey;
 mod wording;
 
+use std::collections::BTreeSet;
+
 use interlock_record::Country;
 use interlock_tables::{Concern, Layout, OpenError};
 
@@ -61,6 +63,12 @@ pub struct Draft {
     country: Country,
     /// Whether some loans are, or may be, current or repaid.
     may_end_flags: bool,
+    /// Whether a repaid loan still has an overdue amount.
+    has_repaid_arrears: bool,
+    /// The fields that the import needs, beyond those that every list has.
+    required: BTreeSet<&'static str>,
+    /// The fields that the form has already asked for.
+    asked: BTreeSet<&'static str>,
     /// The map before any answer.
     given: Map,
     /// The map's captions that the file lacks.
@@ -70,6 +78,7 @@ pub struct Draft {
 
 /// One column of a file.
 #[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct DraftColumn {
     /// Its name in a [`Map`].
     pub title: String,
@@ -102,6 +111,8 @@ pub struct DraftColumn {
     proposal: Option<Field>,
     /// Whether its values look like amounts.
     has_sums: bool,
+    /// Whether some row has no value.
+    has_gaps: bool,
     value_type: ValueType,
     /// Whether its values may give some loans another state.
     is_telling: bool,
@@ -216,6 +227,7 @@ impl Draft {
         let is_self_explanatory = draft.needs_no_map && draft.missing.is_empty();
         if !map.is_confirmed() && !is_self_explanatory {
             draft.guess_form();
+            draft.ask_for_needed_fields();
         }
         Ok(draft)
     }
@@ -269,6 +281,7 @@ impl Draft {
         let before = std::mem::replace(self, next);
         if self.titles() == before.titles() {
             self.form = before.form;
+            self.asked = before.asked;
         }
         if self.has_fields() && self.form.is_none() {
             self.drop_doubts_about_unread_columns();
@@ -301,7 +314,9 @@ impl Draft {
 
         self.gone.extend(before.gone);
         self.given = before.given;
+        self.required = before.required;
         self.suggest_for_new_columns();
+        self.ask_for_needed_fields();
         Ok(())
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment};
+use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment, month};
 
 use crate::Status;
 use crate::code::{Fact, Grade};
@@ -17,7 +17,7 @@ const MAX_SAMPLES: usize = 3;
 /// How many values of a column decide its shape.
 const MAX_SHAPED: usize = 1_000;
 /// The most characters of a mark in an unknown language.
-const MAX_MARK_CHARS: usize = 3;
+pub(super) const MAX_MARK_CHARS: usize = 3;
 /// Larger numbers are those of accounts and cards.
 const MAX_AMOUNT: u64 = 1_000_000_000_000;
 
@@ -28,6 +28,7 @@ pub(super) struct Profiles(HashMap<String, Profile>);
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) enum ValueType {
     Dates,
+    Months,
     /// Amounts or counts. An empty column has this type too.
     #[default]
     Numbers,
@@ -44,6 +45,8 @@ pub(super) struct Profile {
     pub unknown: RowGroup,
     /// Whether any row has something other than nothing, zero or no.
     pub is_ever_set: bool,
+    /// Whether some row has no value.
+    pub has_gaps: bool,
     /// The most characters of a value.
     pub longest: usize,
     /// Its largest amount, in hundredths.
@@ -144,6 +147,7 @@ impl Profile {
             self.signs[usize::from(number < 0)] = true;
         }
 
+        self.has_gaps = self.has_gaps || is_placeholder(text);
         if self.filled == MAX_SHAPED || is_placeholder(text) {
             return;
         }
@@ -252,6 +256,8 @@ impl ValueType {
         let is_amount = |text: &str| text.parse::<f64>().is_ok() && text.len() != "20260131".len();
         if filled().any(|it| (is_date(it) || is_foreign_date(it)) && !is_amount(it)) {
             Self::Dates
+        } else if filled().next().is_some() && filled().all(|it| month(it).is_some()) {
+            Self::Months
         } else if filled().next().is_some() && filled().all(is_grade) {
             Self::Codes
         } else {

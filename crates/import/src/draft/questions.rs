@@ -1,7 +1,9 @@
 //! Everything that a person has to say about a file, found in one go.
 
-use interlock_tables::{Concern, OpenObstacle, Remedy, mask_identifiers};
+use interlock_tables::{Concern, OpenObstacle, Remedy, is_placeholder, mask_identifiers};
 
+use super::form::{DAYS, LIST_DAY, OVERDUE_SINCE};
+use super::profile::ValueType;
 use super::wording::{describe_field, described, quoted, reason, setting_choice, setting_question};
 use super::{Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
 use crate::field::Field;
@@ -169,6 +171,51 @@ impl Draft {
         list
     }
 
+    /// For a map file, which has no form: the form's questions about the days overdue, the day of
+    /// the list and the required fields, each with the columns that could answer it.
+    pub(super) fn suggestions(&self) -> Vec<Question> {
+        let suggest = |&name: &&'static str| {
+            let (field, columns) = self.candidates(name);
+            let titles: Vec<_> = columns
+                .iter()
+                .map(|it| quoted(&mask_identifiers(it.name())))
+                .collect();
+
+            let mut question = about_missing(field, self);
+            question.entry.hint = format!(
+                "replace TITLE with {}; if no column has it, assign each of these or \"ignore\" it",
+                titles.join(" or ")
+            );
+            (!titles.is_empty()).then_some(question)
+        };
+        let open = self.form.iter().flat_map(|it| &it.open_fields);
+        open.filter_map(suggest).collect()
+    }
+
+    /// The columns without an answer that could have a field of the form, and their field in a map.
+    fn candidates(&self, name: &'static str) -> (&'static str, Vec<&DraftColumn>) {
+        let matching = |fits: fn(&DraftColumn) -> bool| -> Vec<_> {
+            let unanswered = self.columns.iter().filter(|it| it.key.is_none());
+            unanswered.filter(|it| fits(it)).collect()
+        };
+
+        let columns = match name {
+            DAYS if self.reads(OVERDUE_SINCE) => Vec::new(),
+            DAYS if matching(has_counts).is_empty() => {
+                let has_due_dates = |it: &DraftColumn| {
+                    has_free_dates(it) || it.read_as == Some(Field::UnpaidSince.name())
+                };
+                return (OVERDUE_SINCE, matching(has_due_dates));
+            }
+            DAYS => matching(has_counts),
+            LIST_DAY => matching(DraftColumn::may_date_list),
+            _ if !self.required.contains(name) => Vec::new(),
+            "granted_at" => matching(has_free_dates),
+            _ => matching(|it| is_free(it) && !has_free_dates(it)),
+        };
+        (name, columns)
+    }
+
     fn codes(&self) -> impl Iterator<Item = (&DraftColumn, &DraftCode)> {
         self.columns
             .iter()
@@ -328,7 +375,7 @@ pub(super) fn about_unchecked(columns: &[&DraftColumn]) -> Option<Question> {
         .iter()
         .map(|it| format!("{} = \"\"", quoted(it.name())))
         .collect();
-    let hint = "fill in \"ignore\", or a field such as \"status\", \"balance\", \"written_off\" or \"overdue_amount\" (\"overdue_amount, part\" for columns that add up to it)";
+    let hint = "fill in \"ignore\", or a field such as \"status\", \"days_overdue\", \"balance\", \"written_off\" or \"overdue_amount\" (\"overdue_amount, part\" for columns that add up to it)";
     (!lines.is_empty()).then(|| Question {
         text: "Does any of these columns have a field that was not found?".to_owned(),
         without_samples: None,
@@ -526,6 +573,21 @@ fn is_free(column: &DraftColumn) -> bool {
             || column
                 .read_as
                 .is_none_or(|name| name == Field::Arrears.name()))
+}
+
+/// Whether a free column has only short numbers, as days are.
+fn has_counts(column: &DraftColumn) -> bool {
+    const MAX_DIGITS: usize = 4;
+    let is_count = |text: &String| {
+        let digits = text.bytes().filter(u8::is_ascii_digit).count();
+        text.trim_start_matches('-').starts_with(char::is_numeric) && digits <= MAX_DIGITS
+    };
+    let is_fitting = |text: &String| is_placeholder(text) || is_count(text);
+    is_free(column) && column.samples.iter().all(is_fitting)
+}
+
+fn has_free_dates(column: &DraftColumn) -> bool {
+    is_free(column) && matches!(column.value_type, ValueType::Dates)
 }
 
 fn title_entry(name: &str) -> Entry {

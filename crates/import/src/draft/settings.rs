@@ -61,7 +61,7 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
             _ => setting.choices(),
         };
         let masked = |sample: &String| match setting {
-            Setting::CaptionDate | Setting::DaysApplyTo => mask_cell(sample),
+            Setting::CaptionDate | Setting::DaysApplyTo | Setting::DaysSince => mask_cell(sample),
             _ => mask_figure(sample),
         };
 
@@ -116,6 +116,7 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             let days = mapping.days_after_repayment.clone();
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
+        Setting::DaysSince => return days_since(mapping, profiles),
         Setting::CaptionDate => {
             if mapping.kind != Kind::Loans {
                 return None;
@@ -141,11 +142,29 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
     (has_column || !samples.is_empty()).then_some((guess, samples))
 }
 
+/// Only a person knows whether the dates from which the days are counted are due dates.
+fn days_since(mapping: &Mapping, profiles: &Profiles) -> Option<Finding> {
+    if mapping.has(Field::Days) || mapping.has(Field::OtherDays) {
+        return None;
+    }
+
+    let column = mapping
+        .columns()
+        .find(|it| it.field() == Some(Field::OverdueSince))?;
+    let has_default = mapping.map.is_confirmed() || column.has_own_title();
+    Some((
+        has_default.then_some("first_day"),
+        profiles.of(column).samples.clone(),
+    ))
+}
+
 /// Any caption, and any title that is not understood, may give a unit in words that are not known.
 fn unit(mapping: &Mapping, profiles: &Profiles) -> Finding {
     let sums = || mapping.columns().filter(|it| it.is_sum());
-    let sent =
-        sums().filter(|it| it.unit.is_none() && it.field().is_some_and(Field::is_sent_amount));
+    // Written-off sums are often all zero, so they are the evidence only if there is no other.
+    let has_others = mapping.has(Field::OverdueAmount) || mapping.has(Field::Balance);
+    let is_sent = |it: Field| it.is_sent_amount() || (it == Field::WrittenOff && !has_others);
+    let sent = sums().filter(|it| it.unit.is_none() && it.field().is_some_and(is_sent));
     let is_plain = mapping.captions.samples.is_empty()
         && mapping.captions.unit_note.is_none()
         && sums().all(|it| it.unit.is_none())

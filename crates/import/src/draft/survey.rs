@@ -1,6 +1,6 @@
 //! Reads a file for a draft, through the same mapping as an import.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::Country;
 use interlock_tables::{
@@ -8,7 +8,7 @@ use interlock_tables::{
     match_titles,
 };
 
-use super::profile::{Profile, Profiles, ValueType};
+use super::profile::{MAX_MARK_CHARS, Profile, Profiles, ValueType};
 use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::IGNORE;
@@ -51,7 +51,11 @@ impl Draft {
             kind,
             country: source.country,
             form: None,
-            may_end_flags: false,
+            // The rows of a table that does not open are not read, so they may be of any kind.
+            may_end_flags: true,
+            has_repaid_arrears: false,
+            required: BTreeSet::new(),
+            asked: BTreeSet::new(),
             given: map.clone(),
             terms: Vec::new(),
             lost_captions: Vec::new(),
@@ -234,6 +238,10 @@ impl Draft {
                 column.doubt = Some(ColumnDoubt::New);
             }
             column.value_type = ValueType::of(&column.samples);
+            // A table that does not open has only its samples to go by.
+            column.has_sums |= self.problem.is_some()
+                && matches!(column.value_type, ValueType::Numbers)
+                && column.samples.iter().any(|it| it.len() > MAX_MARK_CHARS);
             column.samples = column
                 .samples
                 .iter()
@@ -286,6 +294,7 @@ impl DraftColumn {
     fn add(&mut self, column: &Column, profile: &Profile, mapping: &Mapping) {
         self.samples.clone_from(&profile.samples);
         self.has_sums = profile.has_sums();
+        self.has_gaps = profile.has_gaps;
         self.read_as = self.read_as.or(column.read_as());
         self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);

@@ -54,6 +54,7 @@ pub fn describe_field(name: &str) -> &str {
         "arrears" => "a sign of arrears: zero or empty for a current loan",
         "sold" => "whether or when the loan was sold",
         "written_off" => "whether or when the loan was written off",
+        "recovered" => "whether, when or how much of a write-off was recovered",
         "role" => "whether the row is about the borrower",
         "owed" => "a sum that may be in arrears",
         "interest" => "unpaid interest",
@@ -61,7 +62,7 @@ pub fn describe_field(name: &str) -> &str {
         "unpaid_since" => "the oldest unpaid due date",
         "overdue_since" => "the date on which the arrears began",
         "matures_at" => "the maturity date",
-        "list_day" => "the date of the list, which --trust-as-of can overrule",
+        "list_day" => "the day of the list",
         "list_month" => "the month of the list",
         "report_date" => "a date near the list's, such as that of the export",
         "applied_measure" => "the measure that you applied",
@@ -103,7 +104,7 @@ pub(super) fn reason(column: &DraftColumn) -> String {
         Some(ColumnDoubt::LooksLike(concern)) => format!("It looks like {concern}."),
         Some(ColumnDoubt::Misspelt) => "Its title may be misspelt.".to_owned(),
         Some(ColumnDoubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
-        Some(ColumnDoubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too.".to_owned(),
+        Some(ColumnDoubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too. If it is read, those rows are refused, except for remainders below your minimum.".to_owned(),
         Some(ColumnDoubt::UnclearCheck) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
         Some(ColumnDoubt::New) | None => "The map does not have it.".to_owned(),
     }
@@ -117,6 +118,7 @@ pub(super) const fn setting_question(setting: Setting) -> &'static str {
         Setting::DaysApplyTo => {
             "Some repaid loans have days overdue. To which loans do the days apply?"
         }
+        Setting::DaysSince => "The days overdue are counted from a date. Which date is it?",
         Setting::CaptionDate => {
             "Which date above the header, counted from 1, is the date of the list?"
         }
@@ -140,6 +142,8 @@ pub(super) fn setting_choice(value: &str) -> &str {
         "unknown" => "unknown: check the amounts, but do not send them",
         "running" => "running loans only: the others keep an old count",
         "all" => "all loans: refuse these rows",
+        "due_date" => "the oldest unpaid due date: until it has passed, nothing is overdue",
+        "first_day" => "the first day of the arrears: refuse a date in the future",
         value => value,
     }
 }

@@ -4,19 +4,27 @@ use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 
 use super::read::MONTH;
+use super::unread::GRACE;
 use crate::Status;
 use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields, Stated, contradiction};
 use crate::status::quoted;
 
 /// The days overdue on `as_of`. `stated` is the status column's value, and `status` that of the whole row.
+/// `has_due_dates` is [`Map::has_due_dates`](crate::Map::has_due_dates).
 pub(super) fn days_overdue<'a>(
     row: &Fields<'a>,
     stated: Stated<'a, Status>,
     status: Option<Status>,
     as_of: Time,
+    has_due_dates: bool,
 ) -> Result<Stated<'a, u16>, Cause> {
     let days = with_days_of_status(largest_count(row)?, stated)?;
+    if days.is_none() && has_due_dates && status == Some(Status::Current) {
+        // A due date that has passed contradicts the status.
+        let late = days_since_start(row, as_of, has_due_dates)?;
+        return Ok(late.filter(|it| Span::from_days(it.0) > GRACE));
+    }
     if days.is_some() || !matches!(status, None | Some(Status::Running | Status::Overdue)) {
         return Ok(days);
     }
@@ -40,14 +48,18 @@ pub(super) fn days_overdue<'a>(
         )
         .under(title)
     };
-    days_since_start(row, as_of)?
+    days_since_start(row, as_of, has_due_dates)?
         .or(zero)
         .ok_or_else(missing)
         .map(Some)
 }
 
 /// The days since the earliest date on which arrears began.
-fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>, Cause> {
+fn days_since_start<'a>(
+    row: &Fields<'a>,
+    as_of: Time,
+    has_due_dates: bool,
+) -> Result<Stated<'a, u16>, Cause> {
     row.date(Field::OverdueSince)?;
     row.check_readable(|it| it == Field::OverdueSince)?;
     let counts = row
@@ -57,10 +69,14 @@ fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>
     let Some((days, cell)) = counts.max_by_key(|it| it.0) else {
         return Ok(None);
     };
+    if has_due_dates && days <= 0 {
+        return Ok(Some((0, cell)));
+    }
+
     let days = u16::try_from(days).map_err(|_| {
         cause!(
-            BadDate,
-            "{cell}: the arrears cannot begin after the date of this import"
+            FutureArrears,
+            "{cell}: the arrears cannot begin after the date of this import: if these are due dates, set days_since = \"due_date\" in the map"
         )
         .quoting(cell.title())
     })?;

@@ -8,6 +8,7 @@ use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::read::Loan;
+use super::write_offs::unpaid_sum;
 use crate::Input;
 use crate::field::{Field, Qualifier};
 use crate::items::Items;
@@ -26,6 +27,10 @@ pub(super) const BAD_APPLICATION: Cause = Cause::of_field(
     "application",
     "application: this is not one usable application number, so it is not sent",
 );
+const PARTIAL_AMOUNT: Cause = Cause::fixed(
+    CauseKind::PartialAmount,
+    "this is unclear or may not be all that is overdue, so it is not sent",
+);
 const DOUBTFUL_UNIT: Cause = Cause::fixed(
     CauseKind::DoubtfulUnit,
     "this may not be in yuan, so the amounts are not sent",
@@ -37,13 +42,17 @@ pub struct Amounts {
     /// The outstanding balance.
     pub balance: Option<u64>,
     /// The whole amount in arrears. Columns for the principal and the interest give it only if a map says so.
+    /// After a write-off, it is at least the unpaid part of the written-off sum.
     pub overdue: Option<u64>,
 }
 
 impl Amounts {
     /// A row's amounts, and a warning if the overdue amount is not sent as it is written.
     pub(super) fn of(row: &Fields<'_>, status: LoanStatus) -> (Self, Option<Cause>) {
-        let warning = |cause: Cause| Some(cause.under(overdue_cell(row)?.title()));
+        let warning = |cause: Cause| {
+            let written_off = || row.all(Field::WrittenOff).find(|it| it.is_sum());
+            Some(cause.under(overdue_cell(row).or_else(written_off)?.title()))
+        };
         // The amounts cannot be checked against a damaged cell, and one that is too low would end the flag.
         if row.damaged_checks().next().is_some() {
             return (Self::default(), None);
@@ -58,17 +67,10 @@ impl Amounts {
                 .filter_map(Cell::amount)
         };
         let balance = only(row, Field::Balance).and_then(exact);
-        let mut largest_part = sums(Field::Arrears)
+        let largest_part = sums(Field::Arrears)
             .chain(sums(Field::Owed))
             .chain(possible_arrears(row))
             .max();
-        if status == LoanStatus::WrittenOff {
-            largest_part = largest_part.max(sums(Field::WrittenOff).max());
-            // If the balance is sent, the node itself compares it with its minimum.
-            if balance.is_none() {
-                largest_part = largest_part.max(sums(Field::Balance).max());
-            }
-        }
 
         let stated = stated_overdue(row).filter(|&amount| {
             let covers_parts = Some(amount) >= largest_part;
@@ -78,23 +80,53 @@ impl Amounts {
         });
         let overdue = stated.map(|it| with_charges(it, row));
 
+        let written_off = match status {
+            LoanStatus::WrittenOff | LoanStatus::Current | LoanStatus::Settled => unpaid_sum(row),
+            _ => Some(0),
+        };
+        let amounts = Self {
+            balance,
+            overdue: overdue.max(written_off.filter(|it| *it > 0)),
+        };
+        // Either amount alone could make a write-off trivial.
+        if status == LoanStatus::WrittenOff && !(written_off.is_some() && amounts.cover(row)) {
+            return (Self::default(), warning(PARTIAL_AMOUNT));
+        }
+
         let warning = match overdue {
-            None if overdue_cell(row).is_some_and(Cell::is_positive) => warning(cause!(
-                PartialAmount,
-                "this is unclear or may not be all that is overdue, so it is not sent"
-            )),
+            _ if amounts.overdue != overdue => None,
+            None if overdue_cell(row).is_some_and(Cell::is_positive) => warning(PARTIAL_AMOUNT),
             _ if overdue == stated => None,
             _ => warning(cause!(
                 ChargesAdded,
                 "interest and penalties from other columns are added, because this may not include them"
             )),
         };
-        (Self { balance, overdue }, warning)
+        (amounts, warning)
+    }
+
+    /// Whether no other sum that the row owes is larger than both, or unclear.
+    fn cover(self, row: &Fields<'_>) -> bool {
+        let Some(largest) = self.overdue.max(self.balance).filter(|it| *it > 0) else {
+            return true;
+        };
+
+        let mut debts = [
+            Field::OverdueAmount,
+            Field::Balance,
+            Field::Arrears,
+            Field::Owed,
+        ]
+        .into_iter()
+        .flat_map(|it| row.all(it))
+        .filter(|it| it.is_sum() && it.has_figure());
+        possible_arrears(row) <= Some(largest)
+            && debts.all(|it| exact(it).is_some_and(|sum| sum <= largest))
     }
 }
 
 /// A cell's amount, unless it is ambiguous, negative or in an unknown unit.
-fn exact(cell: &Cell<'_>) -> Option<u64> {
+pub(super) fn exact(cell: &Cell<'_>) -> Option<u64> {
     if cell.is_ambiguous() || cell.unit() == Some(Unit::Unknown) {
         return None;
     }
@@ -165,6 +197,9 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
 fn may_have_other_unit(row: &Fields<'_>) -> bool {
     row.marked(Field::Currency).is_some()
         || overdue_cell(row).is_some_and(|it| has_doubtful_unit(it, row))
+        || row
+            .all(Field::WrittenOff)
+            .any(|it| it.is_sum() && it.has_figure() && has_doubtful_unit(it, row))
 }
 
 /// Unpaid interest, which may be overdue as well.
@@ -245,7 +280,10 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
     let overdue = || {
         items
             .ids()
-            .filter_map(|id| items.get(id).data.amounts.overdue)
+            .map(|id| items.get(id).data)
+            // The remainders of paid loans are small in any unit.
+            .filter(|it| !matches!(it.status, LoanStatus::Current | LoanStatus::Settled))
+            .filter_map(|it| it.amounts.overdue)
             .filter(|it| *it > 0)
     };
     let count = overdue().count();

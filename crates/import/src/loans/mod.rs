@@ -15,18 +15,21 @@ mod apply;
 mod days;
 mod details;
 mod doubts;
+mod endings;
 mod plan;
 mod quota;
 mod read;
 mod relief;
+mod remainders;
 mod standing;
 mod states;
 mod unread;
+mod write_offs;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_client::Borrower;
 use interlock_client::term::wire;
+use interlock_client::{Borrower, Client};
 use interlock_record::{Measure, Time};
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::{timestamp, v1};
@@ -40,8 +43,10 @@ use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use self::unread::UnreadColumns;
 use crate::examples::pick;
+use crate::field::Field;
 use crate::input::Reader as _;
 use crate::items::{ItemId, Items, subjects};
+use crate::rows::RowId;
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 const IN_DOUBT: Cause = Cause::fixed(
@@ -77,6 +82,10 @@ pub struct LoanList {
     pub input: Input,
     items: Items<Loan>,
     options: Options,
+    /// The refused loans that count after all if the node accepts their remainders.
+    remainders: Vec<ItemId>,
+    /// The numbers and rows of those whose status says that they are not loans.
+    skipped: Vec<(String, RowId)>,
 }
 
 /// Numbers of loans, in the order in which they are sent.
@@ -178,6 +187,21 @@ enum Class {
     Renewal,
 }
 
+/// The fields that this node and the sharing of loans require, for [`Draft::require`](crate::Draft::require).
+pub async fn required_fields(node: &Client, record_activity: bool) -> Vec<&'static str> {
+    let request = v1::ListImportsRequest {
+        limit: 1,
+        ..Default::default()
+    };
+    // If the node does not answer, the preview of the rows will say so.
+    let needs_notice = node.call(&request).await.is_ok_and(|it| it.require_notice);
+
+    let mut fields = Vec::new();
+    fields.extend(record_activity.then_some(Field::GrantedAt.name()));
+    fields.extend(needs_notice.then_some(Field::Notice.name()));
+    fields
+}
+
 impl LoanList {
     /// A few rows, and what they say.
     pub fn examples(&self) -> Vec<Example> {
@@ -197,6 +221,9 @@ impl LoanList {
         let mut reader = LoanReader {
             options: &options,
             has_days_of_running_loans: map.has_days_of_running_loans(),
+            has_due_dates: map.has_due_dates(),
+            remainders: BTreeMap::new(),
+            skipped: Vec::new(),
             fillers: Fillers::default(),
             negatives: NegativeAmounts::default(),
             unread: UnreadColumns::default(),
@@ -247,6 +274,11 @@ impl LoanList {
             }
 
             let rows_disagree = group[1..].iter().any(|id| facts(*id) != facts(group[0]));
+            // The amounts of a loan with several rows are not sent, so nobody could judge a remainder.
+            let hides_remainder = group.len() > 1
+                && items
+                    .rows(group)
+                    .any(|it| reader.remainders.contains_key(&it));
             let refusal = if rows_disagree {
                 let rows = input.rows.name(items.rows(group));
                 cause!(
@@ -254,6 +286,7 @@ impl LoanList {
                     "{rows} disagree on this loan's state or borrower: keep one row per loan"
                 )
             } else if input.has_unread_row(key)
+                || hides_remainder
                 || (!first.is_in_arrears() && input.may_contradict(&items.text(group[0])))
             {
                 IN_DOUBT
@@ -279,11 +312,20 @@ impl LoanList {
         }
         withhold_other_units(&mut input, &mut items, reader.doubted_units);
 
-        Ok(Self {
+        let LoanReader {
+            remainders,
+            skipped,
+            ..
+        } = reader;
+        let mut list = Self {
             input,
             items,
             options,
-        })
+            remainders: Vec::new(),
+            skipped,
+        };
+        list.refuse_remainders(&remainders);
+        Ok(list)
     }
 }
 

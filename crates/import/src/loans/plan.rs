@@ -23,11 +23,11 @@ use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 const OTHER_BORROWER: Cause = Cause::fixed(
     CauseKind::BorrowerChanged,
-    "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake",
+    "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake. If this is the same person with a new document, send both documents once instead",
 );
 const NO_MOVE: Cause = Cause::fixed(
     CauseKind::MovesLoan,
-    "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers",
+    "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers. If this is the same person with a new document, send both documents once instead, because a correction withdraws the earlier reports",
 );
 const UNIDENTIFIED: Cause = Cause::fixed(
     CauseKind::Unidentified,
@@ -68,6 +68,8 @@ impl LoanList {
             input,
             items,
             options,
+            remainders,
+            skipped,
         } = self;
         input.check_columns()?;
         input.check_confirmation(node).await?;
@@ -93,6 +95,11 @@ impl LoanList {
             backfill,
             ..
         } = plan.options;
+
+        plan.accept_remainders(node, &remainders).await?;
+        if !backfill {
+            plan.warn_of_skipped_loans(node, skipped).await?;
+        }
 
         // A back-fill neither renews a flag nor says which loans are missing today.
         let standing = async {
@@ -195,19 +202,24 @@ impl Plan {
                 }
                 meter.advance(batch.len());
 
-                let kept = self.refuse_moves(batch, &answer.outcomes);
-                let batch = kept.as_deref().unwrap_or(batch);
-                if batch.is_empty() {
+                self.refuse_moves(batch, &answer.outcomes);
+                self.refuse_same_day(node, batch, &answer.outcomes, now)
+                    .await?;
+                let mut kept = batch.to_vec();
+                kept.retain(|id| {
+                    self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused
+                });
+                if kept.is_empty() {
                     continue;
                 }
                 // The first answer's effect includes the rows that are now refused.
-                if kept.is_some() {
-                    answer = self.preview_batch(node, batch).await?;
+                if kept.len() < batch.len() {
+                    answer = self.preview_batch(node, &kept).await?;
                 }
 
                 let results = answer.outcomes.iter().map(v1::LoanOutcome::result);
                 superseded += results.filter(|it| *it == LoanResult::Superseded).count();
-                self.add_preview(batch, answer)?;
+                self.add_preview(&kept, answer)?;
             }
         }
 
@@ -244,7 +256,7 @@ impl Plan {
         Ok(())
     }
 
-    async fn preview_batch(
+    pub(super) async fn preview_batch(
         &self,
         node: &Client,
         batch: &[ItemId],
@@ -310,17 +322,12 @@ impl Plan {
     }
 
     /// Refuses the rows that would move a loan to another person, and the rows without arrears that
-    /// do not identify their loan's borrower. Returns the rest of the batch if any row was refused.
-    fn refuse_moves(
-        &mut self,
-        batch: &[ItemId],
-        outcomes: &[v1::LoanOutcome],
-    ) -> Option<Vec<ItemId>> {
+    /// do not identify their loan's borrower.
+    fn refuse_moves(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) {
         if self.options.correction || !self.input.map().is_confirmed() {
-            return None;
+            return;
         }
 
-        let mut refused = Vec::new();
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let cause = match code(outcome) {
                 _ if outcome.borrower_corrected => NO_MOVE,
@@ -330,16 +337,7 @@ impl Plan {
                 _ => continue,
             };
             self.set(id, RowOutcome::Refused, &cause);
-            refused.push(id);
         }
-
-        (!refused.is_empty()).then(|| {
-            batch
-                .iter()
-                .copied()
-                .filter(|id| !refused.contains(id))
-                .collect()
-        })
     }
 
     /// Leaves out the optional fields that may have caused refusals. Returns whether it left any out.
@@ -508,7 +506,20 @@ impl Plan {
             self.withheld.remove(&id);
         }
 
-        let why = &node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
+        let mut why = node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
+        if !self.items.get(id).data.is_in_arrears() && !self.options.backfill {
+            match code(outcome) {
+                DiagnosticCode::LoanSuperseded => {
+                    why.append(": if this row is newer, import it with a later --as-of")
+                }
+                DiagnosticCode::LoanConflict => {
+                    why.append(". If both are true, add a time of day to --as-of")
+                }
+                _ => {}
+            }
+        }
+
+        let why = &why;
         match outcome.result() {
             LoanResult::Refused | LoanResult::Unspecified => {
                 let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic.clone());

@@ -1,5 +1,7 @@
 //! Turns each row of a list of loans into a loan state, or into the cause of its refusal.
 
+use std::collections::BTreeMap;
+
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
@@ -9,7 +11,9 @@ use super::agreement::{Claim, Fillers, NegativeAmounts};
 use super::days::days_overdue;
 use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
 use super::relief::unreadable_extras;
+use super::remainders::{without_remainder, without_waived_arrears};
 use super::unread::UnreadColumns;
+use super::write_offs::{advise, after_recovery, unused_sum};
 use crate::borrower::IdentifierUse;
 use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
@@ -54,6 +58,12 @@ pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
     /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
     pub has_days_of_running_loans: bool,
+    /// See [`Map::has_due_dates`](crate::Map::has_due_dates).
+    pub has_due_dates: bool,
+    /// The current and repaid loans that still show an amount, each with that contradiction.
+    pub remainders: BTreeMap<RowId, Cause>,
+    /// The numbers and rows of those whose status says that they are not loans.
+    pub skipped: Vec<(String, RowId)>,
     pub fillers: Fillers,
     pub negatives: NegativeAmounts,
     pub unread: UnreadColumns,
@@ -62,6 +72,9 @@ pub(super) struct LoanReader<'a> {
     /// The titles of the columns that are [`Fillers`]. They are not checked against a row's status.
     pub omitted: Vec<Title>,
 }
+
+/// A row's status, its days overdue, and any warning.
+type State = (LoanStatus, u16, Option<Cause>);
 
 impl Loan {
     /// The same state without its amounts and its buyer.
@@ -94,6 +107,8 @@ impl Reader for LoanReader<'_> {
             self.unread,
             self.doubted_units,
         ) = Default::default();
+        self.remainders.clear();
+        self.skipped.clear();
     }
 
     fn loan_options(&self) -> Option<&Options> {
@@ -122,7 +137,16 @@ impl Reader for LoanReader<'_> {
         if status.is_some() {
             row.omit(|it| self.omitted.contains(it.title()));
         }
-        let (status, days_overdue, warning) = self.state(id, row, status, granted_at)?;
+        let (status, days_overdue, warning) = self
+            .final_state(id, row, status, granted_at)
+            .inspect_err(|it| {
+                if matches!(it, Unusable::Skipped(_)) {
+                    self.skipped.push((key.clone(), id));
+                }
+            })?;
+        self.unread.count(id, row, status);
+        self.negatives.add(id, row, status);
+
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
@@ -212,7 +236,10 @@ impl LoanReader<'_> {
         status: LoanStatus,
         warnings: &mut Vec<Cause>,
     ) -> Amounts {
-        let (amounts, doubt) = Amounts::of(row, status);
+        let (amounts, mut doubt) = Amounts::of(row, status);
+        if status == LoanStatus::WrittenOff {
+            doubt = unused_sum(row).or(doubt);
+        }
 
         if matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff) {
             // A doubtful unit concerns the balance too, so the balance needs no warning of its own.
@@ -292,14 +319,53 @@ impl LoanReader<'_> {
         Ok(warning)
     }
 
-    /// The status and the days overdue on which all of the row's cells agree, and any warning.
-    fn state<'a>(
+    /// The row's state, allowing for what ledgers leave behind when a loan is paid: a recovered
+    /// write-off, waived arrears, or a remainder for the node to judge.
+    fn final_state<'a>(
         &mut self,
         id: RowId,
         row: &mut Fields<'a>,
         status: Stated<'a, Status>,
         granted_at: Stated<'a, Time>,
-    ) -> Result<(LoanStatus, u16, Option<Cause>), Unusable> {
+    ) -> Result<State, Unusable> {
+        let until = self.end_of_day();
+        let status = after_recovery(row, status, until)?;
+        let mut refusal = match self.state(row, status, granted_at) {
+            Err(Unusable::Refused(cause)) if cause.kind() == CauseKind::Contradiction => cause,
+            result => return result,
+        };
+
+        if let Some((mut rest, waived)) = without_waived_arrears(row)
+            && let Ok((LoanStatus::Settled, ..)) = self.state(&mut rest, status, granted_at)
+        {
+            *row = rest;
+            let warning = cause!(
+                StaleArrears,
+                "the loan is repaid and its balance is 0, so this amount is taken for a waived one, and is left out"
+            );
+            return Ok((LoanStatus::Settled, 0, Some(warning.under(waived.title()))));
+        }
+
+        advise(&mut refusal, row, &status, until);
+        for paid in [LoanStatus::Settled, LoanStatus::Current] {
+            if let Some(mut rest) = without_remainder(row, paid)
+                && let Ok(state) = self.state(&mut rest, status, granted_at)
+                && state.0 == paid
+            {
+                self.remainders.insert(id, refusal);
+                return Ok(state);
+            }
+        }
+        Err(refusal.into())
+    }
+
+    /// The state on which all of the row's cells agree.
+    fn state<'a>(
+        &mut self,
+        row: &mut Fields<'a>,
+        status: Stated<'a, Status>,
+        granted_at: Stated<'a, Time>,
+    ) -> Result<State, Unusable> {
         let until = self.end_of_day();
         let has_status = status.is_some();
         let marked = row.status(status, until)?;
@@ -331,7 +397,13 @@ impl LoanReader<'_> {
             row.omit_damaged(Field::Days);
             row.omit_damaged(Field::OtherDays);
         }
-        let days = days_overdue(row, status, ended.map(|it| it.0), self.options.as_of)?;
+        let days = days_overdue(
+            row,
+            status,
+            ended.map(|it| it.0),
+            self.options.as_of,
+            self.has_due_dates,
+        )?;
         let (status, basis) = reported(&ended, &days)?;
 
         if ended.is_none() {
@@ -356,9 +428,6 @@ impl LoanReader<'_> {
             .check(row)
             .inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
         let warning = warning.or(claim.check_signs(row)?);
-
-        self.unread.count(id, row, status);
-        self.negatives.add(id, row, status);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 

@@ -19,6 +19,7 @@ pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> b
         | Field::ReportDate
         | Field::Currency
         | Field::Instalment
+        | Field::Recovered
         | Field::Impersonated => false,
         Field::OverdueSince | Field::UnpaidSince | Field::Enforced => is_current,
         Field::NotGranted | Field::ClosedAt => !is_settled,

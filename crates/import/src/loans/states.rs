@@ -1,11 +1,12 @@
 //! The loans of a list, for use without a node.
 
-use interlock_record::{IdType, Measure, MemberId, Time};
+use interlock_record::{IdType, Measure, Time};
 use interlock_types::loans;
 use interlock_wire::v1::LoanStatus;
 
 use super::{Amounts, LoanList};
 use crate::RowOutcome;
+use crate::items::ItemId;
 
 /// What a list says about one loan.
 pub struct LoanState {
@@ -30,8 +31,8 @@ pub struct LoanState {
 }
 
 impl LoanState {
-    /// The state that `lender`'s node gets from an import of the list.
-    pub fn reported(&self, lender: MemberId, as_of: Time) -> loans::LoanState {
+    /// The state that a node gets from an import of the list.
+    pub fn reported(&self, as_of: Time) -> loans::LoanState {
         let ten_thousandths = |hundredths: u64| hundredths.saturating_mul(100);
         loans::LoanState {
             as_of: as_of.micros(),
@@ -42,11 +43,7 @@ impl LoanState {
                 .unwrap_or(Measure::None)
                 .number()
                 .into(),
-            // A node does not accept its own member as the buyer, so an import leaves that out.
-            buyer: self
-                .buyer
-                .clone()
-                .filter(|it| !it.eq_ignore_ascii_case(lender.as_str())),
+            buyer: self.buyer.clone(),
             balance: self.amounts.balance.map(ten_thousandths),
             overdue_amount: self.amounts.overdue.map(ten_thousandths),
             ..loans::LoanState::default()
@@ -57,21 +54,25 @@ impl LoanState {
 impl LoanList {
     /// The loans whose rows were neither skipped nor refused, in file order.
     pub fn states(&self) -> impl Iterator<Item = LoanState> {
-        self.items.ids().filter_map(|id| {
-            let item = self.items.get(id);
-            let text = self.items.text(id);
-            (self.input.rows.fate(item.row) == RowOutcome::Applied).then_some(LoanState {
-                line: self.input.rows.line(item.row)?,
-                may_move: self.options.correction || !self.input.map().is_confirmed(),
-                loan: text.key,
-                borrower: text.identifiers,
-                status: item.data.status,
-                days_overdue: item.data.days_overdue,
-                applied_measure: item.data.applied_measure,
-                amounts: item.data.amounts,
-                buyer: item.data.has_buyer.then_some(text.buyer),
-            })
-        })
+        let is_used =
+            |id: &ItemId| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied;
+        self.items.ids().filter(is_used).map(|id| self.state(id))
+    }
+
+    pub(super) fn state(&self, id: ItemId) -> LoanState {
+        let item = self.items.get(id);
+        let text = self.items.text(id);
+        LoanState {
+            line: self.input.rows.line(item.row).unwrap_or_default(),
+            may_move: self.options.correction || !self.input.map().is_confirmed(),
+            loan: text.key,
+            borrower: text.identifiers,
+            status: item.data.status,
+            days_overdue: item.data.days_overdue,
+            applied_measure: item.data.applied_measure,
+            amounts: item.data.amounts,
+            buyer: item.data.has_buyer.then_some(text.buyer),
+        }
     }
 }
 

@@ -18,7 +18,7 @@ use crate::mapping::{Cell, Fields, Title};
 use crate::rows::RowId;
 
 /// For this long after a due date, lenders may still count 0 days overdue.
-const GRACE: Span = Span::from_days(5);
+pub(super) const GRACE: Span = Span::from_days(5);
 /// How many overdue rows, and how many current ones, must follow a pattern before it counts.
 const MIN_PATTERN_ROWS: usize = 5;
 /// How many rows must follow a pattern for each one that does not.

@@ -34,6 +34,7 @@ struct Document {
     amount_unit: Option<Spanned<Value>>,
     days_apply_to: Option<Spanned<Value>>,
     caption_date: Option<Spanned<Value>>,
+    days_since: Option<Spanned<Value>>,
     #[serde(deserialize_with = "names")]
     ignore: Vec<String>,
     columns: Entries,
@@ -116,6 +117,7 @@ impl Document {
             self.amount_unit,
             self.days_apply_to,
             self.caption_date,
+            self.days_since,
         ];
         for (setting, value) in Setting::ALL.into_iter().zip(settings) {
             if let Some(value) = value {

@@ -16,15 +16,18 @@ pub enum Setting {
     DaysApplyTo,
     /// Which of the dates above the header is that of the list.
     CaptionDate,
+    /// Which date the days overdue are counted from, if no column counts them.
+    DaysSince,
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::DateFormat,
         Self::DecimalMark,
         Self::AmountUnit,
         Self::DaysApplyTo,
         Self::CaptionDate,
+        Self::DaysSince,
     ];
 
     /// Its key in a map.
@@ -35,6 +38,7 @@ impl Setting {
             Self::AmountUnit => "amount_unit",
             Self::DaysApplyTo => "days_apply_to",
             Self::CaptionDate => "caption_date",
+            Self::DaysSince => "days_since",
         }
     }
 
@@ -48,6 +52,7 @@ impl Setting {
             ],
             Self::DaysApplyTo => &["running", "all"],
             Self::CaptionDate => &["none"],
+            Self::DaysSince => &["due_date", "first_day"],
         }
     }
 
@@ -117,5 +122,10 @@ impl Map {
 
     pub(crate) fn has_days_of_running_loans(&self) -> bool {
         self.setting(Setting::DaysApplyTo) == Some("running")
+    }
+
+    /// Whether `overdue_since` is the oldest unpaid due date, which may be in the future.
+    pub(crate) fn has_due_dates(&self) -> bool {
+        self.setting(Setting::DaysSince) == Some("due_date")
     }
 }

@@ -14,6 +14,7 @@ use crate::notation::DateOrder;
 use crate::status::{in_quotes, is_harmless};
 
 /// The filled cells of a row.
+#[derive(Clone)]
 pub(crate) struct Fields<'a> {
     pub(super) cells: Vec<Cell<'a>>,
     /// The cells that cannot be read, and why.

@@ -79,6 +79,7 @@ impl Mapping {
         }
 
         is_own &= !self.map.has_days_of_running_loans()
+            && !self.map.has_due_dates()
             && self.map.notation().decimal_mark != Some(',')
             && self
                 .map
@@ -136,6 +137,7 @@ impl Mapping {
             _ if self.map.setting(setting).is_some() => false,
             Setting::AmountUnit => self.has_sums_without_unit(),
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
+            Setting::DaysSince => false,
             Setting::CaptionDate => {
                 self.kind == Kind::Loans
                     && self
@@ -181,7 +183,14 @@ impl Mapping {
 
     /// Whether amounts are sent, and some columns have no unit of their own.
     pub(crate) fn has_sums_without_unit(&self) -> bool {
-        (self.has(Field::OverdueAmount) || self.has(Field::Balance))
+        // Released maps have no unit for written-off sums alone. They stay valid, and do not send them.
+        let may_have_unit = !self.map.is_confirmed() || self.map.amount_unit().is_some();
+        let sends_write_offs = may_have_unit
+            && self
+                .columns()
+                .any(|it| it.field() == Some(Field::WrittenOff) && it.is_sum());
+
+        (self.has(Field::OverdueAmount) || self.has(Field::Balance) || sends_write_offs)
             && self.columns().any(|it| it.is_sum() && it.unit.is_none())
     }
 

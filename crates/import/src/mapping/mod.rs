@@ -390,11 +390,12 @@ impl Mapping {
             .filter(|note| !is_stated(note))
     }
 
-    /// The columns of overdue amounts for which nothing states a unit.
+    /// The columns of overdue and written-off amounts for which nothing states a unit.
     fn bare_amounts(&self) -> impl Iterator<Item = &Title> {
         let labels = self.columns().filter_map(|it| it.label.as_ref());
         labels
-            .filter(|it| it.field == Field::OverdueAmount && it.unit.is_none())
+            .filter(|it| matches!(it.field, Field::OverdueAmount | Field::WrittenOff))
+            .filter(|it| it.field.is_sum(it.qualifiers) && it.unit.is_none())
             .map(|it| &it.title)
     }
 

@@ -203,6 +203,7 @@ fn junk_in_a_column_that_could_show_arrears_eases_no_loan() {
         "remaining",
         "matures_at",
         "extended",
+        "recovered",
         "impersonated",
         "currency",
         "report_date",

@@ -60,6 +60,8 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
         }
         draft.answer(&answer);
         draft.refresh(&file).expect(text);
+        // An answer can call for another field.
+        super::form::fill(&mut draft, &[]);
     }
     let map = draft
         .confirm()
@@ -263,8 +265,8 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ),
     (
         "loan,id_number,dpd,Castigo\nA,ID,0,50000\n",
-        &["written_off:Castigo"],
-        "A WrittenOff 0",
+        &["written_off:Castigo", "amount_unit=1"],
+        "A WrittenOff 0 5000000",
     ),
     (
         "loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n",

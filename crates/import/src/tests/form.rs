@@ -2,7 +2,7 @@
 
 use interlock_record::Country;
 
-use super::drafts::{confirmed, reports};
+use super::drafts::{confirmed, reports, written};
 use super::source;
 use crate::{Draft, Kind, Map, Source};
 
@@ -51,16 +51,57 @@ fn open_fields(draft: &Draft) -> String {
 #[test]
 fn guesses_that_could_cure_a_debt_or_flag_a_trifle_cannot_be_accepted() {
     for (titles, cells, expected) in [
-        ("dpd,Overdue Amount", "95,8400", ""),
+        ("dpd,Overdue Amount,status", "95,8400,overdue", ""),
+        ("dpd,Overdue Amount", "95,8400", "status"),
         (
             "Estado,Mora",
             "Activo,96",
             "days_overdue status overdue_amount",
         ),
-        ("dpd,Overdue Balance", "120,3.50", "overdue_amount"),
-        ("dpd,Vencido", "120,3.50", "overdue_amount"),
+        ("dpd,Overdue Balance", "120,3.50", "status overdue_amount"),
+        ("dpd,Vencido", "120,3.50", "status overdue_amount"),
         ("dpd,Castigo", "0,Si", "status overdue_amount written_off"),
-        ("dpd,Overdue Amount,Estado", "0,0,Castigado", "status"),
+        (
+            "dpd,Overdue Amount,Estado",
+            "0,0,Castigado",
+            "status written_off",
+        ),
+        // A title that may be misspelt keeps the rows from being read.
+        (
+            "dpd,Closed on,Estado",
+            "0,,Castigado",
+            "status overdue_amount written_off",
+        ),
+        (
+            "dpd,Overdue Amount,Corte",
+            "0,0,31/07/2026",
+            "status written_off list_day",
+        ),
+        (
+            "dpd,Overdue Amount,Periode",
+            "0,0,2026-07",
+            "status written_off list_day",
+        ),
+        (
+            "dpd,Overdue Amount,Report Date",
+            "0,0,2026-07-31",
+            "status written_off list_day",
+        ),
+        (
+            "dpd,Overdue Amount,status,Cobrado",
+            "0,0,written off,Si",
+            "recovered",
+        ),
+        (
+            "dpd,Overdue Amount,status,Baja",
+            "0,0,written off,0.40",
+            "written_off recovered",
+        ),
+        (
+            "dpd,Overdue Amount,status,Saldo",
+            "0,2400,repaid,0",
+            "balance",
+        ),
         (
             "status,Sisa",
             "repaid,42000",
@@ -83,7 +124,12 @@ fn the_chosen_columns_give_the_days_and_the_amount() {
             "status:Estatus;days_overdue:Mora;Activo=RUNNING",
             "A Overdue 96",
         ),
-        ("Desde", "2026-05-02", "days_overdue:Desde", "A Overdue 30"),
+        (
+            "Desde",
+            "2026-05-02",
+            "days_overdue:Desde;days_since=first_day",
+            "A Overdue 30",
+        ),
         (
             "dpd,Vencido",
             "9,350",
@@ -163,14 +209,62 @@ fn a_field_that_loses_its_column_is_asked_for() {
         .as_mut()
         .expect("a form")
         .choose("overdue_amount", &[2]);
-    assert_eq!(open_fields(&draft), "days_overdue");
+    assert_eq!(open_fields(&draft), "days_overdue status");
+}
+
+#[test]
+fn the_day_or_month_of_an_old_list_refuses_its_rows() {
+    for (day, expected) in [
+        ("2026-06-01", "A Overdue 9"),
+        ("2026-01-31", "refused 2"),
+        ("2026-05", "A Overdue 9"),
+        ("2026-01", "refused 2"),
+    ] {
+        let text = format!("loan,id_number,dpd,Corte\nA,ID,9,{day}\n");
+        let map = confirmed(&text, Kind::Loans, &Map::default(), &["list_day:Corte"]);
+        assert_eq!(reports(source(&text), &map), expected, "{day}");
+    }
+}
+
+#[test]
+fn a_field_that_the_import_requires_is_asked_for_once() {
+    let file = source("loan,id_number,dpd,Cair,Surat\nA,ID,95,2026-01-05,N-1\n");
+    let mut draft = read(&file);
+    draft.require(&["notice_ref"]);
+    assert_eq!(
+        open_fields(&draft),
+        "status overdue_amount notice_ref list_day"
+    );
+    fill(&mut draft, &[]);
+    draft.refresh(&file).expect("a table");
+    assert!(draft.form.is_none());
+
+    // The console learns only later that the loans are to be shared.
+    draft.require(&["granted_at", "notice_ref"]);
+    assert_eq!(open_fields(&draft), "granted_at");
+}
+
+#[test]
+fn a_map_file_suggests_the_columns_that_the_form_would_ask_for() {
+    let text = "loan,id_number,status,Nama,Mora,Corte\nA,ID,current,Sari,96,2026-01-31\n";
+    let draft = written(text, "");
+    for part in [
+        "replace TITLE with \"Mora\"",
+        "= \"days_overdue\"",
+        "= \"list_day\"",
+    ] {
+        assert!(draft.contains(part), "{part}: {draft}");
+    }
+
+    let answered = written(text, "[columns]\nMora = 'days_overdue'\nCorte = 'ignore'");
+    assert!(!answered.contains("TITLE"), "{answered}");
 }
 
 #[test]
 fn a_nigerian_lender_says_which_number_it_has() {
     let file = source("loan,id_number,dpd\nA,99000000901,95\n").in_country(Country::NIGERIA);
     let mut draft = read(&file);
-    assert_eq!(open_fields(&draft), "bvn id_number overdue_amount");
+    assert_eq!(open_fields(&draft), "bvn id_number status overdue_amount");
     fill(&mut draft, &["bvn:id_number"]);
     draft.refresh(&file).expect("a table");
     assert_eq!(

@@ -8,6 +8,7 @@ mod changes;
 mod contract;
 mod drafts;
 mod form;
+mod life;
 mod maps;
 mod repayments;
 mod unread;

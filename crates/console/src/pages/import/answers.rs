@@ -129,12 +129,13 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
 
 /// The import that the answers describe.
 pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request, Trouble> {
+    let as_of = format!("{} {}", fields.get("as_of"), fields.get("as_of_time"));
     Ok(match kind {
         Kind::Loans if fields.has("backfill") && fields.has("record_activity") => {
             return Err(Trouble::Answer("BACKFILL_ACTIVITY"));
         }
         Kind::Loans => Request::Loans(loans::Options {
-            as_of: moment(fields.get("as_of"), map.offset())
+            as_of: moment(as_of.trim(), map.offset())
                 .or(Err(Trouble::Answer("DATE")))?
                 .at,
             applied_measure: fields.get("measure").parse().ok(),

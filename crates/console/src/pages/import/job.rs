@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use interlock_client::{Client, Time};
 use interlock_i18n::{Message, msg};
+use interlock_import::loans::required_fields;
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, Progress, Source};
 use interlock_record::Span;
 use tokio::runtime::Handle;
@@ -212,9 +213,16 @@ impl Upload {
 
     /// Goes as far towards a plan as the task, the map and the answers allow.
     async fn prepare(&self, task: &Task, caller: &Caller) -> Result<(Plan, Reservation), Stage> {
+        let required = if self.kind == Kind::Loans {
+            let shares_loans = self.state().answers.has("record_activity");
+            required_fields(&caller.client, shares_loans).await
+        } else {
+            Vec::new()
+        };
+
         let parser = self.shared.parsers.acquire().await;
         let draft = self
-            .read_draft()
+            .read_draft(&required)
             .map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
 
         let state = self.state();
@@ -255,14 +263,14 @@ impl Upload {
         Ok((plan, memory))
     }
 
-    fn read_draft(&self) -> Result<Arc<Draft>, Error> {
+    fn read_draft(&self, required: &[&'static str]) -> Result<Arc<Draft>, Error> {
         let State {
             map,
             draft,
             answers,
             ..
         } = self.state();
-        let draft = Arc::new(match draft.map(Arc::unwrap_or_clone) {
+        let mut draft = match draft.map(Arc::unwrap_or_clone) {
             Some(mut draft) => {
                 draft.refresh(&self.source)?;
                 if answers.has("open_form") {
@@ -271,7 +279,10 @@ impl Upload {
                 draft
             }
             None => Draft::read(&self.source, self.kind, &map)?,
-        });
+        };
+        draft.require(required);
+
+        let draft = Arc::new(draft);
         self.state
             .send_modify(|state| state.draft = Some(draft.clone()));
         Ok(draft)
@@ -326,6 +337,7 @@ impl State {
 
     /// Takes the form of the check page, and returns the task that it asks for.
     fn submit(&mut self, kind: Kind, fields: Fields) -> Result<Task, Trouble> {
+        let starts_sharing = fields.has("record_activity") && !self.answers.has("record_activity");
         self.answers = Arc::new(fields);
         let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else {
             return Ok(Task::Inspect);
@@ -334,7 +346,9 @@ impl State {
         match edit {
             // A person confirms only a map whose rows they have seen.
             Edit::Nothing => {
+                let needs_loan_date = starts_sharing && !draft.reads("granted_at");
                 if matches!(self.stage, Stage::Confirming(_))
+                    && !needs_loan_date
                     && self.answers.has("confirm")
                     && let Some(map) = draft.confirm()
                 {

@@ -70,6 +70,7 @@ impl Import {
             },
             input: |book: &Book| &book.input,
             lacks_measure: false,
+            shares_loans: false,
             is_undo: self.undo,
             no_changes: Changes::default(),
         };

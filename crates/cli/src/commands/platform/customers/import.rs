@@ -62,6 +62,7 @@ impl Import {
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
             lacks_measure: false,
+            shares_loans: false,
             is_undo: false,
             no_changes: Changes::default(),
         };

@@ -46,13 +46,14 @@ pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<St
 }
 
 /// Writes the draft of a table's map, with its open questions. An existing file keeps its entries,
-/// comments and version. `prefix` is as in [`Destination`].
+/// comments and version. `prefix` is as in [`Destination`], and `required` as in [`Draft::require`].
 pub(in crate::commands) fn write_draft(
     path: &Path,
     prefix: &str,
     source: &Source,
     kind: Kind,
     map: &Map,
+    required: &[&'static str],
 ) -> anyhow::Result<()> {
     let name = path.display().to_string();
     let before = check_target(path)?;
@@ -63,7 +64,10 @@ pub(in crate::commands) fn write_draft(
         questions.retain(|it| ["", "columns", "status"].contains(&it.entry.table.as_str()));
         map.save(&name, old, &questions)
     } else {
-        Draft::read(source, kind, map).and_then(|draft| draft.save(source, &name, old))
+        Draft::read(source, kind, map).and_then(|mut draft| {
+            draft.require(required);
+            draft.save(source, &name, old)
+        })
     };
     let SavedMap { text, conflicts } = saved.map_err(failure)?;
     if before.as_ref() != Some(&text) {

@@ -1,6 +1,7 @@
 //! Reads an import's table. A person at a terminal confirms its map, and a script is told what is open.
 
 use interlock_client::Client;
+use interlock_import::loans::required_fields;
 use interlock_import::{
     Draft, Error, Example, Input, Kind, Map, Measures, Question, Questions, Source,
 };
@@ -26,6 +27,8 @@ pub(in crate::commands::platform) struct Reading<R, T, C> {
     pub input: fn(&T) -> &Input,
     /// Whether the command line gives no applied measure, although loans may need one.
     pub lacks_measure: bool,
+    /// Whether other members are to count the loans of a loan list.
+    pub shares_loans: bool,
     /// Whether the table was imported before, and is now read to undo that.
     pub is_undo: bool,
     /// The command's part of the JSON if a missing column refuses every row.
@@ -71,13 +74,25 @@ impl ImportArgs {
 
         // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
         let may_guess = (self.dry_run || reading.is_undo) && !map.is_confirmed() && !is_stopped;
-        let write_draft = |path| map_file::write_draft(path, "", &source, kind, &map);
+        let may_draft = self.consent.is_asked() || self.write_map.is_some();
+        let required = match &node {
+            Ok(node) if kind == Kind::Loans && may_draft && !map.is_confirmed() => {
+                required_fields(node, reading.shares_loans).await
+            }
+            _ => Vec::new(),
+        };
+        let write_draft = |path| map_file::write_draft(path, "", &source, kind, &map, &required);
         if self.consent.is_asked()
             && (self.confirm_map || !(may_guess || confirmation::is_certain(input)))
-            && let Ok(draft) = Draft::read(&source, kind, &map)
+            && let Ok(mut draft) = Draft::read(&source, kind, &map)
             && (self.confirm_map || !draft.is_settled())
         {
             drop(result);
+            draft.require(&required);
+            if reading.lacks_measure {
+                draft.require(&["applied_measure"]);
+            }
+
             let node = node?;
             let name = self.file.display().to_string();
             // This is only a warning, because a list that changes nothing needs no reason.

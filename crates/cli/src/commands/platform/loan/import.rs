@@ -118,6 +118,7 @@ impl Import {
             },
             input: |list: &LoanList| &list.input,
             lacks_measure: self.applied_measure.is_none(),
+            shares_loans: self.record_activity,
             is_undo: false,
             no_changes: Imported {
                 as_of,

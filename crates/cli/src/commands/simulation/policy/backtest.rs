@@ -247,21 +247,18 @@ impl BacktestCommand {
         let files = self.evidence.iter().map(|it| ListFile::parse(it, offset));
         let mut files = files.collect::<Result<Vec<_>, _>>()?;
         files.sort_by_key(|it| (it.lender, it.at));
-        for named in &files {
+        for named in &mut files {
             let ListFile { lender, file, .. } = *named;
+            let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
+            named.minimum = minimum.map(|it| it.0);
+
             let (list, as_of) = reader.read(named, self.country)?;
             for remark in remarks(&list.input) {
                 say(&remark);
             }
 
             let mut refused = Mistakes::new(file);
-            let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
-            lists.add(
-                (lender, as_of),
-                list.states(),
-                minimum.map(|it| it.0),
-                &mut refused,
-            );
+            lists.add((lender, as_of), list.states(), named.minimum, &mut refused);
             if let Err(rows) = refused.or(()) {
                 rows.to_string().lines().for_each(say);
                 let advice = if rows

@@ -326,6 +326,7 @@ pub(super) const fn setting_name(setting: Setting) -> &'static str {
         Setting::AmountUnit => "unit of amounts",
         Setting::DaysApplyTo => "days overdue",
         Setting::CaptionDate => "date of the list",
+        Setting::DaysSince => "days count from",
     }
 }
 
@@ -340,6 +341,8 @@ pub(super) fn setting_value(setting: &DraftSetting, value: &str) -> String {
         (Setting::DecimalMark, ",") => "a comma, as in 1.234,50",
         (Setting::DaysApplyTo, "all") => "apply to all loans",
         (Setting::DaysApplyTo, "running") => "apply to running loans only",
+        (Setting::DaysSince, "due_date") => "the oldest unpaid due date",
+        (Setting::DaysSince, "first_day") => "the first day of the arrears",
         (Setting::CaptionDate, "none") => "not in the caption",
         (Setting::CaptionDate, _) => {
             super::numbered(&setting.samples, value).map_or(value, String::as_str)

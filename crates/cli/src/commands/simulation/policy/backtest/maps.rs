@@ -41,6 +41,8 @@ pub(super) struct ListFile<'a> {
     pub file: &'a str,
     /// The date in the zone of `--utc-offset`. It selects the map, which may have another zone.
     pub at: Time,
+    /// The lender's `min_overdue_amount`.
+    pub minimum: Option<u64>,
     date: &'a str,
 }
 
@@ -133,6 +135,7 @@ impl<'a> ListFile<'a> {
             lender,
             file,
             at,
+            minimum: None,
             date,
         })
     }
@@ -172,7 +175,7 @@ impl ListReader {
             && (is_outdated
                 || self.adds_to_draft(lender, result.as_ref().ok().map(|it| &it.0.input)))
         {
-            map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map)?;
+            map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map, &[])?;
         }
 
         if matches!(result, Err(Error::MapOutdated(_))) {
@@ -294,9 +297,8 @@ impl ListReader {
             trust_as_of: true,
             rule_version: String::new(),
         };
-        Ok((
-            LoanList::read(source.clone(), map, options, &|_| ())?,
-            as_of,
-        ))
+        let mut loans = LoanList::read(source.clone(), map, options, &|_| ())?;
+        loans.accept_remainders(list.minimum);
+        Ok((loans, as_of))
     }
 }

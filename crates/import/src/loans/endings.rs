@@ -1,0 +1,105 @@
+//! Finds the rows that seem to end a flag or a running loan, but would be skipped.
+
+use interlock_client::{Client, PreviewLoans};
+use interlock_record::Time;
+use interlock_tables::{Cause, CauseKind, cause};
+use interlock_wire::timestamp;
+use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus};
+
+use super::Plan;
+use crate::items::ItemId;
+use crate::node::MAX_BATCH;
+use crate::rows::RowId;
+use crate::status::DAY;
+use crate::{Error, RowOutcome};
+
+const SAME_DAY: Cause = Cause::fixed(
+    CauseKind::SameDay,
+    "it would end a flag or a running loan, but a report from later on the same day is stored: if this row is newer, add a time of day to --as-of, such as T18:00",
+);
+const STILL_COUNTS: Cause = Cause::fixed(
+    CauseKind::StillCounts,
+    "its status says that it is not a loan, but you have reported this loan, and it still counts: to end it, map this status to SETTLED if it was paid back, or to REPORTED_IN_ERROR if it was never paid out",
+);
+
+impl Plan {
+    /// Refuses the rows that would end something, if they did not count as older than a report of
+    /// the same day. A list without a time of day does not say which of the two came first.
+    pub(super) async fn refuse_same_day(
+        &mut self,
+        node: &Client,
+        batch: &[ItemId],
+        outcomes: &[v1::LoanOutcome],
+        now: Time,
+    ) -> Result<(), Error> {
+        let as_of = self.options.as_of;
+        let offset = self.input.map().offset();
+        let has_time_of_day = offset.day_number(as_of.just_before()) == offset.day_number(as_of);
+        let superseded: Vec<_> = batch
+            .iter()
+            .zip(outcomes)
+            .filter(|(_, it)| it.result() == LoanResult::Superseded)
+            .map(|(id, _)| *id)
+            .collect();
+        if has_time_of_day || superseded.is_empty() {
+            return Ok(());
+        }
+
+        let mut request = self.request(superseded.iter().copied());
+        request.ignore_quota = true;
+        let end_of_day = as_of.plus(DAY).just_before().min(now);
+        for report in &mut request.loans {
+            report.as_of = Some(timestamp(end_of_day));
+        }
+        let outcomes = node.call(&PreviewLoans(request)).await?.outcomes;
+
+        for (id, outcome) in superseded.into_iter().zip(outcomes) {
+            let has = |kind| outcome.statements.iter().any(|it| it.kind() == kind);
+            let ends = has(DerivedKind::Cure) || has(DerivedKind::Withdrawal);
+            if outcome.result() == LoanResult::Applied && ends && !has(DerivedKind::Flag) {
+                self.set(id, RowOutcome::Refused, &SAME_DAY);
+            }
+        }
+        Ok(())
+    }
+
+    /// Warns about the rows that are skipped as "not a loan", although the node still has their
+    /// loans as running or in arrears. `skipped` has each such row with its number.
+    pub(super) async fn warn_of_skipped_loans(
+        &mut self,
+        node: &Client,
+        mut skipped: Vec<(String, RowId)>,
+    ) -> Result<(), Error> {
+        // Another row may report the loan.
+        skipped.retain(|(number, _)| self.items.find(number).is_empty());
+
+        let mut rows = Vec::new();
+        for batch in skipped.chunks(MAX_BATCH) {
+            let loans = batch.iter().map(|it| it.0.clone()).collect();
+            let mut stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
+            stored.retain(|it| {
+                it.running || matches!(it.status(), LoanStatus::Overdue | LoanStatus::WrittenOff)
+            });
+
+            let counting = batch
+                .iter()
+                .filter(|(number, _)| stored.iter().any(|it| it.loan == *number));
+            rows.extend(counting.map(|it| it.1));
+        }
+
+        for row in &rows {
+            self.input
+                .rows
+                .set(*row, RowOutcome::Skipped, &STILL_COUNTS);
+        }
+        if !rows.is_empty() {
+            let lines = self.input.rows.name(rows.into_iter());
+            let warning = cause!(
+                Counted,
+                "a skipped loan still counts until you end it ({lines})"
+            );
+            self.input.warnings.push(warning);
+        }
+        Ok(())
+    }
+}

@@ -35,6 +35,7 @@ async function requestImport(clerk, n) {
   await press(clerk, "Upload and check");
   await clerk.locator("#as_of").fill(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
   await clerk.locator("#measure").selectOption("LOCK");
+  for (const select of await clerk.locator("#fields .undecided select").all()) await select.selectOption("none");
   await press(clerk, "Accept the fields");
   await press(clerk, "Confirm the map");
   await press(clerk, "Apply", "Monthly list");

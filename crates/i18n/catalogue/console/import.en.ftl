@@ -236,7 +236,7 @@ ui_import_form_hint =
         [DOCUMENT_TYPE] Needed if some of the numbers belong to passports or other documents.
         [ROLE] Needed if some rows are about guarantors or other people.
         [PHONE] The borrower's own.
-        [DAYS_OVERDUE] A count of days, or the date when the arrears began.
+        [DAYS_OVERDUE] A count of days, the oldest unpaid due date, or the date when the arrears began.
         [STATUS] Such as active, repaid or written off. Its codes come next.
         [OVERDUE_AMOUNT] Without it, even trivial arrears are flagged. Several columns are added up.
         [BALANCE] All that is still owed. A loan with a balance does not count as repaid.

@@ -232,7 +232,7 @@ ui_import_form_hint =
         [DOCUMENT_TYPE] 部分号码属于护照或其他证件时需要。
         [ROLE] 部分行是保证人等其他人员时需要。
         [PHONE] 借款人本人的号码。
-        [DAYS_OVERDUE] 天数，或开始逾期的日期。
+        [DAYS_OVERDUE] 天数、最早未还的应还日期，或开始逾期的日期。
         [STATUS] 如未结清、已结清、已核销。下一步核对各代码的含义。
         [OVERDUE_AMOUNT] 缺少此项时，极小额的逾期也会被标记。选择多列时取其合计。
         [BALANCE] 尚欠的全部金额。仍有余额的借款不算结清。

@@ -167,7 +167,7 @@ notice_ask_review = If you disagree, you may ask us to review this decision.
 # A dispute that waits for a second person. On a phone, card or device, it may be from another user.
 notice_dispute_pending = On { $since } we received a dispute of { $about }. We are checking it, and it has no effect yet. Unless we decline it, it will take effect by { $deadline }, and the lender must then answer.
 # One line per dispute. $about is one of the next three entries.
-notice_dispute_open = On { $since } we received your dispute of { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
+notice_dispute_open = On { $since } we received your dispute of { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts, unless the lender reports it again.
 notice_disputed_report = the report by { $lender } on { $case } ({ $reason })
 # If the case number is unknown, as at another lender. $reference is the start of the flag's id.
 notice_disputed_unnumbered = the report made by { $lender } on { $date } ({ $reason }; reference { $reference })
@@ -189,7 +189,7 @@ notice_dispute_moot =
        *[no] On { $since } we received your dispute of { $about }. That report has been withdrawn or has expired, and no longer counts.
     }
 # These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
-notice_shared_dispute_open = On { $since }, you or another user of your { $identifier } disputed { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts.
+notice_shared_dispute_open = On { $since }, you or another user of your { $identifier } disputed { $about }. The answer is due by { $deadline }; without one, the disputed information no longer counts, unless the lender reports it again.
 notice_shared_dispute_closed =
     { KNOWN($again) ->
         [yes] On { $since }, you or another user of your { $identifier } disputed { $about }. The dispute { $result }. It cannot be disputed again before { $again }.
@@ -197,14 +197,35 @@ notice_shared_dispute_closed =
     }
 notice_dispute_result =
     { $outcome ->
-        [UPHELD] was upheld on { $date }: the disputed information no longer counts
+        [UPHELD] was upheld on { $date }: the disputed information no longer counts, unless the lender reports it again
         [REJECTED] was rejected on { $date }: the lender confirmed the information
         [RETRACTED] was rejected on { $date }, but the lender has withdrawn that report, and it no longer counts
         [CORRECTED] was closed on { $date }: the lender says that it has corrected the information
-       *[LAPSED] was not answered by { $date }: the disputed information no longer counts
+       *[LAPSED] was not answered by { $date }: the disputed information no longer counts, unless the lender reports it again
+    }
+# Replaces notice_dispute_result if the lender has reported the same case again. notice_reported_again follows.
+notice_dispute_past_result =
+    { $outcome ->
+        [UPHELD] was upheld on { $date }, and the disputed information stopped counting then
+       *[LAPSED] was not answered by { $date }, and the disputed information stopped counting then
+    }
+# Must hold for new arrears too. $about is what was disputed: a flag of arrears, another flag, or one or more activities.
+notice_reported_again =
+    { $about ->
+        [ARREARS] However, the lender reported this loan as overdue again on { $date }. The result of the dispute does not apply to that new report.
+        [ACTIVITY] However, the lender reported it again on { $date }. The result of the dispute does not apply to that new report.
+        [ACTIVITIES] However, at least one of them was reported again on { $date }. The result of the dispute does not apply to new reports.
+       *[FLAG] However, the lender reported the same case again on { $date }. The result of the dispute does not apply to that new report.
+    }
+# Replaces notice_reported_again if only the lender that made the report can tell whether it is the same case.
+notice_similar_report =
+    { $about ->
+        [ACTIVITY] On { $date }, the lender reported an application or loan with the same date. We cannot tell whether it is the disputed one.
+        [ACTIVITIES] On { $date }, one of these lenders reported an application or loan with the same date as a disputed one. We cannot tell whether it is the same one.
+       *[FLAG] On { $date }, the lender made another report of this kind. We cannot tell whether it is about the same case; the lender can.
     }
 # Only if a dispute would open. $which and $within are the next two entries.
-notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong. We pass your dispute to the lender that made the report. Evidence is not passed on with it: please send any documents to that lender yourself. While the dispute is open, the report may count for less. Without an answer { $within }, the report no longer counts. You may also ask that lender to correct it.
+notice_how_to_dispute = How to dispute{ $which }: tell { $lender } what is wrong. We pass your dispute to the lender that made the report. Evidence is not passed on with it: please send any documents to that lender yourself. While the dispute is open, the report may count for less. Without an answer { $within }, the report no longer counts, unless the lender reports it again. You may also ask that lender to correct it.
 # $items numbers the reasons with a report that can be disputed. It is known if others may not be.
 notice_dispute_which =
     { KNOWN($items) ->
@@ -418,6 +439,7 @@ explain_note_own_decision =
         [yes] our own decision is { $measure } ({ $effective } is in force): it also counts our flags that are not shared, and does not count us as a peer
        *[no] our own decision is { $measure }: it also counts our flags that are not shared, and does not count us as a peer
     }
+explain_note_own_measure = we apply { $measure } ourselves, as we reported for { $time }: it stays until we report a change
 explain_note_verify_identity = verify identity before lending: this person has reported identity theft. The marker is not an accusation
 explain_note_simulated = this node is in simulated mode: it enforces nothing
 explain_note_would_apply = without simulation, { $measure } would apply

@@ -174,7 +174,7 @@ notice_ask_review = 如您不认可该决定，可以向我们申请复核。
 # A dispute that waits for a second person. On a phone, card or device, it may be from another user.
 notice_dispute_pending = 我们已收到异议（{ $since } 提出，涉及{ $about }），正在复核，尚未生效。除复核不通过外，最迟于 { $deadline } 正式受理，并由报送机构答复。
 # One line per dispute. $about is one of the next three entries.
-notice_dispute_open = 您的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
+notice_dispute_open = 您的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效，但报送机构再次报送的除外。
 notice_disputed_report = { $lender }报送的“{ $reason }”记录，业务编号 { $case }
 # If the case number is unknown, as at another lender. $reference is the start of the flag's id.
 notice_disputed_unnumbered = { $lender }于 { $date } 报送的“{ $reason }”记录，记录编号 { $reference }
@@ -192,7 +192,7 @@ notice_dispute_moot =
        *[no] 您的异议已受理（{ $since } 提出，涉及{ $about }）。相关记录已撤回或过期，不再计入。
     }
 # These two replace the others for a report that is not on an identity document. $identifier is notice_identifier.
-notice_shared_dispute_open = 您或该{ $identifier }的其他使用人提出的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效。
+notice_shared_dispute_open = 您或该{ $identifier }的其他使用人提出的异议已受理（{ $since } 提出，涉及{ $about }）。报送机构应于 { $deadline } 前答复；到期未答复的，相关记录自动失效，但报送机构再次报送的除外。
 notice_shared_dispute_closed =
     { KNOWN($again) ->
         [yes] 异议处理结果（由您或该{ $identifier }的其他使用人于 { $since } 提出，涉及{ $about }）：{ $result }。{ $again } 前不能就此再次提出异议。
@@ -200,14 +200,35 @@ notice_shared_dispute_closed =
     }
 notice_dispute_result =
     { $outcome ->
-        [UPHELD] 异议成立，相关记录已于 { $date } 撤销
+        [UPHELD] 异议成立，相关记录已于 { $date } 撤销，不再计入，但报送机构再次报送的除外
         [REJECTED] 报送机构于 { $date } 答复，经核查记录无误
         [RETRACTED] 报送机构于 { $date } 答复异议不成立，但该记录已撤回，不再计入
         [CORRECTED] 报送机构于 { $date } 答复，已更正相关记录
-       *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效
+       *[LAPSED] 报送机构未在 { $date } 前答复，相关记录已失效，但报送机构再次报送的除外
+    }
+# Replaces notice_dispute_result if the lender has reported the same case again. notice_reported_again follows.
+notice_dispute_past_result =
+    { $outcome ->
+        [UPHELD] 异议成立，原记录已于 { $date } 撤销
+       *[LAPSED] 报送机构未在 { $date } 前答复，原记录于当日失效
+    }
+# Must hold for new arrears too. $about is what was disputed: a flag of arrears, another flag, or one or more activities.
+notice_reported_again =
+    { $about ->
+        [ARREARS] 但报送机构已于 { $date } 再次报送该笔借款逾期。上述异议处理结果不适用于这条新记录。
+        [ACTIVITY] 但报送机构已于 { $date } 再次报送该记录。上述异议处理结果不适用于这条新记录。
+        [ACTIVITIES] 但其中至少一条已于 { $date } 被再次报送。上述异议处理结果不适用于新记录。
+       *[FLAG] 但报送机构已于 { $date } 就同一业务再次报送。上述异议处理结果不适用于这条新记录。
+    }
+# Replaces notice_reported_again if only the lender that made the report can tell whether it is the same case.
+notice_similar_report =
+    { $about ->
+        [ACTIVITY] 该机构于 { $date } 又报送了一条发生日期相同的申请或借款记录。我们无法判断是否为同一笔业务。
+        [ACTIVITIES] 其中一家机构于 { $date } 又报送了一条申请或借款记录，发生日期与异议涉及的记录相同。我们无法判断是否为同一笔业务。
+       *[FLAG] 该机构于 { $date } 又报送了一条同类记录。我们无法判断是否为同一笔业务，请向该机构核实。
     }
 # Only if a dispute would open. $which and $within are the next two entries.
-notice_how_to_dispute = 如何提出异议{ $which }：如您认为记录有误，请向{ $lender }说明情况，我们会将异议转交报送机构核查。证明材料不随异议转交，请另行提供给报送机构。核查期间，该记录的影响可能降低；报送机构{ $within }未答复的，该记录自动失效。您也可以直接联系报送机构更正。
+notice_how_to_dispute = 如何提出异议{ $which }：如您认为记录有误，请向{ $lender }说明情况，我们会将异议转交报送机构核查。证明材料不随异议转交，请另行提供给报送机构。核查期间，该记录的影响可能降低；报送机构{ $within }未答复的，该记录自动失效，但报送机构再次报送的除外。您也可以直接联系报送机构更正。
 # $items numbers the reasons with a report that can be disputed. It is known if others may not be.
 notice_dispute_which =
     { KNOWN($items) ->
@@ -426,6 +447,7 @@ explain_note_own_decision =
         [yes] 本机构自己得出的决定是{ $measure }（目前生效：{ $effective }）：本机构不对外共享的标记也计入，同业中不含本机构
        *[no] 本机构自己得出的决定是{ $measure }（目前生效：{ $measure }）：本机构不对外共享的标记也计入，同业中不含本机构
     }
+explain_note_own_measure = 据本机构 { $time } 的报送，本机构自行执行{ $measure }：在报送变更前仍然有效
 explain_note_verify_identity = 此人反映身份被冒用，放款前请核实是否为本人；保护标记不是不良记录
 explain_note_simulated = 本节点处于试运行，不执行任何措施
 explain_note_would_apply = 如果不是试运行，将执行{ $measure }

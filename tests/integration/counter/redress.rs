@@ -17,6 +17,7 @@ on_both_stores! {
         a_review_is_explained_and_disputed_and_unanswered_entries_end;
     full:
         upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag,
+        a_letter_follows_a_blocked_loan_until_it_is_reinstated,
         a_resumed_loan_keeps_the_record_of_its_disputes,
         a_corrected_application_keeps_its_dispute_and_loses_its_old_links,
         deleting_a_duplicate_application_leaves_the_earlier_explanation,
@@ -31,6 +32,56 @@ fn monthly_disputes(node: &Node, dispute: &v1::OpenDispute) -> Vec<Value> {
         .strftime("%Y-%m");
     let report = node.ask(&format!("report month {month}")).success();
     report["disputes"].as_array().expect("a list").clone()
+}
+
+async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing) {
+    let rig = Rig::new(found(2), backing);
+    rig.node(0)
+        .reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
+    let rig = rig.run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let letter = |node| about(node, 1, "explain --borrower --lang en")["text"].to_string();
+
+    report(acme, 1, "CURRENT");
+    about(bolt, 1, "activity dispute --ground WRONG_DETAILS");
+    let answer = v1::ResolveDisputeRequest {
+        flag: open_disputes(acme).await.remove(0).flag,
+        outcome: Outcome::Upheld.into(),
+        ..Default::default()
+    };
+    owner(acme).call(&answer).await.expect("it is answered");
+
+    // The loan has never had a flag, so only its entry leads to it.
+    acme.ask(&format!(
+        "loan report L-1 --id-number {} --as-of {} --status OVERDUE --days-overdue 40 \
+         --applied-measure LOCK",
+        crate::importing::person(1),
+        interlock_node::system::clock::now(),
+    ));
+    let blocked = letter(acme);
+    assert!(blocked.contains("This is our own decision"), "{blocked}");
+    assert!(!blocked.contains("However"), "{blocked}");
+
+    let token = create(acme, "li", &["--role=flag", "--person=li"]);
+    let request = v1::ReportLoansRequest {
+        reinstate: Some(v1::LoanReinstatement {
+            loan: "L-1".into(),
+            ..Default::default()
+        }),
+        ..Default::default()
+    };
+    let li = owner(acme).with_token(&token).expect("a valid token");
+    li.call(&request).await.expect("it answers");
+    super::all_sent(acme).await;
+    assert_eq!(counts(bolt, 1).await.1, 1);
+
+    // The counter does not tell other members of the reinstatement.
+    let (own, other) = (letter(acme), letter(bolt));
+    assert!(own.contains("the lender reported it again on"), "{own}");
+    assert!(
+        other.contains("no longer counts, unless the lender reports it again"),
+        "{other}"
+    );
 }
 
 async fn a_resumed_loan_keeps_the_record_of_its_disputes(backing: Backing) {

@@ -4,6 +4,7 @@
 mod activity;
 mod arrears;
 mod disputes;
+mod lost_disputes;
 mod notices;
 mod protection;
 mod streams;

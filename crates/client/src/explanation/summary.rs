@@ -193,9 +193,25 @@ impl Writer<'_> {
         let hints = hints.chain(partial_counts(self.details));
         caution
             .into_iter()
+            .chain(self.own_restriction())
             .chain(hints)
             .map(|note| msg!(explain_note, note))
             .collect()
+    }
+
+    /// The lender's own measure, if the headline says that nothing is restricted.
+    fn own_restriction(&self) -> Option<Message> {
+        let restricts = |measure| measure != Measure::None && measure != Measure::Observe;
+        let own = self.account.borrower.reported_measure.as_ref()?;
+        if restricts(self.account.decision.apply) || !restricts(own.measure) {
+            return None;
+        }
+
+        Some(msg!(
+            explain_note_own_measure,
+            measure = name(own.measure),
+            time = self.minute(own.reported_at?)
+        ))
     }
 
     /// `None` if the headline or the summary already says it.

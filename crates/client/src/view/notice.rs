@@ -47,7 +47,7 @@ pub struct BorrowerView {
     pub disputes_resume_at: Option<Time>,
     /// A more severe measure that this member has reported applying on its own grounds.
     pub reported_measure: Option<ReportedMeasureView>,
-    /// The measure in this member's own flags, which no planned change lifts.
+    /// The measure in this member's own flags and suppressed loan reports, which no planned change lifts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub own_measure: Option<Term<Measure>>,
     /// What scorecard attributes show of the past, if anything.
@@ -116,6 +116,12 @@ pub struct BorrowerDisputeView {
     /// Whether it is unanswered, and nothing that it covers counts.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub moot: bool,
+    /// When the issuer reported the same case again, after the dispute was upheld or lapsed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reported_again_at: Option<Time>,
+    /// Otherwise, when it made a report that may be of the same case.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub similar_report_at: Option<Time>,
 }
 
 /// The protection of a victim of identity theft.
@@ -199,6 +205,8 @@ impl From<v1::BorrowerPart> for BorrowerView {
             reported_at: time(it.reported_at),
             shared_id_type: shared(it.shared_id_type),
             moot: it.moot,
+            reported_again_at: time(it.reported_again_at),
+            similar_report_at: time(it.similar_report_at),
         };
 
         Self {

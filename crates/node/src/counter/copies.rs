@@ -395,7 +395,7 @@ fn needs_no_change(row: &[u8], now: i64) -> bool {
 }
 
 /// Whether an entry is a loan that has ever been disputed, or was closed because of a dispute.
-fn is_disputed_loan(entry: &Entry) -> bool {
+pub(super) fn is_disputed_loan(entry: &Entry) -> bool {
     entry.kind() == v1::ActivityKind::Granted
         && (entry.dispute.is_some() || !entry.earlier_disputes.is_empty() || entry.is_denied())
 }

@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyKey, LostActivity};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
-use interlock_record::ActivityKind;
+use interlock_record::{ActivityKind, SubjectTag};
 use interlock_wire::counter::{Entry, EntryCopy, EntryDispute};
 use interlock_wire::v1;
 
+use super::copies::{CopyDraft, is_disputed_loan};
 use super::{Counter, CounterContext, NamedLoan};
 
 impl Counter {
@@ -64,6 +65,24 @@ impl Counter {
             }
         }
         Ok(loans)
+    }
+
+    /// The numbers of the loans under these tags whose entries have ever been disputed. Blocks.
+    pub(crate) fn disputed_loans_of(
+        &self,
+        node: &CounterContext,
+        tags: impl Iterator<Item = SubjectTag>,
+    ) -> Result<Vec<String>, LedgerError> {
+        let copies = CopyDraft::new(&node.store);
+        let mut numbers = Vec::new();
+        for tag in tags {
+            let stored = copies.stored(&self.key.pseudonym(tag))?;
+            let entries = stored.entries.iter().filter_map(EntryCopy::read);
+            for entry in entries.filter(is_disputed_loan) {
+                numbers.extend(self.key.open(node.me, &entry).map(|it| it.case_ref));
+            }
+        }
+        Ok(numbers)
     }
 
     /// The entries with these ids, each merged from all of its copies.

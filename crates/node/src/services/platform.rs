@@ -3,6 +3,7 @@
 
 mod borrower_part;
 mod explain;
+mod later_reports;
 mod lookup;
 mod notice;
 mod own_flags;
@@ -10,6 +11,7 @@ mod place_token;
 pub(super) mod preview_recall;
 pub(super) mod protect;
 mod stream_lookup;
+mod suppressed_measure;
 mod watch_customers;
 mod watch_decisions;
 mod watch_people;

@@ -108,10 +108,7 @@ impl PersonReport {
             (msg!(report_enforced), Some(measure)),
             (msg!(report_since), since.map(|at| self.time(Some(at)))),
             (msg!(report_next_change), next.map(Cell::words)),
-            (
-                msg!(report_own_measure),
-                part.own_measure.map(Cell::measure),
-            ),
+            (msg!(report_own_measure), self.own_measure()),
             (msg!(report_reasons), listed(reasons)),
             (
                 msg!(report_consortium),
@@ -121,6 +118,16 @@ impl PersonReport {
             (msg!(report_protection), protection.map(Cell::words)),
         ]);
         Section::facts(msg!(report_status), facts)
+    }
+
+    /// The lender's own measure, dated if it is more severe than the enforced one.
+    fn own_measure(&self) -> Option<Cell> {
+        let measure = self.borrower.own_measure?;
+        let reported = self.borrower.reported_measure.as_ref();
+        let date = reported
+            .filter(|it| it.measure == measure)
+            .and_then(|it| it.reported_at);
+        Some(Cell::measure(measure).note(date.map(|at| Message::verbatim(self.date(at)))))
     }
 
     fn last_check_title(&self) -> Message {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
-use interlock_engine::local::{PrincipalReason, Reports};
+use interlock_engine::local::{IdentifierTags, PrincipalReason, Reports};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
 use interlock_engine::timeline::{
     ActivityAccount, Coverage, EvaluationContext, attributes, dispute_of, scored_arrears,
@@ -18,6 +18,8 @@ use super::super::ReadContext;
 use super::super::borrower::{PersonDecision, PersonEvidence};
 use super::super::common::disputes::ground_number;
 use super::super::common::responses;
+use super::later_reports::{LaterReports, is_lost};
+use super::suppressed_measure::suppressed_measure;
 
 /// How long the result of a dispute is shown.
 const RESULT_SHOWN_FOR: Span = Span::from_days(90);
@@ -50,7 +52,7 @@ impl ReadContext {
             &self.dispute_roles(all, Some(at))?,
             at,
         )?;
-        disputes.extend(activity_disputes(&setting, &reports, at));
+        disputes.extend(activity_disputes(self, &setting, &known, at)?);
         disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
         disputes.truncate(MAX_DISPUTES);
 
@@ -74,7 +76,7 @@ impl ReadContext {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
-        let own = reports.own_measure(person.has_document());
+        let own = own_measure(self, person, all, &reports, at)?;
         let reported = own
             .max(own_receipt(person, &reports))
             .filter(|it| it.0 > reports.applied());
@@ -280,12 +282,12 @@ fn principal_reason(context: &ReadContext, reason: &PrincipalReason) -> v1::Prin
 fn flag_disputes(
     context: &ReadContext,
     reports: &Reports<'_>,
-    known: &[&SubjectEvidence],
+    person: &[&SubjectEvidence],
     roles: &BTreeMap<Position, DisputeRole>,
     at: Time,
 ) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
     let mut shown = Vec::new();
-    for (tag, known) in reports.tags.iter().zip(known) {
+    for (tag, known) in reports.tags.iter().zip(person) {
         for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
             let closed = (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
             let rests_until = dispute
@@ -305,13 +307,20 @@ fn flag_disputes(
                 dispute.latest_flag(tag.evidence, at),
             ];
             let ends = flags.map(|index| tag.evidence.flags[index].retracted_at);
-            let state = v1::BorrowerDispute {
+            let mut state = v1::BorrowerDispute {
                 retracted: ends.iter().all(|end| end.is_some_and(|end| end <= at)),
                 rests_until: rests_until.map(timestamp),
                 moot: role.is_moot,
                 ground: ground_number(dispute.statements().find_map(|it| it.ground)),
                 ..progress(dispute.since(), dispute.deadline, closed)
             };
+
+            if closed.is_some() && is_lost(dispute.outcome()) {
+                let mut later = LaterReports::default();
+                later.add_flags(context, (known, dispute), person, at)?;
+                later.describe(&mut state);
+            }
+
             shown.push(with_disputed_flag(
                 context,
                 state,
@@ -338,6 +347,21 @@ pub(super) fn with_disputed_flag(
     dispute.reported_at = Some(timestamp(flag.position.time));
     dispute.shared_id_type = shared(flag.id_type);
     Ok(dispute)
+}
+
+/// The most severe measure that this member applies according to its flags and loan reports. Blocks.
+fn own_measure(
+    context: &ReadContext,
+    person: &PersonDecision<'_>,
+    all: &PersonEvidence,
+    reports: &Reports<'_>,
+    at: Time,
+) -> Result<Option<(Measure, Time)>, LedgerError> {
+    let has_document = person.has_document();
+    // A loan under a phone, card or device may be another customer's.
+    let is_selected = |it: &IdentifierTags| !has_document || it.is_document();
+    let suppressed = suppressed_measure(context, all, is_selected, at)?;
+    Ok(reports.own_measure(has_document).max(suppressed))
 }
 
 /// What this member says in a receipt that it has applied.
@@ -411,15 +435,19 @@ fn met_rules(reports: &Reports<'_>) -> Vec<v1::ActivityAccount> {
 }
 
 /// The disputes of applications and loans, without names. Those that were opened together and have
-/// the same result form one entry.
+/// the same result form one entry. Blocks.
 fn activity_disputes(
+    context: &ReadContext,
     setting: &EvaluationContext<'_>,
-    reports: &Reports<'_>,
+    person: &[&SubjectEvidence],
     at: Time,
-) -> Vec<v1::BorrowerDispute> {
-    let activities = reports.tags.iter().flat_map(|tag| &tag.evidence.activities);
+) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
+    let activities = person
+        .iter()
+        .flat_map(|known| (0..known.evidence.activities.len()).map(|index| (*known, index)));
     let mut groups = BTreeMap::new();
-    for activity in activities {
+    for (known, index) in activities {
+        let activity = &known.evidence.activities[index];
         let Some(dispute) = dispute_of(setting.policies, activity) else {
             continue;
         };
@@ -432,23 +460,27 @@ fn activity_disputes(
 
         if dispute.since <= at && at < end.plus(RESULT_SHOWN_FOR) {
             let result = (end <= at).then_some(answer.map(|(_, outcome)| outcome));
-            let (count, last) = groups
+            let (count, last, later) = groups
                 .entry((dispute.since, dispute.deadline, result))
-                .or_insert((0, end));
+                .or_insert((0, end, LaterReports::default()));
             *count += 1;
             *last = end.max(*last);
+            if result.is_some_and(is_lost) {
+                later.add_activities(context, (known, index), person, (end, at))?;
+            }
         }
     }
 
-    let entries = groups
-        .into_iter()
-        .map(
-            |((since, deadline, result), (activities, end))| v1::BorrowerDispute {
-                activities,
-                ..progress(since, deadline, result.map(|outcome| (end, outcome)))
-            },
-        );
-    entries.collect()
+    let mut entries = Vec::new();
+    for ((since, deadline, result), (activities, end, later)) in groups {
+        let mut entry = v1::BorrowerDispute {
+            activities,
+            ..progress(since, deadline, result.map(|outcome| (end, outcome)))
+        };
+        later.describe(&mut entry);
+        entries.push(entry);
+    }
+    Ok(entries)
 }
 
 fn progress(

@@ -9,8 +9,9 @@ use interlock_engine::local::{IdentifierTags, Mode};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{CallResponse, DisputeTotal, Entry, time};
+use interlock_wire::counter::{CallResponse, DisputeTotal, Entry, EntryDispute, time};
 use interlock_wire::{timestamp, v1};
+use prost_types::Timestamp;
 use tonic::Status;
 
 use crate::checks::{findings_of, reasons};
@@ -35,6 +36,25 @@ pub(in crate::services) struct CountedPerson {
     pub disputes: Vec<v1::DisputeHistory>,
     /// The numbers of the running loans.
     pub running: Option<Vec<String>>,
+    reinstated: Vec<ReinstatedLoan>,
+}
+
+/// A loan of this member that runs again after it lost a dispute.
+#[derive(Debug)]
+struct ReinstatedLoan {
+    number: String,
+    dispute: EntryDispute,
+    /// The date of its last report at the counter.
+    reported_at: Timestamp,
+}
+
+impl ReinstatedLoan {
+    /// Whether a listed dispute includes the lost one. Those that this member opened name no loan.
+    fn is_covered_by(&self, listed: &v1::DisputeHistory) -> bool {
+        listed.since == Some(timestamp(time(self.dispute.since)))
+            && listed.outcome == self.dispute.outcome
+            && (listed.case_ref.is_empty() || listed.case_ref == self.number)
+    }
 }
 
 impl ReadContext {
@@ -199,6 +219,7 @@ fn own_view_of(
 
     let mut activities = Vec::new();
     let mut running = Vec::new();
+    let mut reinstated = Vec::new();
     for entry in entries.iter().filter(|it| !it.is_link()) {
         let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(node.me, entry) else {
             continue;
@@ -206,6 +227,15 @@ fn own_view_of(
         disputes.extend(received_disputes(node, entry, at));
         if entry.kind() == v1::ActivityKind::Granted && entry.is_running(at) {
             running.push(case_ref.clone());
+
+            let earlier = entry.earlier_disputes.iter();
+            let lost = earlier
+                .filter(|it| it.answered_at.is_none() || it.outcome() == v1::Outcome::Upheld);
+            reinstated.extend(lost.map(|dispute| ReinstatedLoan {
+                number: case_ref.clone(),
+                dispute: dispute.clone(),
+                reported_at: timestamp(time(entry.as_of)),
+            }));
         }
         activities.push(v1::RecordedActivity {
             subject: subject.0.to_vec(),
@@ -223,6 +253,7 @@ fn own_view_of(
         activities,
         disputes,
         running,
+        reinstated,
         ..CountedPerson::default()
     }
 }
@@ -326,6 +357,11 @@ impl CountedPerson {
         if !self.activities.is_empty() {
             part.scored_history.get_or_insert_default().has_activity = true;
         }
+
+        let reported_again_at = |listed| {
+            let loan = self.reinstated.iter().find(|it| it.is_covered_by(listed))?;
+            Some(loan.reported_at)
+        };
         part.disputes
             .extend(self.disputes.iter().map(|it| v1::BorrowerDispute {
                 since: it.since,
@@ -334,6 +370,7 @@ impl CountedPerson {
                 outcome: it.outcome,
                 activities: it.activities,
                 shared_id_type: it.shared_id_type,
+                reported_again_at: reported_again_at(it),
                 ..Default::default()
             }));
     }

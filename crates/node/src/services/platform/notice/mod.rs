@@ -368,7 +368,9 @@ impl Notice<'_> {
             .map(|it| it.since)
             .chain([checked_at])
             .filter_map(instant);
-        closed_at >= now.minus(RESULT_LEADS_FOR) && events.all(|at| at <= closed_at)
+        // A borrower whose case is reported again needs to hear why the dispute has not helped.
+        let is_latest = dispute.reported_again_at.is_some() || events.all(|at| at <= closed_at);
+        closed_at >= now.minus(RESULT_LEADS_FOR) && is_latest
     }
 
     /// What a dispute is about.
@@ -407,7 +409,25 @@ impl Notice<'_> {
         )
     }
 
-    fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
+    /// A dispute's state, and what the lender has reported since.
+    fn dispute(&self, dispute: &v1::BorrowerDispute) -> impl Iterator<Item = Message> {
+        let about = match dispute.activities {
+            0 if dispute.reason() == v1::Reason::Overdue => "ARREARS",
+            0 => "FLAG",
+            1 => "ACTIVITY",
+            _ => "ACTIVITIES",
+        };
+        let again = dispute
+            .reported_again_at
+            .map(|at| msg!(notice_reported_again, about, date = self.day(&at)));
+        let similar = dispute
+            .similar_report_at
+            .map(|at| msg!(notice_similar_report, about, date = self.day(&at)));
+
+        std::iter::once(self.dispute_state(dispute)).chain(again.or(similar))
+    }
+
+    fn dispute_state(&self, dispute: &v1::BorrowerDispute) -> Message {
         if dispute.activities > 0
             && let Some(identifier) = identifier(dispute.shared_id_type())
         {
@@ -443,7 +463,11 @@ impl Notice<'_> {
             outcome => outcome.as_str_name().trim_start_matches("OUTCOME_"),
         };
         let again = dispute.rests_until.map(|until| self.day(&until));
-        let result = msg!(notice_dispute_result, outcome, date);
+        let result = if dispute.reported_again_at.is_some() {
+            msg!(notice_dispute_past_result, outcome, date)
+        } else {
+            msg!(notice_dispute_result, outcome, date)
+        };
         match shared {
             Some(identifier) => {
                 msg!(
@@ -564,7 +588,7 @@ fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &Time
         .iter()
         .map(|dispute| notice.pending_dispute(dispute))
         .collect();
-    lines.extend(current.into_iter().map(|dispute| notice.dispute(dispute)));
+    lines.extend(current.into_iter().flat_map(|it| notice.dispute(it)));
     lines.extend(notice.opening());
     lines.extend(notice.reasons());
     lines.extend(
@@ -590,7 +614,7 @@ fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &Time
             .iter()
             .flat_map(|history| notice.history(history)),
     );
-    lines.extend(earlier.into_iter().map(|dispute| notice.dispute(dispute)));
+    lines.extend(earlier.into_iter().flat_map(|it| notice.dispute(it)));
     lines.extend(notice.invitations());
     lines.push(msg!(
         notice_questions,

@@ -3,7 +3,26 @@
 /// Each entry corrects a wrong result, and belongs in the changelog too. A release empties the table.
 ///
 /// Copy the fields from the failure, and replace what varies with `*`.
-pub(super) const PERMITTED: &[Permitted] = &[];
+pub(super) const PERMITTED: &[Permitted] = &[
+    Permitted {
+        corrects: "an English letter said that disputed information no longer counts, although the lender can report it again",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*",
+        today: "*the lender report* again*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "a Chinese letter said that disputed information no longer counts, although the lender can report it again",
+        run: "*",
+        call: "* GetCase *",
+        path: "/body/notice/text",
+        released: "*",
+        today: "*再次报送*",
+        extent: Extent::Value,
+    },
+];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.
 #[derive(Clone, Copy)]

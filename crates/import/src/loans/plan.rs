@@ -510,10 +510,10 @@ impl Plan {
         if !self.items.get(id).data.is_in_arrears() && !self.options.backfill {
             match code(outcome) {
                 DiagnosticCode::LoanSuperseded => {
-                    why.append(": if this row is newer, import it with a later --as-of")
+                    why.append(": if this row is newer, import it with a later --as-of");
                 }
                 DiagnosticCode::LoanConflict => {
-                    why.append(". If both are true, add a time of day to --as-of")
+                    why.append(". If both are true, add a time of day to --as-of");
                 }
                 _ => {}
             }

@@ -39,7 +39,7 @@ impl ReadContext {
     /// The running loans whose arrears a dispute suppresses, or that it keeps from counting, ordered by
     /// number. Blocks.
     pub(in crate::services) fn disputed_loans(&self) -> Result<Vec<v1::StaleLoan>, LedgerError> {
-        // Each candidate has the tags of its entry, if that runs apart from its dispute.
+        // With each number go the tags of its entry, if a reinstatement would make that run again.
         let mut candidates = BTreeMap::new();
         for row in listed_loans(&self.store)? {
             candidates.extend(row.number.map(|number| (number, None)));
@@ -47,7 +47,10 @@ impl ReadContext {
         if let Ok(Some(counter)) = self.counter() {
             for ((number, tags), entry) in counter.loans_with_lost_entries(&self.counter_context)? {
                 let is_open = entry.closed_at.is_none() && !entry.is_denied();
-                candidates.insert(number, is_open.then_some(tags));
+                let entry_tags = candidates.entry(number).or_default();
+                if is_open {
+                    *entry_tags = Some(tags);
+                }
             }
         }
 

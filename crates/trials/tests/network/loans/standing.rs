@@ -1,6 +1,6 @@
 //! Lapsed disputes, reinstatements, and the warnings about a loan's standing.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled};
+use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, Sold};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::{
     LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, listed_loans,
@@ -114,6 +114,31 @@ fn with_the_setting_only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() 
         "suppressed reports stay out of the history"
     );
     assert!(!is_listed(&lender));
+}
+
+#[test]
+fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
+    let is_suppressed = |lender: &Lender| {
+        let row = lender.loan("L-1").expect("a loan").row;
+        let settings = LoanSettings::default();
+        let standing = lender
+            .reader()
+            .loan_standing(("L-1", &row), None, &settings);
+        standing.expect("memory does not fail").is_suppressed
+    };
+    let mut lender = Lender::new(3);
+    let flag = lender.report(overdue(95, 5)).ids[0];
+    lender.dispute(flag, Some(Outcome::Upheld));
+    lender.submit(LoanBatch {
+        is_backfill: true,
+        ..batch(vec![overdue(92, 2)])
+    });
+    assert!(!is_suppressed(&lender));
+
+    lender.report(overdue(96, 6));
+    assert!(is_suppressed(&lender));
+    lender.report(report(Sold, 7));
+    assert!(!is_suppressed(&lender));
 }
 
 #[test]

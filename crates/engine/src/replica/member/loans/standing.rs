@@ -94,13 +94,14 @@ pub(super) fn standing(
 
     let block = applied.as_ref().and_then(LastBlock::in_force);
     let unresolved = confirmed.filter(|it| it.resumed_at.is_none());
-    let has_arrears = row
-        .payment()
-        .is_some_and(|it| it.severity(policy).is_some());
+    let has_unflagged_arrears = row.is_running()
+        && row
+            .dated_payment()
+            .is_some_and(|it| it.flagged.is_empty() && it.state.severity(policy).is_some());
     LoanStanding {
         block,
         uncounted: disputes.uncounted,
-        is_suppressed: has_arrears && block.is_some_and(|it| row.reported_at > it.closed_at),
+        is_suppressed: block.is_some() && has_unflagged_arrears,
         unconfirmed: match (&unresolved, block) {
             (Some(unresolved), None) => unresolved.in_force(),
             _ => None,

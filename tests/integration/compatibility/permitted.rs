@@ -22,6 +22,24 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*再次报送*",
         extent: Extent::Value,
     },
+    Permitted {
+        corrects: "a report on a blocked loan named the wrong remedy, or did not mention the block",
+        run: "*",
+        call: "* *Loans *",
+        path: "/body/*",
+        released: "*",
+        today: "*interlock loan reinstate*",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "new facts that reinstated nothing did not say so",
+        run: "*",
+        call: "* PreviewLoans *",
+        path: "/body/effect/warnings/*",
+        released: "(nothing)",
+        today: "*not reinstated*",
+        extent: Extent::Value,
+    },
 ];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.

@@ -58,7 +58,6 @@ impl Flag {
 }
 
 #[derive(Debug, Clone, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Account {
     /// The latest state in the lender's books, delivered or not.
     pub(crate) truth: Option<Report>,

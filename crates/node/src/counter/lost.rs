@@ -120,7 +120,9 @@ fn lost_activity(entry: &Entry, now: i64) -> Option<LostActivity> {
 
     // A call can close an entry as upheld without any dispute at the counter.
     let disproved_at = entry.disproved_at().filter(|at| *at <= now);
-    let closed_at = disproved_at.or(entry.closed_at)?;
+    let is_conceded = entry.cause() == v1::WithdrawCause::DisputeUpheld;
+    let conceded_at = entry.closed_at.filter(|_| is_conceded);
+    let closed_at = disproved_at.into_iter().chain(conceded_at).min()?;
     let dispute = entry.dispute.as_ref();
     Some(LostActivity {
         opened_at: dispute.map_or(closed_at, |it| it.since),

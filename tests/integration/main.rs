@@ -27,6 +27,7 @@ mod reporting;
 mod safeguards;
 mod sandbox;
 mod sso;
+mod standing;
 mod storage;
 mod support;
 mod torture;

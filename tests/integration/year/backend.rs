@@ -15,6 +15,8 @@ use crate::support::tokens::{create, with_token};
 
 pub(super) struct Backend {
     pub(super) book: BTreeMap<usize, Loan>,
+    /// The outcomes of the last nightly list, by borrower.
+    pub(super) outcomes: BTreeMap<usize, v1::LoanOutcome>,
     borrowers: Vec<usize>,
     client: Client,
     token: String,
@@ -48,6 +50,7 @@ impl Backend {
         let accounts = follow(node, &token).await;
         Self {
             book: BTreeMap::new(),
+            outcomes: BTreeMap::new(),
             borrowers,
             client,
             token,
@@ -141,6 +144,14 @@ impl Backend {
         assert_eq!(self.send(vec![report]).await, []);
     }
 
+    /// Checks a drawdown on a credit line, and reports it as a loan of its own.
+    pub(super) async fn pay_out(&self, who: usize, drawdown: usize, now: Time) {
+        self.check_drawdown(who).await;
+        let mut loan = Loan::new(who, now);
+        loan.number = format!("{}-{drawdown}", loan.number);
+        assert_eq!(self.send(vec![loan.report(now)]).await, []);
+    }
+
     pub(super) async fn lend_by_passport(&mut self, who: usize, now: Time) {
         let activities = vec![v1::ActivityDraft {
             subject: Some(passport(who)),
@@ -181,13 +192,20 @@ impl Backend {
 
     /// The nightly job. Returns the outcomes that are not successes.
     pub(super) async fn report_book(&mut self, as_of: Time) -> Vec<v1::LoanOutcome> {
-        let listed = self.book.values_mut().filter(|it| it.is_listed());
-        let reports = listed.map(|it| it.report(as_of)).collect();
-        self.send(reports).await
+        let listed = self.book.iter_mut().filter(|(_, it)| it.is_listed());
+        let (borrowers, reports): (Vec<_>, _) =
+            listed.map(|(who, it)| (*who, it.report(as_of))).unzip();
+        let outcomes = self.outcomes_of(reports).await;
+        self.outcomes = borrowers.into_iter().zip(outcomes.clone()).collect();
+        failures(outcomes)
     }
 
     /// Returns the outcomes that are not successes.
     pub(super) async fn send(&self, loans: Vec<v1::LoanReport>) -> Vec<v1::LoanOutcome> {
+        failures(self.outcomes_of(loans).await)
+    }
+
+    async fn outcomes_of(&self, loans: Vec<v1::LoanReport>) -> Vec<v1::LoanOutcome> {
         if loans.is_empty() {
             return Vec::new();
         }
@@ -195,15 +213,14 @@ impl Backend {
             loans,
             ..Default::default()
         };
-        let mut outcomes = self
-            .client
-            .call(&request)
-            .await
-            .expect("it is answered")
-            .outcomes;
-        outcomes.retain(|it| it.result() != v1::LoanResult::Applied);
-        outcomes
+        let answer = self.client.call(&request).await;
+        answer.expect("it is answered").outcomes
     }
+}
+
+fn failures(mut outcomes: Vec<v1::LoanOutcome>) -> Vec<v1::LoanOutcome> {
+    outcomes.retain(|it| it.result() != v1::LoanResult::Applied);
+    outcomes
 }
 
 fn applicant(who: usize) -> v1::Applicant {

@@ -14,6 +14,7 @@ pub(super) struct Loan {
     pub(super) status: LoanStatus,
     /// When the oldest unpaid instalment was due.
     pub(super) due_at: Time,
+    pub(super) always_sets_new_facts: bool,
     /// The time and status of each report so far.
     pub(super) sent: Vec<(Time, LoanStatus)>,
 }
@@ -38,6 +39,7 @@ impl Loan {
             granted_at: now,
             status: LoanStatus::Current,
             due_at: now,
+            always_sets_new_facts: false,
             sent: Vec::new(),
         }
     }
@@ -66,6 +68,7 @@ impl Loan {
             status: status.into(),
             record_activity: true,
             granted_at: Some(timestamp(self.granted_at)),
+            new_facts: self.always_sets_new_facts,
             rule_version: "nightly-1".to_owned(),
             ..Default::default()
         };

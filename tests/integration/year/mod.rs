@@ -2,22 +2,25 @@
 
 mod backend;
 mod book;
-mod setup;
+pub(crate) mod setup;
 mod staff;
 mod story;
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
-use interlock_counter::Memory;
 use interlock_record::{Span, Time};
 use interlock_test_support::postgres::Postgres;
 use interlock_wire::v1::{self, DiagnosticCode, LoanStatus};
 
 use self::backend::Backend;
-use self::setup::{CounterDatabase, LENDERS, Setup};
+use self::setup::{CounterDatabase, LENDERS, Plan, Setup};
 use self::staff::Staff;
 use self::story::{Event, Line, Story, stories};
 use crate::eventually;
+use crate::released::releases::NEWEST_RELEASE;
+use crate::standing::listed;
+use crate::support::approvals::owner;
 
 const DAYS: u16 = 365;
 /// The morning of day 0. The command line compares times with the system clock, so the year lies in the future.
@@ -26,11 +29,16 @@ const UNTIL_NIGHT: Span = Span::from_secs(14 * 3_600);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stories_hold_with_a_report_every_tenth_night() {
-    let database = CounterDatabase::Memory {
-        live: Memory::default(),
-        backup: Memory::default(),
+    Box::pin(play(10, CounterDatabase::in_memory(), None)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "a repeated variant: runs in `scripts/test full`"]
+async fn the_stories_hold_with_a_member_on_the_newest_release() {
+    let Some(program) = NEWEST_RELEASE.program() else {
+        return;
     };
-    Box::pin(play(10, database)).await;
+    Box::pin(play(10, CounterDatabase::in_memory(), Some(program))).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -42,11 +50,11 @@ async fn the_stories_hold_with_a_report_every_night() {
         server: Box::new(postgres),
         backup: String::new(),
     };
-    Box::pin(play(1, database)).await;
+    Box::pin(play(1, database, None)).await;
 }
 
-/// Plays every day that a story names, and of the others one in `stride`.
-async fn play(stride: u16, database: CounterDatabase) {
+/// Plays every day that a story names, and of the others one in `stride`. bolt runs the `released` program.
+async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>) {
     let stories = stories();
     assert!(
         stories
@@ -55,7 +63,12 @@ async fn play(stride: u16, database: CounterDatabase) {
             .all(|line| line.day < DAYS)
     );
     let start: Time = START.parse().expect("a time");
-    let mut year = Year::start(Setup::start(start, database).await, &stories).await;
+    let plan = Plan {
+        lenders: &LENDERS,
+        database: Some(database),
+        released: released.map(|program| (1, program)),
+    };
+    let mut year = Year::start(Setup::start(start, plan).await, &stories).await;
     for day in 0..DAYS {
         let mut today = Vec::new();
         for (who, story) in stories.iter().enumerate() {
@@ -72,12 +85,15 @@ async fn play(stride: u16, database: CounterDatabase) {
         }
         let morning = start.plus(Span::from_days(day));
         year.setup.advance(morning).await;
-        for (who, line) in today {
+        for &(who, line) in &today {
             year.play_line(who, stories[who].title, line).await;
         }
         year.setup.advance(morning.plus(UNTIL_NIGHT)).await;
         year.report_books(day).await;
         year.setup.settle().await;
+        for (who, line) in today {
+            year.check_report(who, stories[who].title, line).await;
+        }
         year.check_measures(day, &stories).await;
     }
     assert!(
@@ -129,11 +145,16 @@ impl Year {
         if event.is_shared_at_once() {
             self.setup.settle().await;
         }
+        if event == Event::Reports {
+            return;
+        }
+
         if event == Event::AsksWhy {
-            let letter = self.staff[lender]
+            let notice = self.staff[lender]
                 .notice(&self.setup.nodes[lender], who)
-                .await
-                .text;
+                .await;
+            let letter = notice.text;
+            let own = notice.borrower.unwrap_or_default().own_measure();
             for (key, words) in &line.answer {
                 let holds = match *key {
                     "says" => letter
@@ -141,6 +162,7 @@ impl Year {
                         .next()
                         .is_some_and(|first| first.contains(words)),
                     "omits" => !letter.contains(words),
+                    "own" => own.as_str_name() == format!("MEASURE_{words}"),
                     _ => panic!("unknown key {key:?}"),
                 };
                 if !holds {
@@ -177,7 +199,12 @@ impl Year {
         let staff = &self.staff[lender];
         match event {
             // These only ask for an answer.
-            Event::Applies | Event::AsksWhy | Event::Draws => {}
+            Event::Applies | Event::AsksWhy | Event::Draws | Event::Reports => {}
+            Event::DrawsTwelveTimes => {
+                for drawdown in 1..=12 {
+                    backend.pay_out(who, drawdown, now).await;
+                }
+            }
             Event::Borrows => backend.lend(who, now).await,
             Event::BorrowsByPassport => backend.lend_by_passport(who, now).await,
             Event::RepaysByPassport => backend.close_by_passport(who).await,
@@ -204,8 +231,20 @@ impl Year {
                 assert_eq!(backend.send(corrections).await, []);
             }
             Event::LeavesBook => drop(backend.book.remove(&who)),
-            Event::DisputesArrears => staff.dispute_arrears(node, who).await,
-            Event::DisownsLoans => staff.disown_loans(node, who),
+            Event::IsListedAsOverdue => backend.loan(who).status = LoanStatus::Overdue,
+            Event::AlwaysSetsNewFacts => backend.loan(who).always_sets_new_facts = true,
+            Event::Reinstates => staff.reinstate(node, who).await,
+            Event::DisputesArrears(ground) => staff.dispute_arrears(node, who, ground).await,
+            Event::WinsAllDisputes => assert_eq!(staff.uphold_all(node, who).await, 13),
+            Event::DisownsLoans => {
+                staff.disown_loans(node, who);
+                // A lender has days to learn of a dispute, but here they pass at once.
+                for (lender, backend) in self.backends.iter().enumerate() {
+                    if backend.book.contains_key(&who) {
+                        self.setup.poll_counter(lender).await;
+                    }
+                }
+            }
             Event::WinsDispute => staff.resolve(node, who, "UPHELD").await,
             Event::LosesDispute => staff.resolve(node, who, "REJECTED").await,
             Event::HasNoTrace => {
@@ -215,8 +254,9 @@ impl Year {
                 );
                 assert!(!self.setup.has_trace(lender, who));
             }
-            Event::CounterIsBackedUp => self.setup.database.back_up(),
+            Event::CounterIsBackedUp => self.setup.back_up_counter(),
             Event::CounterIsRestored => self.setup.restore_counter().await,
+            Event::NodeIsBackedUp => self.setup.back_up(lender).await,
             Event::NodeIsRestored => self.failing = Some(lender),
         }
     }
@@ -230,10 +270,11 @@ impl Year {
         for (lender, backend) in self.backends.iter_mut().enumerate() {
             let node = &self.setup.nodes[lender];
             let mut failures = backend.report_book(as_of).await;
+            // The measures show whether a dispute suppresses the right reports.
+            failures.retain(|it| !has_code(it, DiagnosticCode::LoanDisputeUpheld));
+            failures.retain(|it| !has_code(it, DiagnosticCode::LoanDisputeLapsed));
             if failing == Some(lender) {
-                let withheld = Some(DiagnosticCode::LoanBeforeRestore);
-                failures
-                    .retain(|it| it.why_diagnostic.as_ref().map(v1::Diagnostic::code) != withheld);
+                failures.retain(|it| !has_code(it, DiagnosticCode::LoanBeforeRestore));
                 node.ask("store acknowledge --why restored --yes").success();
                 backend.follow_again(node).await;
             }
@@ -242,6 +283,30 @@ impl Year {
                     "day {day}, a report of {}: {}",
                     node.name, failure.why
                 ));
+            }
+        }
+    }
+
+    /// Compares the outcome of tonight's report, and the list of disputed loans, with a line that expects them.
+    async fn check_report(&mut self, who: usize, title: &str, line: &Line) {
+        let Some((lender, Event::Reports)) = line.event else {
+            return;
+        };
+        let node = &self.setup.nodes[lender];
+        let outcome = &self.backends[lender].outcomes[&who];
+        let is_listed = listed(&owner(node))
+            .await
+            .contains_key(&book::loan_number(who));
+
+        for (key, expected) in &line.answer {
+            let got = match *key {
+                "listed" => is_listed.to_string(),
+                key => story::outcome_value(outcome, key),
+            };
+            if got != *expected {
+                let place = format!("night {}, {title:?} at {}", line.day, node.name);
+                self.mistakes
+                    .push(format!("{place}: expected {key}={expected}, got {got}"));
             }
         }
     }
@@ -269,4 +334,11 @@ impl Year {
             }
         }
     }
+}
+
+fn has_code(outcome: &v1::LoanOutcome, code: DiagnosticCode) -> bool {
+    outcome
+        .why_diagnostic
+        .as_ref()
+        .is_some_and(|it| it.code() == code)
 }

@@ -1,6 +1,6 @@
 //! The recommended set-up, on stepped clocks: `init --production`, the policy `cautious` and a counter in the charter.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use interlock_cluster::{Database, Settings};
@@ -11,11 +11,13 @@ use interlock_record::{SigningKey, Span, Time, hex, unhex};
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process;
 use interlock_test_support::program::write_secret;
+use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use interlock_wire::{timestamp, v1};
 use serde_json::Value;
 use tempfile::TempDir;
+use toml_edit::DocumentMut;
 use tonic::transport::Channel;
 
 use crate::importing::person;
@@ -30,8 +32,17 @@ pub(super) const LENDERS: [&str; 5] = ["acme", "bolt", "coin", "dune", "echo"];
 const COUNTER_KEY: [u8; 32] = [5; 32];
 const COUNTER_SIGNING_KEY: [u8; 32] = [6; 32];
 
+/// Who takes part.
+pub(crate) struct Plan {
+    pub(crate) lenders: &'static [&'static str],
+    /// Without it there is no counter, and activity goes into the feeds.
+    pub(crate) database: Option<CounterDatabase>,
+    /// A lender that runs a released program, and that program.
+    pub(crate) released: Option<(usize, PathBuf)>,
+}
+
 /// The counter's database, and its last backup.
-pub(super) enum CounterDatabase {
+pub(crate) enum CounterDatabase {
     Memory {
         live: Memory,
         backup: Memory,
@@ -43,6 +54,13 @@ pub(super) enum CounterDatabase {
 }
 
 impl CounterDatabase {
+    pub(crate) fn in_memory() -> Self {
+        Self::Memory {
+            live: Memory::default(),
+            backup: Memory::default(),
+        }
+    }
+
     fn create(&self) -> Store {
         match self {
             Self::Memory { live, .. } => Store::Memory(live.clone()),
@@ -65,7 +83,7 @@ impl CounterDatabase {
         }
     }
 
-    pub(super) fn back_up(&mut self) {
+    fn back_up(&mut self) {
         match self {
             Self::Memory { live, backup } => *backup = live.dump(),
             Self::Postgres { server, backup } => *backup = server.dump("counter").expect("a dump"),
@@ -84,46 +102,59 @@ impl CounterDatabase {
     }
 }
 
-pub(super) struct Setup {
-    pub(super) nodes: Vec<Node>,
+pub(crate) struct Setup {
+    pub(crate) nodes: Vec<Node>,
     channels: Vec<Channel>,
     /// The counter's clock, which the nodes' clocks follow.
     clock: Clock,
     /// It runs in this process, because the program cannot step a counter's clock.
-    _counter: Counter,
-    pub(super) database: CounterDatabase,
+    _counter: Option<Counter>,
+    database: Option<CounterDatabase>,
     dir: TempDir,
 }
 
 impl Setup {
-    pub(super) async fn start(now: Time, database: CounterDatabase) -> Self {
+    pub(crate) async fn start(now: Time, plan: Plan) -> Self {
+        Self::start_with(now, plan, |_, _| {}).await
+    }
+
+    /// `adjust` changes the configuration of the lender with that index.
+    pub(crate) async fn start_with(
+        now: Time,
+        plan: Plan,
+        adjust: impl Fn(usize, &mut DocumentMut),
+    ) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let mut nodes = found(dir.path());
+        let mut nodes = found(dir.path(), &plan);
         let clock = Clock::standing_at(now);
-        let options = Options {
-            charter: std::fs::read_to_string(dir.path().join("charter.json")).expect("it exists"),
-            key_check: CounterKey::new(&COUNTER_KEY).check(),
-            signer: Arc::new(SigningKey::from_seed(COUNTER_SIGNING_KEY)),
-            store: database.create(),
-            limits: Limits::default(),
-            clock: clock.clone(),
+        let counter = match &plan.database {
+            Some(database) => Some(start_counter(dir.path(), database, &clock, &nodes).await),
+            None => None,
         };
-        options.initialise().await.expect("the store is set up");
-        let address = reserve_address();
-        let counter = Counter::start(options, &address)
-            .await
-            .expect("the counter starts");
-        for node in &mut nodes {
-            configure(node, &address, now);
-            node.start();
+
+        for (index, node) in nodes.iter_mut().enumerate() {
+            node.reconfigure(|config| {
+                configure(config, now);
+                adjust(index, config);
+            });
+            match &plan.released {
+                Some((lender, program)) if *lender == index => {
+                    node.reconfigure(|config| {
+                        config["loans"]["confirm_reinstatement"] = toml_edit::Item::None
+                    });
+                    node.start_program(program);
+                }
+                _ => node.start(),
+            }
         }
+
         let channels = connect(&nodes).await;
         Self {
             nodes,
             channels,
             clock,
             _counter: counter,
-            database,
+            database: plan.database,
             dir,
         }
     }
@@ -133,19 +164,19 @@ impl Setup {
     }
 
     /// Lets the notice delay pass.
-    pub(super) async fn settle(&self) {
+    pub(crate) async fn settle(&self) {
         self.advance(self.now().plus(Span::from_secs(10))).await;
     }
 
     /// Waits until the counter and all nodes have every write, and then sets the clocks.
-    pub(super) async fn advance(&self, to: Time) {
+    pub(crate) async fn advance(&self, to: Time) {
         let mut after = Vec::new();
-        for (name, channel) in LENDERS.into_iter().zip(&self.channels) {
+        for (node, channel) in self.nodes.iter().zip(&self.channels) {
             let mut client = OperatorClient::new(channel.clone());
             let frontier = eventually("the outbox is sent", async || {
                 let status = client.get_status(v1::GetStatusRequest {}).await;
                 let status = status.expect("the node answers").into_inner();
-                let counter = status.counter.expect("the node has a counter");
+                let counter = status.counter.unwrap_or_default();
                 if counter.unsent == 0 {
                     Ok(status.frontier)
                 } else {
@@ -159,7 +190,7 @@ impl Setup {
                 ..
             } in frontier.await
             {
-                if member == name && sequence > 0 {
+                if member == node.name && sequence > 0 {
                     after.push(v1::KnownRecord {
                         member,
                         feed,
@@ -184,9 +215,24 @@ impl Setup {
         }
     }
 
+    /// Makes a node fetch the changes of its entries, which saves the wait for its next poll.
+    pub(crate) async fn poll_counter(&self, lender: usize) {
+        if self.database.is_some() {
+            let mut client = ActivitiesClient::new(self.channels[lender].clone());
+            let moved = client
+                .move_activity(v1::MoveActivityRequest::default())
+                .await;
+            moved.expect("the counter answers");
+        }
+    }
+
+    pub(super) fn back_up_counter(&mut self) {
+        self.database.as_mut().expect("a counter").back_up();
+    }
+
     /// Restores the counter's backup, and waits until the nodes have resent their entries.
     pub(super) async fn restore_counter(&self) {
-        self.database.restore();
+        self.database.as_ref().expect("a counter").restore();
         eventually("a node notices the loss", async || {
             let mut resent = 0;
             for node in &self.nodes {
@@ -204,9 +250,8 @@ impl Setup {
             }
         })
         .await;
-        // This saves the wait for each node's next poll.
-        for node in &self.nodes {
-            node.ask("activity switch").success();
+        for lender in 0..self.nodes.len() {
+            self.poll_counter(lender).await;
         }
         self.settle().await;
     }
@@ -223,29 +268,45 @@ impl Setup {
             .any(|(_, it)| contains(it, &tag) || contains(it, text.as_bytes()))
     }
 
-    /// Restores a node from a backup that lacks its latest record. The loss is not acknowledged yet.
-    pub(super) async fn restore(&mut self, lender: usize) {
-        let name = LENDERS[lender];
-        let backup = format!("{name}-{}.backup", self.now().micros());
+    pub(super) async fn back_up(&self, lender: usize) {
+        let name = &self.nodes[lender].name;
         let api = self.nodes[lender].api();
         run(
             self.dir.path(),
-            &format!("store backup --out {backup} --node {api}"),
+            &format!("store backup --out {name}.backup --node {api}"),
         );
         self.settle().await;
+    }
+
+    /// Restores a node from its backup, which lacks at least its latest record. The loss is not acknowledged yet.
+    pub(super) async fn restore(&mut self, lender: usize) {
         let unrelated_flag = "flag raise --device dev-1 --reason FRAUD_SUSPECTED --severity LOW \
                               --confidence 50 --applied-measure REVIEW --notice-ref N-0";
         self.nodes[lender].ask(unrelated_flag).success();
         self.settle().await;
 
-        let now = self.now();
         let node = &mut self.nodes[lender];
         node.kill();
+        let name = &node.name;
         std::fs::remove_dir_all(node.path("state/data")).expect("the store exists");
         run(
             self.dir.path(),
-            &format!("store restore --backup {backup} --data {name}/state/data"),
+            &format!("store restore --backup {name}.backup --data {name}/state/data"),
         );
+        self.start_again(lender).await;
+    }
+
+    /// Replaces a released program with today's, and adds the setting that it did not know.
+    pub(crate) async fn upgrade(&mut self, lender: usize) {
+        let node = &mut self.nodes[lender];
+        node.terminate().await;
+        node.reconfigure(|config| config["loans"]["confirm_reinstatement"] = true.into());
+        self.start_again(lender).await;
+    }
+
+    async fn start_again(&mut self, lender: usize) {
+        let now = self.now();
+        let node = &mut self.nodes[lender];
         node.reconfigure(|config| config["clock"]["stands_at"] = now.to_string().into());
         node.start();
         self.channels = connect(&self.nodes).await;
@@ -253,10 +314,10 @@ impl Setup {
 }
 
 /// Creates the nodes' directories and their charter.
-fn found(dir: &Path) -> Vec<Node> {
+fn found(dir: &Path, plan: &Plan) -> Vec<Node> {
     let mut nodes = Vec::new();
     let mut members = Vec::new();
-    for name in LENDERS {
+    for name in plan.lenders {
         let address = reserve_address();
         run(dir, &format!("key generate --governance {name}-governance"));
         run(dir, &format!("key generate --governance {name}-recovery"));
@@ -277,7 +338,10 @@ fn found(dir: &Path) -> Vec<Node> {
     write_secret(&dir.join("counter.key"), &hex(&COUNTER_KEY));
     std::fs::write(dir.join("policy.toml"), run(dir, "policy show cautious"))
         .expect("it is writable");
-    let files = "--policy policy.toml --pepper pepper.key --counter-key counter.key";
+    let mut files = "--policy policy.toml --pepper pepper.key".to_owned();
+    if plan.database.is_some() {
+        files.push_str(" --counter-key counter.key");
+    }
     run(
         dir,
         &format!(
@@ -293,19 +357,46 @@ fn found(dir: &Path) -> Vec<Node> {
     nodes
 }
 
-/// Adds the counter and the stepped clock to the production settings.
-fn configure(node: &Node, counter: &str, now: Time) {
-    let public_key = SigningKey::from_seed(COUNTER_SIGNING_KEY).public();
-    node.reconfigure(|config| {
-        config["counter"]["addresses"] = toml_edit::value(toml_edit::Array::from_iter([counter]));
-        config["counter"]["public_key"] = public_key.to_string().into();
-        config["counter"]["key"] = "counter.key".into();
-        config["counter"]["timeout"] = "30s".into();
-        config["clock"]["stands_at"] = now.to_string().into();
-        // A stepped clock stops at every timer, and by default these are due every minute and every hour.
-        config["seen_every"] = "7d".into();
-        config["retention_every"] = "7d".into();
-    });
+/// Starts the counter, and adds it to the nodes' configurations.
+async fn start_counter(
+    dir: &Path,
+    database: &CounterDatabase,
+    clock: &Clock,
+    nodes: &[Node],
+) -> Counter {
+    let signer = SigningKey::from_seed(COUNTER_SIGNING_KEY);
+    let address = reserve_address();
+    for node in nodes {
+        node.reconfigure(|config| {
+            config["counter"]["addresses"] =
+                toml_edit::value(toml_edit::Array::from_iter([&address]));
+            config["counter"]["public_key"] = signer.public().to_string().into();
+            config["counter"]["key"] = "counter.key".into();
+            config["counter"]["timeout"] = "30s".into();
+        });
+    }
+
+    let options = Options {
+        charter: std::fs::read_to_string(dir.join("charter.json")).expect("it exists"),
+        key_check: CounterKey::new(&COUNTER_KEY).check(),
+        signer: Arc::new(signer),
+        store: database.create(),
+        limits: Limits::default(),
+        clock: clock.clone(),
+    };
+    options.initialise().await.expect("the store is set up");
+    Counter::start(options, &address)
+        .await
+        .expect("the counter starts")
+}
+
+/// Adds the stepped clock to the production settings.
+fn configure(config: &mut DocumentMut, now: Time) {
+    config["loans"]["confirm_reinstatement"] = true.into();
+    config["clock"]["stands_at"] = now.to_string().into();
+    // A stepped clock stops at every timer, and by default these are due every minute and every hour.
+    config["seen_every"] = "7d".into();
+    config["retention_every"] = "7d".into();
 }
 
 /// Waits until the nodes reach each other, and connects to each.

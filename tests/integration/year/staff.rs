@@ -1,11 +1,12 @@
 //! Two employees of a lender: a clerk who handles disputes, and a colleague who approves.
 
+use interlock_client::{Client, Error};
 use interlock_record::hex;
-use interlock_wire::v1;
+use interlock_wire::v1::{self, DisputeGround};
 
 use super::book::{id_number, loan_number};
 use crate::importing::person;
-use crate::support::approvals::owner;
+use crate::support::approvals::{approval, owner, pending};
 use crate::support::governed::{CommandOutput, outcome};
 use crate::support::node::{Node, program};
 use crate::support::tokens::create;
@@ -39,25 +40,24 @@ impl Staff {
             language: "en".to_owned(),
             ..Default::default()
         };
-        let client = owner(node)
-            .with_token(&self.clerk)
-            .expect("the token is valid");
-        client.call(&request).await.expect("the notice is returned")
+        let answer = client(node, &self.clerk).call(&request).await;
+        answer.expect("the notice is returned")
     }
 
-    pub(super) async fn dispute_arrears(&self, node: &Node, who: usize) {
+    pub(super) async fn dispute_arrears(&self, node: &Node, who: usize, ground: DisputeGround) {
         let part = self
             .notice(node, who)
             .await
             .borrower
             .expect("the notice has its facts");
-        self.act(
-            node,
-            &format!(
-                "dispute open {} --ground REPAID",
-                hex(&part.disputable_flags[0])
-            ),
-        );
+        assert!(!part.disputable_flags.is_empty(), "{part:?}");
+        let ground = ground.as_str_name().replace("DISPUTE_GROUND_", "");
+        for flag in &part.disputable_flags {
+            self.act(
+                node,
+                &format!("dispute open {} --ground {ground}", hex(flag)),
+            );
+        }
     }
 
     pub(super) fn disown_loans(&self, node: &Node, who: usize) {
@@ -71,21 +71,51 @@ impl Staff {
     }
 
     pub(super) async fn resolve(&self, node: &Node, who: usize, outcome: &str) {
-        let request = v1::ListDisputesRequest {
-            own_only: true,
-            ..Default::default()
-        };
-        let open = owner(node)
-            .call(&request)
-            .await
-            .expect("the list is returned")
-            .disputes;
+        let open = open_disputes(node).await;
         let dispute = open.iter().find(|it| it.case_ref == loan_number(who));
         let id = hex(&dispute.expect("the loan is disputed").flag);
         self.act(
             node,
             &format!("dispute resolve {id} --outcome {outcome} --yes"),
         );
+    }
+
+    /// Upholds the disputes of a loan and of its drawdowns, and returns how many there were.
+    pub(super) async fn uphold_all(&self, node: &Node, who: usize) -> usize {
+        let number = loan_number(who);
+        let drawdown = format!("{number}-");
+        let mut open = open_disputes(node).await;
+        open.retain(|it| it.case_ref == number || it.case_ref.starts_with(&drawdown));
+        for dispute in &open {
+            let request = v1::ResolveDisputeRequest {
+                flag: dispute.flag.clone(),
+                outcome: v1::Outcome::Upheld.into(),
+                why: "forged signature".to_owned(),
+                ..Default::default()
+            };
+            self.approve(node, client(node, &self.clerk).call(&request).await)
+                .await;
+        }
+        open.len()
+    }
+
+    pub(super) async fn reinstate(&self, node: &Node, who: usize) {
+        let request = v1::ReportLoansRequest {
+            reinstate: Some(v1::LoanReinstatement {
+                loan: loan_number(who),
+                notice_ref: format!("reinstatement-{who}"),
+            }),
+            ..Default::default()
+        };
+        self.approve(node, client(node, &self.clerk).call(&request).await)
+            .await;
+    }
+
+    /// Approves a call of the clerk, which must wait for that.
+    async fn approve<T: std::fmt::Debug>(&self, node: &Node, answer: Result<T, Error>) {
+        let request = approval(pending(answer));
+        let approved = client(node, &self.approver).call(&request).await;
+        approved.expect("the request is approved");
     }
 
     /// Runs a command as the clerk, and approves it if it waits.
@@ -104,6 +134,20 @@ impl Staff {
         }
         output.success();
     }
+}
+
+fn client(node: &Node, token: &str) -> Client {
+    let client = owner(node).with_timeout(crate::DEADLINE);
+    client.with_token(token).expect("the token is valid")
+}
+
+async fn open_disputes(node: &Node) -> Vec<v1::OpenDispute> {
+    let request = v1::ListDisputesRequest {
+        own_only: true,
+        ..Default::default()
+    };
+    let answer = owner(node).call(&request).await;
+    answer.expect("the list is returned").disputes
 }
 
 fn run_as(node: &Node, token: &str, line: &str) -> CommandOutput {

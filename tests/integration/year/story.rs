@@ -1,7 +1,7 @@
 //! Reads `stories.txt`, and defines its words.
 
 use interlock_record::{Span, Time};
-use interlock_wire::v1::{self, Measure};
+use interlock_wire::v1::{self, DisputeGround, Measure};
 
 use super::setup::LENDERS;
 
@@ -24,6 +24,7 @@ pub(super) struct Line {
 pub(super) enum Event {
     Applies,
     Draws,
+    DrawsTwelveTimes,
     Borrows,
     BorrowsByPassport,
     RepaysByPassport,
@@ -35,15 +36,21 @@ pub(super) enum Event {
     IsWrittenOff,
     IsSold,
     WasNeverLate,
+    IsListedAsOverdue,
     LeavesBook,
+    AlwaysSetsNewFacts,
+    Reports,
+    Reinstates,
     AsksWhy,
-    DisputesArrears,
+    DisputesArrears(DisputeGround),
     DisownsLoans,
     WinsDispute,
+    WinsAllDisputes,
     LosesDispute,
     HasNoTrace,
     CounterIsBackedUp,
     CounterIsRestored,
+    NodeIsBackedUp,
     NodeIsRestored,
 }
 
@@ -71,7 +78,10 @@ impl Event {
                 | Self::BorrowsByPassport
                 | Self::RepaysByPassport
                 | Self::WasNeverLate
-                | Self::DisputesArrears
+                | Self::DrawsTwelveTimes
+                | Self::Reinstates
+                | Self::WinsAllDisputes
+                | Self::DisputesArrears(_)
                 | Self::DisownsLoans
                 | Self::WinsDispute
                 | Self::LosesDispute
@@ -130,6 +140,21 @@ pub(super) fn value(check: &v1::CheckApplicationResponse, key: &str) -> String {
     }
 }
 
+/// The value of a key in the outcome of a report.
+pub(super) fn outcome_value(outcome: &v1::LoanOutcome, key: &str) -> String {
+    match key {
+        "result" => outcome.result().as_str_name().replace("LOAN_RESULT_", ""),
+        "warning" => match &outcome.why_diagnostic {
+            Some(warning) => warning
+                .code()
+                .as_str_name()
+                .replace("DIAGNOSTIC_CODE_LOAN_", ""),
+            None => "none".to_owned(),
+        },
+        _ => panic!("unknown key {key:?}"),
+    }
+}
+
 /// When the last of the rules behind a check's measure ends.
 pub(super) fn end(check: &v1::CheckApplicationResponse) -> Option<Time> {
     let rules = check
@@ -178,6 +203,7 @@ fn event(words: &str) -> Event {
     match words {
         "applies" => Event::Applies,
         "draws" => Event::Draws,
+        "draws twelve times" => Event::DrawsTwelveTimes,
         "borrows" => Event::Borrows,
         "borrows by passport" => Event::BorrowsByPassport,
         "repays by passport" => Event::RepaysByPassport,
@@ -189,15 +215,23 @@ fn event(words: &str) -> Event {
         "is written off" => Event::IsWrittenOff,
         "is sold" => Event::IsSold,
         "was never late" => Event::WasNeverLate,
+        "is listed as overdue" => Event::IsListedAsOverdue,
         "leaves the book" => Event::LeavesBook,
+        "always sets new_facts" => Event::AlwaysSetsNewFacts,
+        "reports" => Event::Reports,
+        "reinstates the loan" => Event::Reinstates,
         "asks why" => Event::AsksWhy,
-        "says \"I have paid\"" => Event::DisputesArrears,
+        "says \"I have paid\"" => Event::DisputesArrears(DisputeGround::Repaid),
+        "says \"wrong days\"" => Event::DisputesArrears(DisputeGround::WrongDetails),
+        "says \"not my debts\"" => Event::DisputesArrears(DisputeGround::NotMine),
         "says \"not my loans\"" => Event::DisownsLoans,
         "wins the dispute" => Event::WinsDispute,
+        "wins all 13 disputes" => Event::WinsAllDisputes,
         "loses the dispute" => Event::LosesDispute,
         "has no trace" => Event::HasNoTrace,
         "counter is backed up" => Event::CounterIsBackedUp,
         "counter is restored" => Event::CounterIsRestored,
+        "node is backed up" => Event::NodeIsBackedUp,
         "node is restored" => Event::NodeIsRestored,
         _ => panic!("unknown event {words:?}"),
     }

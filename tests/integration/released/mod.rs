@@ -23,6 +23,7 @@ mod mixed_versions;
 mod pending_changes;
 pub(crate) mod releases;
 mod renewals;
+mod standing;
 mod switching;
 mod upgrading_a_cluster;
 mod upgrading_under_load;

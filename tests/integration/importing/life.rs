@@ -101,6 +101,14 @@ async fn a_row_that_cannot_end_its_flag_names_a_remedy_that_works() {
     let later = format!("{LIST} {yesterday}T03:00");
     assert_eq!(counts(&import(acme, &later, repaid), ["repayments"]), [1]);
 
+    // A list that is imported again must not pass for newer than the report that followed it.
+    let current = "loan,id_number,status\nD,#4,CURRENT\n";
+    let bounced = "loan,id_number,days_overdue,notice_ref\nD,#4,95,N-4\n";
+    import(acme, &format!("{LIST} @1"), current);
+    import(acme, &later, bounced);
+    let again = import(acme, &format!("{LIST} @1"), current);
+    assert_eq!(rows(&again).0, 0, "{again:?}");
+
     let renewed = import(
         acme,
         &later,

@@ -53,7 +53,22 @@ impl Plan {
         }
         let outcomes = node.call(&PreviewLoans(request)).await?.outcomes;
 
+        let loans = superseded
+            .iter()
+            .map(|id| self.items.key(*id).to_owned())
+            .collect();
+        let mut repeated = node.call(&v1::GetLoansRequest { loans }).await?.loans;
+        // Such a row was stored before the later report, which is therefore known to be newer.
+        repeated.retain(|loan| {
+            loan.history
+                .iter()
+                .any(|it| it.as_of == Some(timestamp(as_of)))
+        });
+
         for (id, outcome) in superseded.into_iter().zip(outcomes) {
+            if repeated.iter().any(|it| it.loan == self.items.key(id)) {
+                continue;
+            }
             let has = |kind| outcome.statements.iter().any(|it| it.kind() == kind);
             let ends = has(DerivedKind::Cure) || has(DerivedKind::Withdrawal);
             if outcome.result() == LoanResult::Applied && ends && !has(DerivedKind::Flag) {

@@ -38,6 +38,13 @@ pub(super) fn after_recovery<'a>(
             let why = "they disagree on whether the loan has been repaid";
             return Err(contradiction(cell, &recovery, why));
         }
+        None => {
+            let cause = cause!(
+                BadMark,
+                "{recovery}: it shows a recovery, but the loan is not written off"
+            );
+            return Err(cause.quoting(recovery.title()));
+        }
         _ => {}
     }
 
@@ -102,6 +109,15 @@ fn full_recovery<'a>(row: &Fields<'a>, until: Time) -> Result<Option<Cell<'a>>, 
         let is_recovered = mark.has_happened(until).ok_or_else(|| {
             cause!(BadMark, "{mark}: expected yes, no or a date").quoting(mark.title())
         })?;
+
+        let is_partial = total(row, Field::Recovered) < total(row, Field::WrittenOff);
+        if is_recovered
+            && is_partial
+            && let Some(sum) = sums(row, Field::Recovered).next()
+        {
+            let why = "they disagree on whether all was recovered: map only the one that shows it";
+            return Err(contradiction(mark, sum, why));
+        }
         return Ok(is_recovered.then_some(*mark));
     }
 

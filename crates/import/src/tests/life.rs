@@ -126,6 +126,7 @@ fn a_write_off_that_is_recovered_in_full_is_repaid() {
             ("lost;si;8400;400;7900", "refused"),
             ("open;si;0;400;", "refused"),
             ("open;no;2;0;0", "WrittenOff 2 0"),
+            (";si;0;95;", "refused"),
         ],
     );
     assert_judged(
@@ -135,6 +136,13 @@ fn a_write_off_that_is_recovered_in_full_is_repaid() {
             ("lost;8360;8400;0", "WrittenOff 40"),
             ("lost;500;8400;0", "WrittenOff 7900"),
             ("lost;500;;0", "WrittenOff 0"),
+        ],
+    );
+    assert_judged(
+        "recovered;recovered, amount;written_off, amount",
+        &[
+            ("lost;2026-05-01;8400;8400", "Settled"),
+            ("lost;2026-05-01;500;8400", "refused"),
         ],
     );
 

@@ -149,6 +149,7 @@ fn report(row: &Row) -> LoanReport {
         granted_at: None,
         application: None,
         lost_entry: None,
+        reinstated_at: None,
     }
 }
 

@@ -257,6 +257,7 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         granted_at: None,
         application: None,
         lost_entry: None,
+        reinstated_at: None,
     };
     LoanBatch::new(
         (0..loans).map(report).collect(),

@@ -9,7 +9,7 @@ pub(super) const PERMITTED: &[Permitted] = &[
         run: "*",
         call: "* GetCase *",
         path: "/body/notice/text",
-        released: "*",
+        released: "*no longer counts*",
         today: "*the lender report* again*",
         extent: Extent::Value,
     },

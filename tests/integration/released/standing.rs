@@ -43,7 +43,8 @@ async fn a_released_counter_ignores_a_reinstatement() {
 
     loan.report(now, 0).await;
     has_drained(acme).await;
-    loan.dispute_activity(&bolt.node).await;
+    loan.dispute_activity(&bolt.node, DisputeGround::Unspecified)
+        .await;
     loan.answer(Outcome::Corrected).await;
     has_drained(acme).await;
 
@@ -83,14 +84,17 @@ async fn loans_have_their_standing_after_an_upgrade() {
         released: Some((0, program)),
     };
     let mut setup = Setup::start(start, plan).await;
-    let names = ["details", "disowned", "renewed", "ignored", "entry"];
+    let names = [
+        "details", "disowned", "renewed", "ignored", "entry", "other",
+    ];
     let loans = names.map(|name| Loan::new(&setup.nodes[0], name, start));
-    let [details, disowned, renewed, ignored, entry] = &loans;
+    let [details, disowned, renewed, ignored, entry, other] = &loans;
 
     for loan in [details, disowned, renewed, ignored] {
         loan.report(start, 40).await;
     }
     entry.report(start, 0).await;
+    other.report(start, 0).await;
     setup.advance(day(1)).await;
     let bolt = &setup.nodes[1];
     details
@@ -99,9 +103,12 @@ async fn loans_have_their_standing_after_an_upgrade() {
     for loan in [disowned, renewed, ignored] {
         loan.dispute_flag(bolt, DisputeGround::Unspecified).await;
     }
-    entry.dispute_activity(bolt).await;
+    entry
+        .dispute_activity(bolt, DisputeGround::Unspecified)
+        .await;
+    other.dispute_activity(bolt, DisputeGround::Other).await;
     setup.advance(day(2)).await;
-    for loan in [details, disowned, renewed] {
+    for loan in [details, disowned, renewed, other] {
         loan.answer(Outcome::Upheld).await;
     }
 
@@ -124,9 +131,10 @@ async fn loans_have_their_standing_after_an_upgrade() {
     assert_eq!(is_denied(disowned).await, Some(true));
     assert_eq!(is_denied(renewed).await, None);
     assert_eq!(is_denied(ignored).await, None);
+    assert_eq!(is_denied(other).await, Some(false));
     let uncounted = entry.standing().await.uncounted;
     assert_eq!(uncounted.map(|it| it.permanent), Some(false));
-    assert_eq!(listed(&setup.nodes[0]).await, ["entry"]);
+    assert_eq!(listed(&setup.nodes[0]).await, ["entry", "other"]);
 
     let applied = (LoanResult::Applied, None);
     let blocked = (
@@ -141,7 +149,7 @@ async fn loans_have_their_standing_after_an_upgrade() {
     setup.settle().await;
     assert_eq!(
         listed(&setup.nodes[0]).await,
-        ["details", "disowned", "entry"]
+        ["details", "disowned", "entry", "other"]
     );
 
     setup.advance(day(40)).await;
@@ -239,9 +247,10 @@ impl Loan {
         owner(forwarder).call(&request).await.expect("it is opened");
     }
 
-    async fn dispute_activity(&self, forwarder: &Node) {
+    async fn dispute_activity(&self, forwarder: &Node, ground: DisputeGround) {
         let request = v1::DisputeActivityRequest {
             subject: Some(self.passport()),
+            ground: ground.into(),
             ..Default::default()
         };
         let answer = owner(forwarder).call(&request).await;

@@ -10,7 +10,12 @@ use crate::importing::person;
 use crate::support::calls::instant;
 
 /// Each warning's code, and words that identify it where it follows another in `why`.
-const WARNINGS: [(Warning, DiagnosticCode, &str); 6] = [
+const WARNINGS: [(Warning, DiagnosticCode, &str); 7] = [
+    (
+        Warning::FlaggedAtNextReport,
+        DiagnosticCode::LoanFlaggedAtNextReport,
+        "the next report of arrears",
+    ),
     (
         Warning::Upheld,
         DiagnosticCode::LoanDisputeUpheld,

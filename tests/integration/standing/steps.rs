@@ -109,11 +109,10 @@ impl Steps {
             }
             Kind::Retract => Step::Retracts(self.nightly(Status::Current)),
             Kind::Reinstate => {
-                // With the notice of a person's latest report, the call would only be a retry.
-                let (_, latest) = loan.latest();
-                let notice = match latest.caller {
-                    Caller::Person => day,
-                    _ => self.notice(loan, day),
+                // With the notice of the last reinstatement, the call would only be a retry.
+                let notice = match loan.reversible_since() {
+                    None => day,
+                    Some(_) => self.notice(loan, day),
                 };
                 Step::Reinstates {
                     caller: self.caller(),

@@ -93,6 +93,7 @@ pub(super) enum Warning {
     FlaggedAfterDispute,
     NotReinstated,
     Reopened,
+    FlaggedAtNextReport,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -173,6 +174,8 @@ pub(super) struct Loan {
     pub(super) reached: BTreeSet<String>,
     flags: Flags,
     flagged: Option<i64>,
+    /// The day on which a dispute of its flags was last upheld, or lapsed.
+    cleared: Option<i64>,
     /// When the latest report's arrears began.
     arrears_since: Option<i64>,
     blocks: Vec<Block>,
@@ -195,6 +198,7 @@ impl Loan {
             reached: BTreeSet::new(),
             flags: Flags::None,
             flagged: None,
+            cleared: None,
             arrears_since: None,
             blocks: Vec::new(),
             uncounted: None,
@@ -276,7 +280,10 @@ impl Loan {
             self.disputes.remove(&Target::Activity);
         }
         match (target, end) {
-            (Target::Flag, End::Upheld | End::Lapsed) => self.flags = Flags::None,
+            (Target::Flag, End::Upheld | End::Lapsed) => {
+                self.flags = Flags::None;
+                self.cleared = Some(day);
+            }
             (Target::Flag, End::Rejected) => self.flag_rests_until = day + REST,
             (Target::Activity, End::Rejected) => self.is_activity_confirmed = true,
             _ => {}
@@ -366,25 +373,37 @@ impl Loan {
             };
         }
 
-        // A report from before the last lost dispute is repeated just after it, with the same days overdue.
-        let blocked = self.blocks.last().map(|it| it.since);
-        if let Some(lost) = blocked.max(self.reversible_since())
-            && day < lost
-        {
-            let later = |since| since + lost - day;
-            let status = match report.status {
-                Status::Overdue { since } => Status::Overdue {
-                    since: later(since),
-                },
-                Status::WrittenOff { since } => Status::WrittenOff {
-                    since: since.map(later),
-                },
-                status => status,
-            };
-            return self.report(Report { status, ..report }, lost + 1);
+        if Some(day) < self.cleared.max(self.reversible_since()) {
+            return self.reinstate_earlier_report(report, day);
         }
         self.reports.pop();
         self.report(report, day)
+    }
+
+    /// Reinstates a loan that has not been reported since the last dispute that it lost.
+    fn reinstate_earlier_report(&mut self, report: Report, day: i64) -> Outcome {
+        self.reach("reinstated before the next report");
+        self.apply_new_facts(report);
+
+        let mut warnings = BTreeSet::new();
+        if self.was_suppressed && Some(day) > self.cleared {
+            if !self.blocks.is_empty() {
+                warnings.insert(Warning::FlaggedAfterDispute);
+            }
+            self.blocks.retain(|it| it.since > day);
+            self.flags = Flags::Counting;
+            self.flagged = Some(day);
+        } else if self.arrears_since.is_some() && self.flags != Flags::Counting {
+            warnings.insert(Warning::FlaggedAtNextReport);
+        }
+        if self.uncounted.is_some() && !self.is_settled() {
+            warnings.insert(Warning::NotCounted);
+        }
+
+        self.was_suppressed = false;
+        self.was_uncounted = self.uncounted.is_some();
+        let verdict = Verdict::Applied;
+        Outcome { verdict, warnings }
     }
 
     pub(super) fn view(&self) -> View {
@@ -447,7 +466,7 @@ impl Loan {
     }
 
     /// The day on which it lost the last dispute that a reinstatement can reverse.
-    fn reversible_since(&self) -> Option<i64> {
+    pub(super) fn reversible_since(&self) -> Option<i64> {
         let uncounted = self.uncounted.filter(|it| !it.is_permanent);
         let blocks = self.enforced().map(|it| it.since);
         blocks.chain(uncounted.map(|it| it.since)).max()

@@ -121,7 +121,7 @@ fn lost_activity(entry: &Entry, now: i64) -> Option<LostActivity> {
     // A call can close an entry as upheld without any dispute at the counter.
     let disproved_at = entry.disproved_at().filter(|at| *at <= now);
     let is_conceded = entry.cause() == v1::WithdrawCause::DisputeUpheld;
-    let conceded_at = entry.closed_at.filter(|_| is_conceded);
+    let conceded_at = if is_conceded { entry.closed_at } else { None };
     let closed_at = disproved_at.into_iter().chain(conceded_at).min()?;
     let dispute = entry.dispute.as_ref();
     Some(LostActivity {

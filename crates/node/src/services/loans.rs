@@ -15,7 +15,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    EffectSummary, LoanBatch, LoanCaveat, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
+    EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
 use interlock_record::Time;
 use interlock_wire::v1::loans_server::Loans;
@@ -173,7 +173,7 @@ impl LoansService {
         let (mut reports, notes) = if let Some(loan) = request.reinstate.take() {
             match Box::pin(self.reinstating_report(&resolver, loan, &author)).await? {
                 Ok(report) => (vec![report], ValidationNotes::of_one_report()),
-                Err(why) => return Ok(self.refusal_response(why, measures_hidden)),
+                Err(outcome) => return Ok(self.early_response(outcome, measures_hidden)),
             }
         } else {
             self.read_reports(&resolver, list, &mut request.loans)
@@ -352,15 +352,12 @@ impl LoansService {
         }
     }
 
-    /// The response to a request that is refused before it reaches the writer.
-    fn refusal_response(&self, why: LoanCaveat, measures_hidden: bool) -> v1::ReportLoansResponse {
-        let (why, why_diagnostic) = describe(why, 0);
-        let outcome = v1::LoanOutcome {
-            result: v1::LoanResult::Refused.into(),
-            why,
-            why_diagnostic,
-            ..Default::default()
-        };
+    /// The response to a request that does not reach the writer.
+    fn early_response(
+        &self,
+        outcome: v1::LoanOutcome,
+        measures_hidden: bool,
+    ) -> v1::ReportLoansResponse {
         v1::ReportLoansResponse {
             outcomes: vec![outcome],
             measures_hidden,

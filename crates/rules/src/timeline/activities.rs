@@ -335,8 +335,8 @@ fn end(policies: &Schedule, activity: &Activity) -> Option<Time> {
         .min()
 }
 
-/// When a dispute ends an activity.
-fn disproved_at(policies: &Schedule, activity: &Activity) -> Option<Time> {
+/// When a dispute ends an activity, or will unless it is answered.
+pub fn disproved_at(policies: &Schedule, activity: &Activity) -> Option<Time> {
     match dispute_of(policies, activity)? {
         ActivityDispute {
             answer: Some((at, Outcome::Upheld | Outcome::Corrected)),

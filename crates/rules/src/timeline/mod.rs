@@ -25,7 +25,7 @@ use interlock_record::{Measure, MemberId, Time};
 
 pub use activities::{
     ActivityAccount, ActivityCounts, ActivityDispute, activity_accounts, activity_counts,
-    dispute_of, may_dispute_activity,
+    disproved_at, dispute_of, may_dispute_activity,
 };
 pub use attributes::{
     Attributes, Coverage, LenderWindow, OverdueWindow, attributes, moot_dispute, scored_arrears,

@@ -171,6 +171,7 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             granted_at: None,
             application: None,
             lost_entry: None,
+            reinstated_at: None,
         },
     )
 }

@@ -271,6 +271,7 @@ impl<'a> Load<'a> {
                 granted_at: None,
                 application: None,
                 lost_entry: None,
+                reinstated_at: None,
             };
             self.repayments
                 .entry(self.day + LOAN_DAYS)

@@ -132,6 +132,9 @@ pub struct ReportRow {
     /// The dispute that the loan's entry at the counter has lost.
     #[prost(message, optional, tag = "9")]
     pub lost_entry: Option<super::LostActivity>,
+    /// The date of the reinstatement that it makes, µs, if that is not its `as_of`.
+    #[prost(sint64, optional, tag = "10")]
+    pub reinstated_at: Option<i64>,
 }
 
 /// A customer to register.

@@ -124,9 +124,12 @@ pub struct LoanRow {
     /// The latest `as_of` of a report that declared new facts.
     #[prost(sint64, optional, tag = "7")]
     pub new_facts_at: Option<i64>,
-    /// When the latest report with new facts that a person has confirmed was observed.
+    /// The date of the last reinstatement that a person has confirmed.
     #[prost(sint64, optional, tag = "47")]
     pub reinstated_at: Option<i64>,
+    /// The reference of the notice that the borrower got about it.
+    #[prost(string, optional, tag = "50")]
+    pub reinstatement_notice: Option<String>,
     /// The disputes that it has lost since it was last flagged or reinstated. Kept here because retention
     /// erases them.
     #[prost(message, repeated, tag = "48")]

@@ -4,8 +4,8 @@
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_engine::timeline::dispute_of;
-use interlock_record::{ActivityKind, Outcome, SubjectTag};
+use interlock_engine::timeline::disproved_at;
+use interlock_record::{ActivityKind, SubjectTag};
 use interlock_wire::{ErrorReason, refusal, v1};
 use tonic::Status;
 
@@ -99,9 +99,6 @@ fn runs_under(node: &ReadContext, tag: SubjectTag, number: &str) -> Result<bool,
     let mut all = known.ids.activities.iter().zip(&known.evidence.activities);
     Ok(all.any(|(id, activity)| {
         own.iter().any(|it| it.id == *id)
-            && dispute_of(charters.policies(), activity).is_none_or(|it| match it.answer {
-                Some((_, outcome)) => outcome == Outcome::Rejected,
-                None => node.now() < it.deadline,
-            })
+            && disproved_at(charters.policies(), activity).is_none_or(|at| node.now() < at)
     }))
 }

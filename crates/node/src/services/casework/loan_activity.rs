@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_engine::timeline::dispute_of;
-use interlock_record::{ActivityKind, Outcome, SubjectTag};
+use interlock_engine::timeline::disproved_at;
+use interlock_record::{ActivityKind, SubjectTag};
 use interlock_wire::counter::time;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
@@ -59,12 +59,8 @@ impl CaseworkService {
                     kind: v1::ActivityKind::from(activity.kind).into(),
                     observed_at: Some(timestamp(activity.observed_at)),
                     closed: activity.withdrawn_at.is_some(),
-                    disproved: dispute_of(charters.policies(), activity).is_some_and(|it| match it
-                        .answer
-                    {
-                        Some((_, outcome)) => outcome != Outcome::Rejected,
-                        None => it.deadline <= self.now(),
-                    }),
+                    disproved: disproved_at(charters.policies(), activity)
+                        .is_some_and(|at| at <= self.now()),
                 });
             }
         }

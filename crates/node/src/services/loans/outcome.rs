@@ -181,6 +181,10 @@ pub(in crate::services) fn describe(
             Code::LoanNotReinstated.with("needs", "LATER_DATE"),
             format!("not reinstated: that needs an as_of after the end of the dispute, at {at}"),
         ),
+        LoanCaveat::FlaggedAtNextReport => (
+            Code::LoanFlaggedAtNextReport.into(),
+            "reinstated, but its latest report dates from before the end of the dispute: the next report of arrears raises the flag".into(),
+        ),
         LoanCaveat::Reopened(at) => (
             Code::LoanReopened.with("at", at),
             format!("the loan runs again, although it was settled as of {at}: if this report comes from an outdated list, correct it to SETTLED"),

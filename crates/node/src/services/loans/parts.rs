@@ -182,6 +182,7 @@ mod tests {
             granted_at: None,
             application: None,
             lost_entry: None,
+            reinstated_at: None,
         };
         let author = Actor::account("backend".to_owned(), None);
         LoanBatch::new((0..300).map(report).collect(), Seed::new([1; 32]), author).into()

@@ -2,24 +2,24 @@
 
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::local::Actor;
-use interlock_engine::replica::{LoanCaveat, LoanReport};
-use interlock_record::{MAX_CASE_REF_BYTES, Span};
+use interlock_engine::replica::LoanReport;
+use interlock_record::MAX_CASE_REF_BYTES;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::LoansService;
+use super::{LoansService, describe};
 use crate::services::borrower::Resolver;
 use crate::services::common::requests::non_empty;
 use crate::services::read_store;
 
 impl LoansService {
-    /// The loan's latest report with `new_facts` and the new notice, or why that would reinstate nothing.
+    /// The loan's latest report with `new_facts` and the new notice, or the outcome if that would reinstate nothing.
     pub(super) async fn reinstating_report(
         &self,
         resolver: &Resolver,
         request: v1::LoanReinstatement,
         author: &Actor,
-    ) -> Result<Result<LoanReport, LoanCaveat>, Status> {
+    ) -> Result<Result<LoanReport, v1::LoanOutcome>, Status> {
         let this = self.clone();
         let number = request.loan.clone();
         let stored = read_store(move || {
@@ -56,29 +56,36 @@ impl LoansService {
         }
         let (row, standing) = violations.finish(stored)?;
 
-        // Repeating the latest report claims nothing new about the loan. But only a report from after
-        // the dispute can reinstate it: the earliest such date supersedes the fewest real reports.
-        let mut state = row.latest.clone();
-        if let Some(lost_at) = standing.reversible_since()
-            && state.as_of <= lost_at
-        {
-            let just_after = lost_at + Span::from_secs(1).micros();
-            state.as_of = just_after.min(self.now().micros());
-        }
-        if self.settings.loans.confirm_reinstatement || !notice.is_empty() {
-            state.notice = non_empty(notice);
+        let notice = non_empty(notice);
+        let lost_at = standing.reversible_since();
+        // A retry must not be refused because the first attempt has succeeded.
+        if lost_at.is_none() && row.reinstated_at.is_some() && row.reinstatement_notice == notice {
+            return Ok(Err(v1::LoanOutcome {
+                result: v1::LoanResult::Unchanged.into(),
+                ..Default::default()
+            }));
         }
 
-        // A retry must not be refused because the first attempt has succeeded.
-        let is_retry = row.reinstated_at == Some(state.as_of) && row.latest == state;
-        let checked = if is_retry {
-            Ok(())
-        } else {
-            standing.check_reinstatement(&row, &state, author, &self.settings.loans)
-        };
-        Ok(checked.map(|()| LoanReport {
+        // The state keeps its date. With a later one, it would supersede real reports that are yet to arrive.
+        let mut state = row.latest.clone();
+        if self.settings.loans.confirm_reinstatement || notice.is_some() {
+            state.notice = notice;
+        }
+        let report = LoanReport {
             new_facts: true,
+            reinstated_at: Some(self.now().micros()).max(lost_at.map(|at| at + 1)),
             ..LoanReport::repeating(request.loan, &row, state)
+        };
+
+        let checked = standing.check_reinstatement(&row, &report, author, &self.settings.loans);
+        Ok(checked.map(|()| report).map_err(|caveat| {
+            let (why, why_diagnostic) = describe(caveat, 0);
+            v1::LoanOutcome {
+                result: v1::LoanResult::Refused.into(),
+                why,
+                why_diagnostic,
+                ..Default::default()
+            }
         }))
     }
 }

@@ -181,6 +181,7 @@ impl LoansService {
                 .as_deref()
                 .map(NamedApplicationRow::digest_of),
             lost_entry: None,
+            reinstated_at: None,
         };
         Ok((report, gap))
     }

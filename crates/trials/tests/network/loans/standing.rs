@@ -142,6 +142,46 @@ fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
 }
 
 #[test]
+fn reinstating_an_old_report_supersedes_no_later_one() {
+    let mut lender = confirming();
+    let flag = lender.report(with_notice("N-1", overdue(95, 5))).ids[0];
+    ignore_dispute(&mut lender, flag, NotMine);
+
+    let reinstatement = LoanReport {
+        reinstated_at: Some(day(100).micros()),
+        ..with_new_facts("N-2", overdue(95, 5))
+    };
+    let outcome = by_person(&mut lender, reinstatement);
+    assert_eq!(outcome.result, LoanResult::Stored);
+    assert_eq!(outcome.caveat, Some(LoanCaveat::FlaggedAtNextReport));
+
+    assert_eq!(
+        lender.report(report(Settled, 15)).result,
+        LoanResult::Stored
+    );
+    assert_eq!(lender.flags(1), []);
+    lender.report(overdue(185, 95));
+    assert_eq!(lender.flags(1), [Critical]);
+}
+
+#[test]
+fn a_loan_whose_activity_was_corrected_during_its_dispute_still_counts() {
+    let mut lender = Lender::new(3);
+    let activity = lender.report(with_activity(report(Current, 3))).ids[0];
+    let granted_later = |as_of| {
+        let mut report = report(Current, as_of);
+        report.state.granted_at = Some(day(2).micros());
+        report
+    };
+    lender.dispute(activity, None);
+    lender.report(granted_later(4));
+
+    lender.now = day(100);
+    assert_eq!(lender.report(granted_later(95)).warnings, []);
+    assert_eq!(lender.counting(1).1, 1);
+}
+
+#[test]
 fn a_lapse_outlasts_its_erasure_and_is_not_stored_as_upheld() {
     let mut lender = confirming();
     let statement = lender.report(overdue(95, 5)).ids[0];

@@ -71,6 +71,7 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         granted_at: None,
         application: None,
         lost_entry: None,
+        reinstated_at: None,
     }
 }
 

@@ -2,9 +2,7 @@
 //! borrower has a running loan. With a counter, the planner drops new activity, and `counter` sends
 //! the loan there instead.
 
-use interlock_record::{
-    Activity, ActivityKind, Outcome, Statement, StatementId, Time, WithdrawCause,
-};
+use interlock_record::{Activity, ActivityKind, Statement, StatementId, Time, WithdrawCause};
 
 use crate::evidence;
 use crate::ledger::rows::{LoanRow, LoanStatus};
@@ -14,7 +12,7 @@ use crate::replica::member::loans::merge::time;
 use crate::replica::publish::{activities_of_case, withdrawal};
 use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline::dispute_of;
+use crate::timeline;
 
 /// The signed activities of a loan that are not being retracted.
 struct LoanActivities<'a> {
@@ -63,11 +61,8 @@ pub(super) fn own_activities<'a>(
 
 /// When a dispute has ended an activity, if one has.
 pub(super) fn disproved_at(history: &History<'_>, activity: &evidence::Activity) -> Option<Time> {
-    let dispute = dispute_of(history.reader.charters.policies(), activity)?;
-    match dispute.answer {
-        Some((at, outcome)) => (outcome != Outcome::Rejected).then_some(at),
-        None => (dispute.deadline <= history.reader.now).then_some(dispute.deadline),
-    }
+    let reader = history.reader;
+    timeline::disproved_at(reader.charters.policies(), activity).filter(|at| *at <= reader.now)
 }
 
 /// Whether a dispute has ended an activity.

@@ -10,7 +10,7 @@ use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::ledger::{Feature, LedgerError};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
-use crate::replica::member::loans::activity::{disproved_at, own_activities};
+use crate::replica::member::loans::activity::{disproved_at, grants, is_disproved, own_activities};
 use crate::replica::member::loans::merge::time;
 use crate::timeline::{FlagDispute, dispute_of};
 
@@ -36,7 +36,7 @@ impl History<'_> {
         borrower: &[IdentifierTags],
         entry: Option<LostActivity>,
     ) -> Result<LoanDisputes, LedgerError> {
-        let marker = self.upheld_entry(number)?;
+        let mut marker = self.upheld_entry(number)?;
         let is_remembered = row.upheld_at.is_some() || !row.lost_disputes.is_empty();
         if marker.is_none() && entry.is_none() && !is_remembered && !self.has_disputes() {
             return Ok(LoanDisputes::default());
@@ -48,7 +48,7 @@ impl History<'_> {
         flags.retain(is_arrears);
 
         let tags = self.tags.iter().filter(|on| is_borrower(on.tag));
-        let in_feeds = self.lost_activities(tags, ActivityKind::Granted, number);
+        let in_feeds = self.lost_activities(tags.clone(), ActivityKind::Granted, number);
         // Activity that is lost in the feeds reaches the counter as upheld, which is final there.
         let uses_counter = Feature::Counter.is_used_by(self.reader.ledger)?;
         let mut activities: Vec<_> = in_feeds.into_iter().map(|(_, it)| it).collect();
@@ -59,6 +59,12 @@ impl History<'_> {
         // The marker and the entry date the same answer by different clocks. Only the entry
         // outlasts a restore of the node.
         let unmarked = entry.filter(|it| marker.is_none_or(|known| known.closed_at < it.opened_at));
+        // For most grounds, 0.5.0 wrote the marker of a denial. The entry has the true ground.
+        if let (Some(marker), Some(entry), None) = (&mut marker, entry, unmarked)
+            && entry.is_upheld
+        {
+            marker.is_denial = entry.is_denial;
+        }
         let upheld = activities.iter().chain(&unmarked).filter(|it| it.is_upheld);
         let of_activity = upheld.map(|it| LostDispute {
             closed_at: it.closed_at,
@@ -76,6 +82,11 @@ impl History<'_> {
             dispute.disputed_at = last_observed(&flags, time(dispute.closed_at));
         }
 
+        // A correction during the dispute may have replaced the activity by one that still counts.
+        let mut recorded = tags.flat_map(|on| grants(self, on, number));
+        if recorded.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(self, it)) {
+            activities.retain(|it| it.is_permanent);
+        }
         activities.extend(entry);
         if row.grant.is_some() {
             activities.extend(disowned(&disputes));

@@ -376,6 +376,7 @@ impl MergedLoan {
         row.grant = None;
         row.new_facts_at = None;
         row.reinstated_at = None;
+        row.reinstatement_notice = None;
         row.remember_disputes(Vec::new());
     }
 

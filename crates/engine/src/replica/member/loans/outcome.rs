@@ -23,6 +23,15 @@ pub(super) fn report_outcome(
 ) -> (LoanResult, Option<LoanCaveat>) {
     let caveat = main_caveat(report, merged, loan, derived);
 
+    // A reinstatement succeeds even if the dispute has ended the flag of the state that it repeats.
+    let has_ended = matches!(
+        caveat,
+        Some(LoanCaveat::UpheldLater(_) | LoanCaveat::FlagEnded)
+    );
+    if has_ended && report.reinstated_at.is_some() {
+        return (merged.result, Some(LoanCaveat::FlaggedAtNextReport));
+    }
+
     let is_repeat =
         !merged.is_past && merged.result == LoanResult::Unchanged && derived.was_flagged;
     let result = match caveat {
@@ -149,7 +158,7 @@ pub(super) fn loan_warnings(
 
     // Once a blocked loan has caught up, its next arrears count. Those of a denied loan do not.
     if let Some(block) = standing.block
-        && (block.is_denial || !row.latest.is_caught_up())
+        && (block.is_denial || standing.blocks_latest(row))
         && !derived.is_flagged
     {
         warnings.push(LoanCaveat::Blocked(block));

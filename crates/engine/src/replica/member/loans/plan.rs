@@ -297,7 +297,7 @@ impl<'a> Planner<'a> {
 
             let policy = self.reader.policy();
             let author = &self.batch.author;
-            let result = loan.reinstate(&report.state, author, policy, &self.settings.loans);
+            let result = loan.reinstate(report, author, policy, &self.settings.loans);
             merged.reinstatement = Some(result);
             // A person may confirm the very report that a backend has sent before.
             if merged.result == LoanResult::Unchanged && loan.is_changed() {
@@ -575,8 +575,8 @@ impl<'a> Planner<'a> {
         row.cleared_until = derived.cleared_until;
         let standing = &derived.standing;
         row.remember_disputes(standing.unresolved.clone());
-        let is_blocked = standing.block.is_some() && !row.latest.is_caught_up();
-        row.is_listed = row.is_running() && (is_blocked || standing.uncounted.is_some());
+        row.is_listed =
+            row.is_running() && (standing.blocks_latest(row) || standing.uncounted.is_some());
 
         // Forget the ids of statements that no longer exist. Once reports were voided, that cannot be
         // told: the evidence lacks the former borrower, to whom the loan may return.

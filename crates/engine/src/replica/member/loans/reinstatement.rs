@@ -1,12 +1,12 @@
 //! Reinstates a loan: a report with `new_facts` lifts the block of a lost dispute, and a person's
 //! report also makes the loan count as running again.
 
-use crate::ledger::rows::{LoanRow, LoanState};
+use crate::ledger::rows::LoanRow;
 use crate::local::{Actor, LoanSettings};
 use crate::policy::Policy;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::{LoanStanding, standing};
-use crate::replica::step::interface::LoanCaveat;
+use crate::replica::step::interface::{LoanCaveat, LoanReport};
 
 impl LoanStanding {
     /// When the last dispute that a reinstatement can reverse was lost, µs.
@@ -16,14 +16,14 @@ impl LoanStanding {
         blocked_at.max(uncounted.map(|it| it.closed_at))
     }
 
-    /// Checks that a report of `state` with `new_facts` reinstates the loan with this row.
+    /// Checks that a report with `new_facts` reinstates the loan with this row.
     ///
     /// # Errors
     /// Why it does not.
     pub fn check_reinstatement(
         &self,
         row: &LoanRow,
-        state: &LoanState,
+        report: &LoanReport,
         author: &Actor,
         settings: &LoanSettings,
     ) -> Result<(), LoanCaveat> {
@@ -33,20 +33,25 @@ impl LoanStanding {
         };
 
         if settings.confirm_reinstatement || self.block.is_none() {
-            check_confirmation(row, state, lost_at, author, settings)?;
+            check_confirmation(row, report, lost_at, author, settings)?;
         }
-        if state.as_of <= lost_at {
+        if date_of(report) <= lost_at {
             return Err(LoanCaveat::ReinstatementTooEarly(time(lost_at)));
         }
         Ok(())
     }
 }
 
-/// Checks that a person sends the report and, if the setting requires it, that no report up to
-/// `lost_at` had its notice. A later one may have: the lender's system can learn of the notice first.
+/// The date from which a report with `new_facts` reinstates its loan, µs.
+fn date_of(report: &LoanReport) -> i64 {
+    report.reinstated_at.unwrap_or(report.state.as_of)
+}
+
+/// Checks that a person sends the report and, if the setting requires it, that its notice was not
+/// used up to `lost_at`. A later report may have it: the lender's system can learn of the notice first.
 fn check_confirmation(
     row: &LoanRow,
-    state: &LoanState,
+    report: &LoanReport,
     lost_at: i64,
     author: &Actor,
     settings: &LoanSettings,
@@ -56,49 +61,65 @@ fn check_confirmation(
         return Err(LoanCaveat::ReinstatementNeedsPerson);
     }
 
+    let notice = &report.state.notice;
     let mut earlier = row.history.iter().filter(|it| it.state.as_of <= lost_at);
-    let is_new = state.notice.is_some() && earlier.all(|it| it.state.notice != state.notice);
-    if settings.confirm_reinstatement && !is_new {
+    let was_used = earlier.any(|it| it.state.notice == *notice)
+        || (row.reinstated_at <= Some(lost_at) && row.reinstatement_notice == *notice);
+    if settings.confirm_reinstatement && (notice.is_none() || was_used) {
         return Err(LoanCaveat::ReinstatementNeedsNotice);
     }
     Ok(())
 }
 
 impl MergedLoan {
-    /// Applies the `new_facts` of a merged report with this state. The merge has already noted them
-    /// in `new_facts_at`, which lifts a block unless `confirm_reinstatement` is set.
+    /// Applies the `new_facts` of a merged report.
     ///
     /// # Errors
     /// Why the report reverses no dispute.
     pub(super) fn reinstate(
         &mut self,
-        state: &LoanState,
+        report: &LoanReport,
         author: &Actor,
         policy: &Policy,
         settings: &LoanSettings,
     ) -> Result<(), LoanCaveat> {
         let before = standing(&self.stored, &self.disputes, policy, settings);
-        let checked = before.check_reinstatement(&self.stored, state, author, settings);
+        let checked = before.check_reinstatement(&self.stored, report, author, settings);
+        // This alone lifts a block, unless `confirm_reinstatement` is set.
+        self.row.new_facts_at = self.row.new_facts_at.max(report.reinstated_at);
 
-        // This is noted even if no dispute is known, because a counter without `history` shows none.
-        let lost_at = before.reversible_since().unwrap_or(state.as_of - 1);
-        let is_confirmed = state.as_of > lost_at
-            && check_confirmation(&self.stored, state, lost_at, author, settings).is_ok();
-        let row = &mut self.row;
-        if is_confirmed && let Some(dated) = row.state_at_mut(state.as_of) {
-            // The report may repeat a stored state, whose flag must still get the new notice.
-            if state.notice.is_some() {
-                dated.state.notice.clone_from(&state.notice);
-            }
-            let reinstated = dated.state.clone();
-            let reinstated_at = dated.observed_at();
-
-            if row.latest.as_of == state.as_of {
-                row.latest.notice = reinstated.notice;
-            }
-            row.reinstated_at = row.reinstated_at.max(Some(reinstated_at));
-            self.disputes.uncounted.take_if(|it| !it.is_permanent);
+        // A confirmation is noted even if no dispute is known, because a counter without `history`
+        // shows none.
+        let lost_at = before.reversible_since().unwrap_or(date_of(report) - 1);
+        if date_of(report) > lost_at
+            && check_confirmation(&self.stored, report, lost_at, author, settings).is_ok()
+        {
+            self.note_confirmation(report, lost_at);
         }
         checked
+    }
+
+    /// Records a person's reinstatement of a loan that lost its last dispute at `lost_at`.
+    fn note_confirmation(&mut self, report: &LoanReport, lost_at: i64) {
+        let row = &mut self.row;
+        let state = &report.state;
+        let Some(dated) = row.state_at_mut(state.as_of) else {
+            return;
+        };
+        let reinstated_at = report.reinstated_at.unwrap_or(dated.observed_at());
+
+        // The report may repeat a suppressed state, whose flag must still get the new notice.
+        if state.notice.is_some() && state.as_of > lost_at {
+            dated.state.notice.clone_from(&state.notice);
+            if row.latest.as_of == state.as_of {
+                row.latest.notice.clone_from(&state.notice);
+            }
+        }
+
+        if Some(reinstated_at) > row.reinstated_at {
+            row.reinstated_at = Some(reinstated_at);
+            row.reinstatement_notice.clone_from(&state.notice);
+        }
+        self.disputes.uncounted.take_if(|it| !it.is_permanent);
     }
 }

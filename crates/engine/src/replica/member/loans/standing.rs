@@ -45,12 +45,17 @@ impl LoanStanding {
         }
     }
 
+    /// Whether it is blocked, and the latest report in its row has arrears.
+    pub(super) fn blocks_latest(&self, row: &LoanRow) -> bool {
+        self.block.is_some() && !row.latest.is_caught_up()
+    }
+
     /// Whether the lender must act on the loan with this row.
     pub fn needs_attention(&self, row: &LoanRow) -> bool {
         // Nothing can be done about a permanent end, except to stop reporting the loan.
         let is_uncounted = self
             .uncounted
-            .is_some_and(|it| !it.is_permanent || row.reported_at > it.closed_at);
+            .is_some_and(|it| !it.is_permanent || row.latest.as_of > it.closed_at);
         row.is_running() && (self.is_suppressed || is_uncounted)
     }
 }

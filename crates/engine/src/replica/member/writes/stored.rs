@@ -236,6 +236,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         granted_at,
         application,
         lost_entry,
+        reinstated_at,
     } = report;
     let borrower = rows(&borrower);
     ReportRow {
@@ -248,6 +249,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         granted_at,
         application,
         lost_entry,
+        reinstated_at,
     }
 }
 
@@ -262,6 +264,7 @@ fn loan_report(row: ReportRow) -> LoanReport {
         granted_at,
         application,
         lost_entry,
+        reinstated_at,
     } = row;
     let borrower = identifiers(&borrower);
     LoanReport {
@@ -274,5 +277,6 @@ fn loan_report(row: ReportRow) -> LoanReport {
         granted_at,
         application,
         lost_entry,
+        reinstated_at,
     }
 }

@@ -61,6 +61,8 @@ pub struct LoanReport {
     pub application: Option<u64>,
     /// The dispute that the loan's entry at the counter has lost, according to the node's copy.
     pub lost_entry: Option<LostActivity>,
+    /// With `new_facts`: the date of the reinstatement in µs, if the report only repeats a stored state.
+    pub reinstated_at: Option<i64>,
 }
 
 impl LoanReport {
@@ -81,6 +83,7 @@ impl LoanReport {
             granted_at: None,
             application: None,
             lost_entry: None,
+            reinstated_at: None,
         }
     }
 }
@@ -234,6 +237,8 @@ pub enum LoanCaveat {
     ReinstatementNeedsNotice,
     /// A reinstatement must be dated after this time.
     ReinstatementTooEarly(Time),
+    /// The loan is reinstated, but its latest report is too old to be flagged.
+    FlaggedAtNextReport,
     /// The loan runs again, although it was settled as of this time.
     Reopened(Time),
     /// A dispute whose scope contains the loan was upheld at this time, after `as_of`.

@@ -64,7 +64,7 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setCorrection(true));
   }
 
-  /** States that these arrears are new, so that the loan is flagged despite an upheld dispute. */
+  /** Reinstates a loan that has lost a dispute. The node may require a person's token for that. */
   public LoanReport newFacts() {
     return new LoanReport(message.toBuilder().setNewFacts(true));
   }

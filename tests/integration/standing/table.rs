@@ -180,6 +180,8 @@ pub(super) struct Loan {
     arrears_since: Option<i64>,
     blocks: Vec<Block>,
     uncounted: Option<Uncounted>,
+    /// The day of the last report that a person has confirmed.
+    confirmed: Option<i64>,
     /// What the latest report was told.
     was_suppressed: bool,
     was_uncounted: bool,
@@ -202,6 +204,7 @@ impl Loan {
             arrears_since: None,
             blocks: Vec::new(),
             uncounted: None,
+            confirmed: None,
             was_suppressed: false,
             was_uncounted: false,
             flag_rests_until: 0,
@@ -304,7 +307,7 @@ impl Loan {
         let mut warnings = BTreeSet::new();
         let fails_to_reinstate = report.new_facts && !self.reinstates(report);
         if report.new_facts {
-            self.apply_new_facts(report);
+            self.apply_new_facts(report, day);
         } else if self.is_settled() && report.status != Status::Settled {
             warnings.insert(Warning::Reopened);
         }
@@ -383,7 +386,8 @@ impl Loan {
     /// Reinstates a loan that has not been reported since the last dispute that it lost.
     fn reinstate_earlier_report(&mut self, report: Report, day: i64) -> Outcome {
         self.reach("reinstated before the next report");
-        self.apply_new_facts(report);
+        let lost = self.reversible_since().expect("it has lost a dispute");
+        self.apply_new_facts(report, lost + 1);
 
         let mut warnings = BTreeSet::new();
         if self.was_suppressed && Some(day) > self.cleared {
@@ -415,10 +419,10 @@ impl Loan {
             suppresses_arrears: self.was_suppressed,
         });
 
-        // A permanent end needs attention only if the lender keeps reporting the loan.
+        // A permanent end needs attention only if the lender keeps reporting the loan unconfirmed.
         let needs_count = self.uncounted.is_some_and(|it| {
             if it.is_permanent {
-                reported > it.since
+                reported > it.since && self.confirmed <= Some(it.since)
             } else {
                 self.settings.has_counter || self.was_uncounted
             }
@@ -433,13 +437,21 @@ impl Loan {
         }
     }
 
-    fn apply_new_facts(&mut self, report: Report) {
+    fn apply_new_facts(&mut self, report: Report, day: i64) {
         let ends_block = self.reinstates(report) && self.enforced().next().is_some();
         if ends_block {
             self.reach("block ended");
         }
 
         if self.is_confirmed(report) {
+            // Without a dispute to reverse, the notice must differ from all earlier ones.
+            let is_repeated = self
+                .reports
+                .iter()
+                .any(|(_, it)| it.notice == report.notice);
+            if !(self.settings.confirms && is_repeated && self.reversible_since().is_none()) {
+                self.confirmed = Some(day);
+            }
             self.blocks.clear();
             if self.uncounted.take_if(|it| !it.is_permanent).is_some() {
                 self.reach("count restored");

@@ -52,10 +52,11 @@ impl LoanStanding {
 
     /// Whether the lender must act on the loan with this row.
     pub fn needs_attention(&self, row: &LoanRow) -> bool {
-        // Nothing can be done about a permanent end, except to stop reporting the loan.
-        let is_uncounted = self
-            .uncounted
-            .is_some_and(|it| !it.is_permanent || row.latest.as_of > it.closed_at);
+        // After a permanent end, the lender can only stop reporting the loan, or confirm its reports.
+        let is_uncounted = self.uncounted.is_some_and(|it| {
+            let is_confirmed = row.reinstated_at > Some(it.closed_at);
+            !it.is_permanent || (row.latest.as_of > it.closed_at && !is_confirmed)
+        });
         row.is_running() && (self.is_suppressed || is_uncounted)
     }
 }

@@ -1,6 +1,6 @@
 //! The rows of the exports.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow};
@@ -86,22 +86,32 @@ pub(super) async fn stale_loans(
         return Ok(Part::default());
     };
 
-    let mut seen = BTreeSet::new();
+    let mut disputed = BTreeMap::new();
     if with_disputed {
         let context = scanner.context.clone();
-        let disputed = read_for_stream(move || context.disputed_loans()).await?;
-        seen.extend(disputed.iter().map(|it| it.loan.clone()));
-        scanner
-            .send(chunked(disputed, |part: &mut Part| &mut part.stale_loans))
-            .await?;
+        let loans = read_for_stream(move || context.disputed_loans()).await?;
+        disputed.extend(loans.into_iter().map(|it| (it.loan.clone(), it)));
     }
 
-    let sent = scanner.rows(reader.scan(), (reader, seen), |_, (reader, seen), rows| {
-        let mut found = reader.stale_loans(rows)?;
-        found.retain(|it| seen.insert(it.loan.clone()));
-        Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
-    });
-    sent.await.map(|_| Part::default())
+    let sent = scanner.rows(
+        reader.scan(),
+        (reader, BTreeSet::new(), disputed),
+        |_, (reader, seen, disputed), rows| {
+            let mut found = reader.stale_loans(rows)?;
+            found.retain(|it| seen.insert(it.loan.clone()));
+            for stale in &mut found {
+                stale.standing = disputed.remove(&stale.loan).and_then(|it| it.standing);
+            }
+            Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
+        },
+    );
+    let (_, _, disputed) = sent.await?;
+
+    let rest: Vec<_> = disputed.into_values().collect();
+    scanner
+        .send(chunked(rest, |part: &mut Part| &mut part.stale_loans))
+        .await?;
+    Ok(Part::default())
 }
 
 pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {

@@ -67,6 +67,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Casework/FindRecords",
             "Casework/ListLoanActivity",
             "Reports/ExportStaleLoans",
+            "Casework/ListDisputedLoans",
         ],
     ),
     (
@@ -79,6 +80,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Casework/GetOverview",
             "Casework/ListUntold",
             "Casework/MarkTold",
+            "Casework/ListDisputedLoans",
         ],
     ),
     (
@@ -110,6 +112,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Casework/ListRestricted",
             "Casework/ListUntold",
             "Casework/MarkTold",
+            "Casework/ListDisputedLoans",
             "Approvals/ListApprovals",
             "Approvals/Approve",
             "Approvals/Reject",

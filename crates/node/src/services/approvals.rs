@@ -20,6 +20,7 @@ use tokio::time::timeout;
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::cases::{add_pending_answers, approvals_of, is_requester};
+pub(super) use self::changes::pending_reinstatements;
 pub(super) use self::changes::pending_statements;
 use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;

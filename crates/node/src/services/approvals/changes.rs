@@ -1,5 +1,6 @@
 //! Describes a pending change to the person who has to approve it.
 
+use std::collections::BTreeMap;
 use std::pin::pin;
 use std::time::Duration;
 
@@ -25,6 +26,7 @@ use crate::services::platform::preview_recall;
 use crate::services::{ReadContext, read_store};
 
 const CORRECTION: &str = "CORRECTION";
+const REINSTATEMENT: &str = "REINSTATEMENT";
 /// Clients wait 10 s for the request.
 const MAX_COUNTING: Duration = Duration::from_secs(5);
 
@@ -59,8 +61,12 @@ pub(super) fn pending_change(
         items.push(item);
     }
 
+    let act = match &items[..] {
+        [only] if count == 1 && only.term == REINSTATEMENT => "LOAN_REINSTATED".to_owned(),
+        _ => write.map(|it| it.name()).unwrap_or_default(),
+    };
     let change = v1::PendingChange {
-        act: write.map(|it| it.name()).unwrap_or_default(),
+        act,
         items,
         item_count: u32::try_from(count).unwrap_or(u32::MAX),
         imported: import.flatten().map(|it| context.import(it)).transpose()?,
@@ -78,6 +84,20 @@ pub(super) fn pending_change(
             .transpose()?
             .unwrap_or_default()
     })
+}
+
+/// The ids of the requests that report a loan with `new_facts`, by loan number. Blocks.
+pub(in crate::services) fn pending_reinstatements(
+    context: &ReadContext,
+) -> Result<BTreeMap<String, u64>, LedgerError> {
+    let mut requests = BTreeMap::new();
+    for row in PendingChangeRow::pending(&context.store, context.now())? {
+        if let Some(Write::Loans(batch)) = change_of(&row) {
+            let reports = batch.reports.into_iter().filter(|it| it.new_facts);
+            requests.extend(reports.map(|it| (it.loan, row.id)));
+        }
+    }
+    Ok(requests)
 }
 
 /// The effect of request `id` if it is a recall, unless counting takes too long.
@@ -264,9 +284,18 @@ fn pending_report(
     let stored = context
         .evidence_reader(&context.charters.now())
         .loan(&report.loan)?;
+    let is_reinstatement = match &stored {
+        Some(loan) if report.new_facts => {
+            let standing = context.loan_standing(&report.loan, &loan.row)?;
+            standing.reversible_since().is_some()
+        }
+        _ => false,
+    };
     let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
     let term = if report.correction {
         CORRECTION
+    } else if is_reinstatement {
+        REINSTATEMENT
     } else if is_backfill {
         "BACKFILL"
     } else {

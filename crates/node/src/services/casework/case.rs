@@ -55,7 +55,10 @@ impl CaseworkService {
     }
 
     /// Prefers the registered customer, whose tags follow a pepper rotation.
-    fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>, LedgerError> {
+    pub(super) fn borrower_of_loan(
+        &self,
+        number: &str,
+    ) -> Result<Option<v1::Borrower>, LedgerError> {
         let charters = self.charters.now();
         let Some(loan) = self.evidence_reader(&charters).loan(number)? else {
             return Ok(None);

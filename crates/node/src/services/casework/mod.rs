@@ -3,6 +3,7 @@
 
 mod audit_index;
 mod case;
+mod disputed_loans;
 mod endings;
 mod follower;
 mod loan_activity;
@@ -186,5 +187,12 @@ impl Casework for CaseworkService {
         self.record_told(call.get_ref(), person::origin(&call, self.country)?)
             .await?;
         Ok(Response::new(v1::MarkToldResponse {}))
+    }
+
+    async fn list_disputed_loans(
+        &self,
+        _: Call<v1::ListDisputedLoansRequest>,
+    ) -> Reply<v1::ListDisputedLoansResponse> {
+        self.loans_to_decide().await.map(Response::new)
     }
 }

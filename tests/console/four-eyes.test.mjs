@@ -212,3 +212,45 @@ test("a backend's token does not sign in", async (t) => {
   await navigating(page, () => page.keyboard.press("Enter"));
   assert.match(await text(page), /belongs to a backend/);
 });
+
+test("a blocked loan is found on the work list, and reinstated by two people", async (t) => {
+  const report = async (daysOverdue) => {
+    const loan = {
+      loan: "<b>L-40",
+      borrower: { identifiers: [subject(idNumber(40)).identifier] },
+      asOf: new Date().toISOString(),
+      status: "LOAN_STATUS_OVERDUE",
+      daysOverdue,
+      appliedMeasure: "MEASURE_LOCK",
+    };
+    return (await acme.call("Loans/ReportLoans", { loans: [loan] })).outcomes[0];
+  };
+  const flag = (await report(95)).statements[0].statement;
+  await acme.call("Platform/OpenDispute", { flag, ground: "DISPUTE_GROUND_REPAID" });
+  await acme.call("Platform/ResolveDispute", { flag, outcome: "OUTCOME_UPHELD" });
+  assert.equal((await report(96)).result, "LOAN_RESULT_NOT_IN_EFFECT");
+
+  const checker = await signIn(t, site, await acme.createToken("zhao", ["review"], ["--person", "赵敏"]));
+  await checker.goto("/work?kind=loans");
+  assert.match(await text(checker), /Loan <b>L-40: Blocked[^]*upheld on[^]*Awaits a colleague who reports loans/);
+
+  const clerk = await signIn(t, site, li);
+  await search(clerk, idNumber(40));
+  assert.equal(await clerk.getByRole("link", { name: "Reinstate" }).count(), 1);
+  await checkAllWidths(clerk);
+  await clerk.goto("/");
+  await follow(clerk.getByRole("link", { name: "Loans to check" }));
+  await follow(clerk.getByRole("link", { name: "Work through the list" }));
+  await checkAllWidths(clerk);
+  await clerk.locator("#notice-ref").fill("N-2");
+  await submitAction(clerk, null, "The payment bounced");
+  await clerk.goto("/work?kind=loans");
+  assert.match(await text(clerk), /Reinstatement awaits a second person/);
+
+  await checker.goto("/work?kind=approvals");
+  await follow(checker.locator("tr", { hasText: "Reinstate a loan" }).getByRole("link"));
+  await submitAction(checker, "YES");
+  await bolt.waitForMeasure(idNumber(40), "REDUCE_LIMIT");
+  await clerk.reload();
+  assert.doesNotMatch(await text(clerk), /L-40/);
+});

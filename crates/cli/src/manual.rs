@@ -24,6 +24,7 @@ sections! {
     READINESS = "guides/monitoring.md", "Readiness";
     LOST_COMMITS = "guides/troubleshooting.md", "The store has lost commits";
     SILENT_MEMBER = "guides/troubleshooting.md", "A member has stopped reporting";
+    REINSTATE = "guides/disputes.md", "Reinstate a loan";
     OUTBOUND_ONLY = "running.md", "Nodes that cannot be dialled";
     NOT_CONNECTED = "guides/troubleshooting.md", "A peer is not connected";
     ABSENT_MEMBERS = "guides/monitoring.md", "Absent members";

@@ -704,6 +704,7 @@ report_act =
         [ACTIVITY] Application or loan recorded
         [LOAN_REPORTED] Loan reported
         [LOAN_CORRECTED] Loan report corrected
+        [LOAN_REINSTATED] Loan reinstated
         [LOAN_REPORTED_IN_ERROR] Loan withdrawn as an error
         [CUSTOMER_REGISTERED] Customer registered or changed
         [CUSTOMER_CORRECTED] Customer's identifiers corrected
@@ -992,8 +993,19 @@ node_review_counter = with a counter, the figures cover applications and loans o
 node_review_records_missing = the draft may make records count that this node has not accepted yet, and the figures leave those out
 node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
 node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
-node_loan_dispute_upheld = a dispute of this loan was upheld: if the arrears are new, report the loan with a date after that answer, and tick “These are new arrears”
-node_loan_flags_stay = the loan never counts as running again, but its flags and history stay: if they are wrong, report the repayment or correct the loan
+node_loan_dispute_upheld = the arrears are not flagged, because a dispute of this loan was upheld: if they are true, choose “Reinstate” beside the loan
+node_loan_dispute_lapsed = the arrears are not flagged, because a dispute of this loan went unanswered: if they are true, choose “Reinstate” beside the loan
+node_loan_flagged_after_dispute = the loan is flagged again after it lost a dispute, although nobody has reinstated it: check the arrears, and notify the borrower
+node_loan_uncounted = the loan does not count as running, because it lost a dispute: its row on the borrower’s page says what you can do
+node_loan_not_reinstated =
+    { $needs ->
+        [PERSON] the loan is not reinstated, because that needs an account that names a person
+        [NOTICE] the loan is not reinstated: send the borrower a new notice, and enter its reference
+        [LATER_DATE] the loan is not reinstated, because the report is dated before the dispute ended
+       *[DISPUTE] there is nothing to reinstate, because no dispute affects this loan
+    }
+node_loan_reopened = the loan runs again, although it was reported as settled: if this report is outdated, correct it
+node_loan_flags_stay = the loan no longer counts as running, and its arrears are not flagged again until new ones begin or it is reinstated; its flags and history stay: if they are wrong, report the repayment or correct the loan
 node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
 node_loan_field_ignored = the report is accepted without an invalid value that it does not need, such as a phone, loan date or balance
 node_loan_not_shared = this report does not share the new loan with the counter: to share it, import a later list with “Let other members count the running loans”

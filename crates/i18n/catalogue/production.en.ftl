@@ -27,6 +27,7 @@ production_risk_journal = the journal keeps traces of erased borrowers permanent
 production_risk_idempotency_keys = idempotency keys accumulate without limit
 production_risk_strict_loans = a loan report that contradicts earlier ones is accepted
 production_risk_renew_every = every report of unchanged arrears signs a flag and uses up quota
+production_risk_reinstatement = a nightly job can flag a borrower again after a lost dispute, without anybody checking the loan
 production_risk_require_map = an import may guess what a list's columns mean, and flag the wrong people
 production_risk_simulated = the node enforces no measure and sends no flag
 production_risk_require_notice = a borrower can be flagged without a record that they were notified

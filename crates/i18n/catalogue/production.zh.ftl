@@ -27,6 +27,7 @@ production_risk_journal = 日志会永久保留已删除借款人的痕迹
 production_risk_idempotency_keys = 幂等键会无限累积
 production_risk_strict_loans = 与此前上报内容矛盾的贷款上报也会被接受
 production_risk_renew_every = 逾期状态未变时，每次上报仍会签发标记并占用配额
+production_risk_reinstatement = 异议成立或未按期答复后，夜间任务可能未经人工核实就再次标记借款人
 production_risk_require_map = 导入时可能猜错各列的含义，从而标记错误的人
 production_risk_simulated = 节点不执行任何措施，也不发送任何标记
 production_risk_require_notice = 没有告知记录也能标记借款人

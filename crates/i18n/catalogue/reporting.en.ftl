@@ -9,6 +9,15 @@ doctor_stale_loans_why = unreported arrears lose points, starting at { $decay },
 doctor_stale_loans_fix =
     list the loans, and report their current status:
     { $command }
+doctor_disputed_loans =
+    { $count ->
+        [one] { $count } running loan is not flagged or not counted, because it lost a dispute: { $loans }
+       *[other] { $count } running loans are not flagged or not counted, because they lost a dispute: { $loans }
+    }
+doctor_disputed_loans_why = other members do not learn what you report, so either your reports are wrong or a true debt is hidden
+doctor_disputed_loans_fix =
+    have staff check each loan, and either correct its reports or run `interlock loan reinstate`; { $see }. To list the loans:
+    { $command }
 doctor_member_silent = { $member } has reported no arrears since { $since }
 doctor_member_silent_why =
     { $count ->

@@ -5,6 +5,11 @@ doctor_stale_loans_why = 未再报送的逾期自 { $decay } 起分值衰减，�
 doctor_stale_loans_fix =
     列出这些借款，并报送其当前状态：
     { $command }
+doctor_disputed_loans = 有 { $count } 笔未结清的借款因异议不再标记或不再计为在贷：{ $loans }
+doctor_disputed_loans_why = 其他成员看不到这些报送：要么报送有误，要么真实的欠款被隐藏
+doctor_disputed_loans_fix =
+    请业务人员逐笔核实，更正报送或运行 `interlock loan reinstate`；{ $see }。列出这些借款：
+    { $command }
 doctor_member_silent = { $member } 自 { $since } 起未再报送逾期
 doctor_member_silent_why = 该机构 { $count } 条未还清的逾期标记会逐步衰减，相关借款人将看似已还清
 doctor_member_silent_fix = 请向该机构确认：是报送任务已停止，还是这些借款已转让给联盟以外的机构；{ $see }

@@ -684,6 +684,7 @@ report_act =
         [ACTIVITY] 登记申请或借款
         [LOAN_REPORTED] 报送借款
         [LOAN_CORRECTED] 更正借款报送
+        [LOAN_REINSTATED] 恢复借款
         [LOAN_REPORTED_IN_ERROR] 声明借款误报
         [CUSTOMER_REGISTERED] 登记或变更客户
         [CUSTOMER_CORRECTED] 更正客户身份标识
@@ -972,8 +973,19 @@ node_review_counter = 使用计数服务时，申请和借款仅涵盖本机构�
 node_review_records_missing = 该草案可能使本节点尚未接收的记录生效，以上数据不含这些记录
 node_flag_not_restored = 旧标记已失效或已被更新的标记取代，不会重新报送
 node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
-node_loan_dispute_upheld = 这笔借款的异议已成立；如属新发生的逾期，请使用答复之后的日期报送，并勾选“这是异议成立后新发生的逾期”
-node_loan_flags_stay = 这笔借款今后不再计为在贷，但其标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
+node_loan_dispute_upheld = 这笔借款的异议已成立，逾期不再标记；如逾期属实，请点击该借款旁的“恢复”
+node_loan_dispute_lapsed = 这笔借款的异议未按期答复，逾期不再标记；如逾期属实，请点击该借款旁的“恢复”
+node_loan_flagged_after_dispute = 这笔借款在异议成立或未按期答复后，未经人工恢复即被再次标记：请核实逾期情况，并告知借款人
+node_loan_uncounted = 这笔借款因异议不再计为在贷；处理办法见借款人页面中的该笔借款
+node_loan_not_reinstated =
+    { $needs ->
+        [PERSON] 借款未恢复：须使用实名的个人账号操作
+        [NOTICE] 借款未恢复：请重新告知借款人，并填写新的告知编号
+        [LATER_DATE] 借款未恢复：报送的日期早于异议结束的时间
+       *[DISPUTE] 这笔借款未受异议影响，无需恢复
+    }
+node_loan_reopened = 这笔借款此前已报送为结清，现又报送为未结清；如本次报送的数据已过时，请更正
+node_loan_flags_stay = 这笔借款不再计为在贷，且在发生新的逾期或人工恢复之前不再标记；已有的标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
 node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回
 node_loan_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略
 node_loan_not_shared = 本次报送未将这笔新借款计入多头借贷统计；如需计入，请导入日期更晚的名单，并勾选“将未结清的借款计入多头借贷统计”

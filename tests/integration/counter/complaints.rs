@@ -23,7 +23,7 @@ fn strict(consortium: Consortium) -> Consortium {
     consortium
 }
 
-fn employee(node: &Node, name: &str) -> String {
+pub(super) fn employee(node: &Node, name: &str) -> String {
     let roles = ["--role", "dispute", "--role", "review", "--role", "flag"];
     create(node, name, &[&roles[..], &["--person", name]].concat())
 }
@@ -41,7 +41,7 @@ fn run(node: &Node, token: &str, line: &str) -> (i32, String) {
 }
 
 #[track_caller]
-fn expect(node: &Node, token: &str, line: &str, (code, text): (i32, &str)) -> String {
+pub(super) fn expect(node: &Node, token: &str, line: &str, (code, text): (i32, &str)) -> String {
     let (exit, printed) = run(node, token, line);
     assert!(
         exit == code && printed.contains(text),
@@ -51,7 +51,7 @@ fn expect(node: &Node, token: &str, line: &str, (code, text): (i32, &str)) -> St
 }
 
 /// Waits until a lender's complaints have these numbers of disputes.
-async fn complaints(node: &Node, sizes: &[usize]) -> Vec<Complaint> {
+pub(super) async fn complaints(node: &Node, sizes: &[usize]) -> Vec<Complaint> {
     eventually("the disputes are listed", async || {
         let all = owner(node).complaints().await.expect("the node answers");
         let found: Vec<_> = all.iter().map(|it| it.disputes.len()).collect();

@@ -20,6 +20,7 @@ mod naming;
 mod past_checks;
 mod protocol;
 mod redress;
+mod reinstating;
 mod renewals;
 mod replays;
 mod resent_imports;

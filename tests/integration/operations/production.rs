@@ -157,6 +157,13 @@ fn following_the_doctor_gives_every_production_setting() {
         "GOOD",
         "{text}"
     );
+
+    // A node that an earlier release has set up for production stays fit for it.
+    let earlier = text.replace("loans.confirm_reinstatement = true", "");
+    fs::write(&config, earlier).expect("the file is writable");
+    let found = findings(at, "--production", "PRODUCTION_SETTING");
+    let states: Vec<_> = found.iter().map(|it| &it["state"]).collect();
+    assert_eq!(states, ["WARNING"]);
 }
 
 #[test]

@@ -245,3 +245,75 @@ async fn a_held_flag_does_not_hide_the_decay_of_the_one_that_counts() {
     advance(&consortium, 45).await;
     assert_eq!(stale(acme), ["L-1"]);
 }
+
+/// Runs a command at a node, and returns what it printed.
+fn command(node: &Node, line: &str) -> String {
+    let api = node.api();
+    run(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>())
+}
+
+/// Opens and answers the dispute of a loan's first record of this kind, such as FLAG.
+async fn lose_dispute(consortium: &Consortium, printed: &str, kind: &str, outcome: &str) {
+    let line = printed.lines().find(|it| it.trim().starts_with(kind));
+    let id = line.and_then(|it| it.split_whitespace().last());
+    let id = id.expect("the report has such a statement");
+    let [acme, bolt] = &consortium.nodes[..] else {
+        panic!("two nodes")
+    };
+
+    consortium.agreed().await;
+    command(bolt, &format!("dispute open {id} --ground WRONG_DETAILS"));
+    consortium.agreed().await;
+    command(acme, &format!("dispute resolve {id} --outcome {outcome}"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
+    let consortium = start(&["acme", "bolt"], 500, "").await;
+    let acme = &consortium.nodes[0];
+    let overdue = |loan: &str, person: &str, as_of: u16| {
+        let at = day(as_of);
+        format!("loan report {loan} --id-number {person} --as-of {at} --status {OVERDUE}")
+    };
+    let blocked = |as_of| overdue("blocked", "999999199001010147", as_of);
+    let shared = overdue("uncounted", "999999199001010163", 9);
+    let shared = format!("{shared} --record-activity --granted-at {}", day(0));
+    lose_dispute(&consortium, &command(acme, &blocked(9)), "FLAG", "UPHELD").await;
+    assert_findings(acme, "DISPUTED_LOANS", &[]);
+    let printed = command(acme, &shared);
+    lose_dispute(&consortium, &printed, "ACTIVITY", "CORRECTED").await;
+    command(acme, &overdue("uncounted", "999999199001010163", 10));
+
+    advance(&consortium, 50).await;
+    let api = acme.api();
+    let nightly = blocked(46);
+    say(&nightly
+        .split(' ')
+        .chain(["--node", &api])
+        .collect::<Vec<_>>())
+    .fails_with("not flagged");
+    assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked, uncounted"]);
+    assert!(
+        command(acme, "loan show blocked").contains("standing      BLOCKED. A dispute was upheld")
+    );
+
+    // The released columns keep their places, and a stale loan keeps its dates.
+    let sheet = command(acme, "export stale-loans").replace('"', "");
+    let rows: Vec<Vec<_>> = sheet.lines().map(|it| it.split(',').collect()).collect();
+    let titles = ["decays_at", "expires_at", "time_zone", "dispute_state"];
+    assert_eq!(rows[0][2..6], titles);
+    let summary = |row: &Vec<&str>| format!("{} {} {}", row[0], !row[2].is_empty(), row[5]);
+    assert_eq!(
+        rows[1..].iter().map(summary).collect::<Vec<_>>(),
+        ["uncounted true UNCOUNTED", "blocked false BLOCKED"]
+    );
+    assert!(!command(acme, "export stale-loans --without-disputed").contains("blocked"));
+
+    let printed = command(acme, "loan reinstate blocked --why bounced");
+    assert!(printed.contains("FLAG") && printed.contains("standing      normal"));
+    assert_findings(acme, "DISPUTED_LOANS", &["dispute: uncounted"]);
+
+    // Only a person restores a count, and the socket is none.
+    let by_socket = ["loan", "reinstate", "uncounted", "--why", "true"];
+    say(&[&by_socket[..], &["--node", &api]].concat()).fails_with("needs a person");
+}

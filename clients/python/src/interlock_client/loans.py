@@ -104,7 +104,8 @@ class LoanState:
 @dataclass(frozen=True)
 class Loan:
     """The stored state of a loan. `is_running` says whether other members count it, and `flag` is its latest OVERDUE
-    flag, whether or not that still counts. `history` has the reported states, the oldest first.
+    flag, whether or not that still counts. `history` has the reported states, the oldest first. `standing` is set
+    if a dispute keeps the loan from being flagged, or from counting as running.
     """
 
     loan: str
@@ -119,6 +120,7 @@ class Loan:
     expires_at: datetime | None
     flag: decision_pb2.FlagAccount | None = field(repr=False)
     history: tuple[LoanState, ...] = field(default=(), repr=False)
+    standing: loans_pb2.LoanStanding | None = field(default=None, repr=False)
 
 
 class Loans(Calls, Generic[OutcomesResult, LoansResult]):
@@ -279,6 +281,7 @@ def _loans(responses: list[loans_pb2.GetLoansResponse]) -> dict[str, Loan]:
             expires_at=optional_time(loan, "expires_at"),
             flag=loan.flag if loan.HasField("flag") else None,
             history=tuple(map(_state, loan.history)),
+            standing=loan.standing if loan.HasField("standing") else None,
         )
         for response in responses
         for loan in response.loans

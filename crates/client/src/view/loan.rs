@@ -4,7 +4,10 @@ use interlock_record::{IdType, Measure, Severity, Time, WithdrawCause, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{DerivedKind, DiagnosticView, FlagView, LoanResult, LoanStatus, Term, some, time};
+use super::{
+    DerivedKind, DiagnosticView, FlagView, LoanResult, LoanStandingView, LoanStatus, Term, some,
+    time,
+};
 
 /// The outcome of one loan report.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -72,6 +75,9 @@ pub struct LoanView {
     pub expires_at: Option<Time>,
     /// The reported states, the oldest first.
     pub history: Vec<LoanStateView>,
+    /// Set if a dispute keeps the loan from being flagged, or from counting as running.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub standing: Option<LoanStandingView>,
 }
 
 /// One state in a loan's history.
@@ -140,6 +146,7 @@ impl From<v1::Loan> for LoanView {
             reported_at: time(loan.reported_at),
             expires_at: time(loan.expires_at),
             history: loan.history.into_iter().map(Into::into).collect(),
+            standing: loan.standing.map(Into::into),
         }
     }
 }

@@ -9,6 +9,7 @@ mod import;
 mod log_filter;
 mod policy;
 mod reports;
+mod standing;
 mod today;
 mod untold;
 mod work;

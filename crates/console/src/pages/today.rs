@@ -122,6 +122,7 @@ fn tiles(
             .sum::<u64>()
     };
     let requests = open(Kind::Approvals);
+    let loans = items.iter().filter(|it| it.kind == Kind::Loans).count() as u64;
 
     // Each count, and whether there may be more.
     let counts = [
@@ -146,6 +147,7 @@ fn tiles(
                 incomplete.contains(&Kind::Tell),
             )
         }),
+        (loans > 0).then(|| (Kind::Loans, loans, incomplete.contains(&Kind::Loans))),
     ];
     let tiles = counts
         .into_iter()

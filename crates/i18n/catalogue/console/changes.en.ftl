@@ -56,7 +56,8 @@ ui_change_term =
     { $term ->
         [CORRECTION] Correction
         [BACKFILL] Past report
-        [NEW_FACTS] Claims new arrears
+        [NEW_FACTS] Claims new facts
+        [REINSTATEMENT] Overrules a dispute that we lost
         [ECHO] Derived from other flags, so it has no points
         [CONFIRMATION] Ends a confirmation
         [REFUSAL] Ends a refusal
@@ -91,6 +92,7 @@ ui_change_act =
         [RELEASE] Accept held flags
         [ERASE] Erase a record
         [LOAN_REPORTED] Report a loan
+        [LOAN_REINSTATED] Reinstate a loan
         [CUSTOMER_REGISTERED] Register or change a customer
         [CUSTOMER_REMOVED] Remove a customer
         [EXEMPTED] Set an exemption

@@ -56,7 +56,8 @@ ui_change_term =
     { $term ->
         [CORRECTION] 更正
         [BACKFILL] 补录历史
-        [NEW_FACTS] 声明为新发生的逾期
+        [NEW_FACTS] 声明有新的事实
+        [REINSTATEMENT] 恢复因异议不再计入的借款
         [ECHO] 转述其他标记，不计风险分
         [CONFIRMATION] 取消确认
         [REFUSAL] 取消“不予确认”
@@ -91,6 +92,7 @@ ui_change_act =
         [RELEASE] 接受暂扣标记
         [ERASE] 删除记录
         [LOAN_REPORTED] 报送借款
+        [LOAN_REINSTATED] 恢复借款
         [CUSTOMER_REGISTERED] 登记或变更客户
         [CUSTOMER_REMOVED] 移除客户
         [EXEMPTED] 本机构放宽

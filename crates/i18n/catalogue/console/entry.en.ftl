@@ -15,7 +15,7 @@ ui_entry_field =
         [OVERDUE_AMOUNT] Arrears (optional)
         [BALANCE] Balance (optional)
         [CORRECTION] Our report for that day was wrong: replace it
-        [NEW_FACTS] These are new arrears, after a dispute was upheld
+        [NEW_FACTS] Reinstate the loan after a lost dispute, or confirm that we bought it back
         [FROM] Raised from
         [TO] Raised before
         [REASON] Flagged for

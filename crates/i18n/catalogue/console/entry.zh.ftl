@@ -15,7 +15,7 @@ ui_entry_field =
         [OVERDUE_AMOUNT] 逾期金额（选填）
         [BALANCE] 余额（选填）
         [CORRECTION] 该日的原报送有误，以本次报送更正
-        [NEW_FACTS] 这是异议成立后新发生的逾期
+        [NEW_FACTS] 恢复因异议不再计入的借款，或确认已回购
         [FROM] 报送时间起
         [TO] 报送时间止（不含）
         [REASON] 标记原因

@@ -22,6 +22,7 @@ ui_task =
         [LOAN] Report or correct a loan
         [RECALL] Recall a batch of flags
         [TOLD] Tell the borrower
+        [REINSTATE] Reinstate a loan
        *[REMEDY] Record a remedy
     }
 # Under the action's name on the Borrower page.
@@ -61,6 +62,7 @@ ui_task_explanation =
         [LOAN] Enter the state of the loan on one day. Update your loan system too, or its next report will replace this one.
         [RECALL] This withdraws all of our flags that match, at every lender, including those from our loan system. It cannot be undone.
         [TOLD] Interlock does not contact borrowers. Tell them the result and the measure that now applies, and record it here.
+        [REINSTATE] The latest report of this loan counts again at every lender, although we lost a dispute about it. Check it against our own files, and notify the borrower first. They can dispute it again.
        *[other] The measure that is decided automatically applies again.
     }
 ui_task_question =
@@ -81,6 +83,7 @@ ui_task_submit =
         [WITHDRAW] Withdraw the flag
         [FRAUD] Raise the flag
         [RECALL] Recall the flags
+        [REINSTATE] Reinstate the loan
        *[other] Submit
     }
 ui_choice_decide =
@@ -171,6 +174,7 @@ ui_work_kind =
         [REMEDIES] Wrongful measure to remedy
         [REVIEWS] Proposed measure
         [TELL] Borrower to tell
+        [LOANS] Loan after a lost dispute
        *[ALL] All
     }
 ui_work_state =
@@ -185,6 +189,8 @@ ui_work_state =
         [ANSWERED] Answer awaits a second person
         [ELSEWHERE] Awaits the other lender
         [FOR_COLLEAGUE] Awaits a colleague who answers disputes
+        [FOR_REPORTER] Awaits a colleague who reports loans
+        [REINSTATING] Reinstatement awaits a second person
        *[ALL] All
     }
 ui_work_whose =
@@ -316,6 +322,7 @@ ui_today_tile =
         [REMEDIES] Measures to remedy
         [REVIEWS] Proposed measures
         [TELL] Borrowers to tell
+        [LOANS] Loans to check
        *[MINE] My waiting requests
     }
 ui_today_declined = Your requests that were not approved in the last 14 days: { $count }

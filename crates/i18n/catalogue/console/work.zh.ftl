@@ -22,6 +22,7 @@ ui_task =
         [LOAN] 报送或更正单笔借款
         [RECALL] 批量召回标记
         [TOLD] 告知借款人
+        [REINSTATE] 恢复借款
        *[REMEDY] 登记补救情况
     }
 # Under the action's name on the Borrower page.
@@ -61,6 +62,7 @@ ui_task_explanation =
         [LOAN] 请填写该笔借款在某一天的状态，并同步更新贷款系统，否则下次报送会取代本次报送。
         [RECALL] 符合条件的本机构标记（含贷款系统报送的）将在所有机构撤回。此操作无法撤销。
         [TOLD] Interlock 不会联系借款人。请将处理结果和当前措施告知本人，并在此登记。
+        [REINSTATE] 尽管异议已成立或未按期答复，恢复后这笔借款的最新报送将在所有机构重新计入。请先核对本机构的档案，并告知借款人。借款人可再次提出异议。
        *[other] 将恢复执行自动决定的措施。
     }
 ui_task_question =
@@ -81,6 +83,7 @@ ui_task_submit =
         [WITHDRAW] 撤回标记
         [FRAUD] 报送标记
         [RECALL] 召回标记
+        [REINSTATE] 恢复这笔借款
        *[other] 提交
     }
 ui_choice_decide =
@@ -171,6 +174,7 @@ ui_work_kind =
         [REMEDIES] 待补救
         [REVIEWS] 待人工确认
         [TELL] 待告知借款人
+        [LOANS] 异议后待核实的借款
        *[ALL] 全部
     }
 ui_work_state =
@@ -185,6 +189,8 @@ ui_work_state =
         [ANSWERED] 答复待第二人批准
         [ELSEWHERE] 待其他机构答复
         [FOR_COLLEAGUE] 待负责异议的同事答复
+        [FOR_REPORTER] 待负责借款报送的同事处理
+        [REINSTATING] 恢复申请待第二人批准
        *[ALL] 全部
     }
 ui_work_whose =
@@ -316,6 +322,7 @@ ui_today_tile =
         [REMEDIES] 待补救
         [REVIEWS] 待人工确认
         [TELL] 待告知借款人
+        [LOANS] 待核实的借款
        *[MINE] 我的待批申请
     }
 ui_today_declined = 近 14 天内，您有 { $count } 项申请未获批准

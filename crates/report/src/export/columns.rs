@@ -2,9 +2,11 @@
 
 use std::fmt::Display;
 
-use interlock_client::view::{self, AuditView, CustomerDecisionView, SubjectView, Term};
+use interlock_client::view::{
+    self, AuditView, CustomerDecisionView, LoanStandingView, SubjectView, Term,
+};
 use interlock_client::{Measure, Time, v1};
-use interlock_i18n::{Message, msg};
+use interlock_i18n::{Language, Message, msg};
 use interlock_record::hex;
 use serde::Serialize;
 
@@ -140,6 +142,14 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
     ("as_of", |it| time(view::time(it.as_of))),
     ("decays_at", |it| time(view::time(it.decays_at))),
     ("expires_at", |it| time(view::time(it.expires_at))),
+    ("dispute_state", |it| {
+        let states = standing(it).map(|it| it.states()).unwrap_or_default();
+        Value::List(states.into_iter().map(str::to_owned).collect())
+    }),
+    ("dispute_ended_at", |it| {
+        time(standing(it).and_then(|it| it.since()))
+    }),
+    ("remedy", remedy),
 ];
 
 pub(super) const CHECKS: &[Column<Check>] = &[
@@ -176,8 +186,8 @@ pub(super) const CHECKS: &[Column<Check>] = &[
 
 /// An audit export without a filter keeps the columns that it had in 0.2.0.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
-/// In CSV, the columns from this one on follow `time_zone`, which thus keeps its released position.
-pub(super) const FIRST_AFTER_TIME_ZONE: &str = "request";
+/// In CSV, the columns from one of these on follow `time_zone`, which thus keeps its released position.
+pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 2] = ["request", "dispute_state"];
 
 /// The node fills `customers` only for a request with a filter.
 pub(super) const AUDIT: &[Column<AuditRow>] = &[
@@ -239,6 +249,19 @@ impl From<v1::FlagHistory> for FlagRow {
             history: history.into(),
         }
     }
+}
+
+fn standing(loan: &v1::StaleLoan) -> Option<LoanStandingView> {
+    loan.standing.map(Into::into)
+}
+
+fn remedy(loan: &v1::StaleLoan) -> Value {
+    let remedy = match standing(loan) {
+        None => return Value::Absent,
+        Some(_) if loan.as_of.is_none() => LoanStandingView::remedy_without_report(),
+        Some(standing) => standing.remedy(),
+    };
+    text(remedy.text(Language::English))
 }
 
 fn text(value: impl Display) -> Value {

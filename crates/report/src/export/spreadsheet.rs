@@ -40,7 +40,7 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
         let mut titles: Vec<_> = titles.collect();
         let zone_column = titles
             .iter()
-            .take_while(|it| **it != FIRST_AFTER_TIME_ZONE)
+            .take_while(|it| !FIRST_AFTER_TIME_ZONE.contains(it))
             .count();
         titles.insert(zone_column, "time_zone");
         let titles = titles.into_iter().map(|name| match translation {

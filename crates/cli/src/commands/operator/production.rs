@@ -15,6 +15,8 @@ use crate::exit::Failure;
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
 pub(super) const BRAKE_CUSTOMERS: i64 = 200;
+/// The keys that a production node may lack, because an earlier release accepted it without them.
+const ADVISED_KEYS: [&str; 1] = ["confirm_reinstatement"];
 
 /// A key of `node.toml` that matters in production.
 pub(super) struct Setting {
@@ -109,6 +111,13 @@ pub(super) static SETTINGS: &[Setting] = &[
         value: |_| "14d".into(),
         is_met: |it| it.loans.renew_every.is_some(),
         risk: || msg!(production_risk_renew_every),
+    },
+    Setting {
+        table: "loans",
+        key: "confirm_reinstatement",
+        value: |_| true.into(),
+        is_met: |it| it.loans.confirm_reinstatement,
+        risk: || msg!(production_risk_reinstatement),
     },
     Setting {
         table: "imports",
@@ -217,6 +226,11 @@ pub(in crate::commands) fn apply_to_sandbox(config: &mut DocumentMut, country: C
 }
 
 impl Setting {
+    /// Whether its absence is a problem, and not just a warning.
+    pub(super) fn is_required(&self) -> bool {
+        !ADVISED_KEYS.contains(&self.key)
+    }
+
     /// The dotted name, such as `api.tokens`.
     pub(super) fn name(&self) -> String {
         match self.table {

@@ -43,10 +43,16 @@ Example:
         common: ExportArgs,
     },
     /// Export the unpaid loans that need a new report to keep their flags from decaying.
+    ///
+    /// The last rows are the loans that a lost dispute keeps from being flagged or counted. They have
+    /// a state and a remedy, but `decays_at` and `expires_at` only if they need a new report too.
     #[command(after_help = "\
 Example:
   interlock export stale-loans --out stale.csv")]
     StaleLoans {
+        /// Leave out the loans that are listed only because of a dispute, so that every row has all dates.
+        #[arg(long)]
+        without_disputed: bool,
         #[command(flatten)]
         common: ExportArgs,
     },
@@ -119,7 +125,7 @@ impl ExportCommand {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (Self::Decisions { common, .. }
         | Self::Flags { common, .. }
-        | Self::StaleLoans { common }
+        | Self::StaleLoans { common, .. }
         | Self::Checks { common, .. }
         | Self::Audit { common, .. }) = &self;
         let (by, why) = common.person.fields(&common.node).await?;
@@ -132,8 +138,10 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
-            Self::StaleLoans { .. } => Request::StaleLoans(v1::ExportStaleLoansRequest {
-                with_disputed: false,
+            Self::StaleLoans {
+                without_disputed, ..
+            } => Request::StaleLoans(v1::ExportStaleLoansRequest {
+                with_disputed: !without_disputed,
                 by,
                 why,
             }),

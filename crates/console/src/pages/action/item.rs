@@ -76,6 +76,8 @@ pub(super) async fn facts(
                 .find(|it| it.id == *id)
                 .map(|it| wrongful(staff, it))
         }
+        // A loan that can still be reinstated has its own facts.
+        Task::Reinstate(_) => None,
         _ => Some(Vec::new()),
     })
 }
@@ -97,7 +99,10 @@ pub(super) async fn awaits_approval(
     Ok(open.is_some_and(|it| it.pending_answer != 0))
 }
 
-async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDispute>, Error> {
+pub(super) async fn own_dispute(
+    staff: &Staff,
+    flag: Vec<u8>,
+) -> Result<Option<v1::OpenDispute>, Error> {
     let request = v1::ListDisputesRequest {
         own_only: true,
         flag,

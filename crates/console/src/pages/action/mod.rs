@@ -1,9 +1,11 @@
 //! One form for every action: its choices, each with its effect, and a reason.
 
+mod answer;
 pub(super) mod change;
 mod effect;
 pub(crate) mod entry;
 mod item;
+mod reinstate;
 mod request;
 mod send;
 mod submit_lock;
@@ -30,6 +32,7 @@ use self::change::RequestEffect;
 use self::effect::Effect;
 use self::item::Facts;
 pub(crate) use self::item::{awaiting, disputed, requested};
+use self::reinstate::{ANY_NOTICE, Reinstatement};
 pub(crate) use self::request::Request;
 use self::request::Terms;
 pub(crate) use self::submit_lock::SubmitLock;
@@ -80,6 +83,9 @@ struct Entries {
     id_type: String,
     #[serde(default)]
     identifier: String,
+    /// The notice of a reinstatement.
+    #[serde(default)]
+    notice_ref: String,
     /// The distant end date that the form has already questioned.
     #[serde(default)]
     questioned: String,
@@ -107,6 +113,8 @@ struct Work {
     /// Whether it is closed because an earlier submission waits for a second person.
     awaits_approval: bool,
     effect: Option<RequestEffect>,
+    /// The loan of a reinstatement.
+    reinstatement: Option<Reinstatement>,
     position: Position,
 }
 
@@ -190,8 +198,16 @@ async fn submit(
         return work.form(&entries, Some(question), None).await;
     }
 
+    let notice_ref = entries.notice_ref.trim();
+    if let Some(loan) = &work.reinstatement
+        && let Err(error) = loan.preview(&work.staff, notice_ref).await
+    {
+        return refuse(StatusCode::UNPROCESSABLE_ENTITY, error).await;
+    }
+
     let terms = Terms {
         borrower: &borrower,
+        notice_ref,
         seen: entries.seen,
         effect: RequestEffect::parse(entries.effect.as_deref())?,
         why: &why,
@@ -270,8 +286,14 @@ impl Work {
             _ => None,
         };
 
-        let facts = item::facts(&staff, &task, case.as_ref(), pending.as_ref()).await?;
-        let awaits_approval = item::awaits_approval(&staff, &task, case.as_ref()).await?;
+        let reinstatement = Reinstatement::find(&staff, &task, case.as_ref()).await?;
+        let (facts, awaits_approval) = match &reinstatement {
+            Some(loan) => (Some(loan.facts(&staff)), loan.awaits_approval),
+            None => (
+                item::facts(&staff, &task, case.as_ref(), pending.as_ref()).await?,
+                item::awaits_approval(&staff, &task, case.as_ref()).await?,
+            ),
+        };
         Ok(Self {
             staff,
             task,
@@ -281,6 +303,7 @@ impl Work {
             facts: if awaits_approval { None } else { facts },
             awaits_approval,
             effect: pending.as_ref().and_then(RequestEffect::of),
+            reinstatement,
             position: position.0,
         })
     }
@@ -292,6 +315,7 @@ impl Work {
             until: self.day(SUGGESTED_PERIOD),
             id_type: String::new(),
             identifier: String::new(),
+            notice_ref: String::new(),
             questioned: String::new(),
             seen: self.case.as_ref().map(|case| case.audit_head),
             effect: None,
@@ -374,6 +398,10 @@ impl Work {
                 }
                 choice.label = msg!(ui_choice_withdraw_request);
             }
+            if let Some(loan) = &self.reinstatement {
+                choices.push((choice, loan.preview(&self.staff, ANY_NOTICE).await));
+                continue;
+            }
             let request = Request::new(&self.task, &choice, &terms);
             match request.preview(&self.staff, &self.subject).await {
                 Err(error) if error.is_unavailable() => return Err(error),
@@ -382,6 +410,13 @@ impl Work {
                     if choice.value != YES && error.reason() == Some(&ErrorReason::NeedsRules) => {}
                 effect => choices.push((choice, effect.map_err(|error| problem::describe(&error)))),
             }
+        }
+
+        if let Task::Answer(id) = &self.task
+            && let Some(dispute) =
+                item::own_dispute(&self.staff, unhex(id).unwrap_or_default()).await?
+        {
+            answer::explain(&dispute, &mut choices);
         }
         Ok(choices)
     }
@@ -432,6 +467,8 @@ impl Work {
             borrower,
             queued,
             until,
+            loan: self.reinstatement.as_ref().map_or("", |it| &it.loan.loan),
+            notice_ref: "",
             seen: None,
             effect: None,
             why: "",

@@ -6,6 +6,7 @@ use interlock_client::{Time, timestamp, v1};
 use interlock_i18n::Message;
 use interlock_record::unhex;
 
+use super::reinstate;
 use super::task::{Choice, Task, YES};
 
 /// A request that a form sends.
@@ -37,6 +38,9 @@ pub(super) struct Terms<'a> {
     /// The item of a review.
     pub queued: Option<&'a v1::QueueItem>,
     pub until: Option<Time>,
+    /// The number of the loan to reinstate, and the reference of its new notice.
+    pub loan: &'a str,
+    pub notice_ref: &'a str,
     /// The latest audit entry when the form was opened.
     pub seen: Option<u64>,
     /// The effect that an approver saw.
@@ -101,6 +105,9 @@ impl Request {
             Task::Approval(id) => return Self::Reject(request!(RejectRequest { id })),
             Task::Remedy(id) => return Self::Remedy(id),
             Task::Told(id) => return Self::Told(id),
+            Task::Reinstate(_) => {
+                return Self::Loan(reinstate::request(terms.loan, terms.notice_ref));
+            }
             Task::VerifyIdentity => Action::RaiseCure(v1::RaiseCureRequest {
                 borrower,
                 kind: v1::CureKind::IdentityVerified.into(),

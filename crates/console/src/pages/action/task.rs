@@ -39,6 +39,8 @@ pub(crate) enum Task {
     /// Answer the dispute of a flag.
     Answer(String),
     Withdraw(String),
+    /// Reinstate a loan; see [`crate::pages::standing::task`].
+    Reinstate(u64),
     /// Mark a wrongful measure as remedied.
     Remedy(u64),
     /// Record that the borrower was told the result of a dispute or approval.
@@ -88,6 +90,7 @@ impl Task {
             "verify-identity" => Self::VerifyIdentity,
             "answer" => Self::Answer(flag()?),
             "withdraw" => Self::Withdraw(flag()?),
+            "reinstate" => Self::Reinstate(item.parse().ok()?),
             "remedy" => Self::Remedy(item.parse().ok()?),
             _ => return None,
         })
@@ -109,9 +112,11 @@ impl Task {
 
     pub(super) fn item(&self) -> String {
         match self {
-            Self::Review(id) | Self::Approval(id) | Self::Remedy(id) | Self::Told(id) => {
-                id.to_string()
-            }
+            Self::Review(id)
+            | Self::Approval(id)
+            | Self::Reinstate(id)
+            | Self::Remedy(id)
+            | Self::Told(id) => id.to_string(),
             Self::DisputeActivity(Some(kind)) => kind.to_string(),
             Self::Dispute(flag) | Self::Answer(flag) | Self::Withdraw(flag) => flag.clone(),
             _ => String::new(),
@@ -136,6 +141,7 @@ impl Task {
             Self::DisputeIdentifier => "DISPUTE_IDENTIFIER",
             Self::Answer(_) => "ANSWER",
             Self::Withdraw(_) => "WITHDRAW",
+            Self::Reinstate(_) => "REINSTATE",
             Self::Remedy(_) => "REMEDY",
             Self::Told(_) => "TOLD",
             Self::VerifyIdentity => "VERIFY_IDENTITY",
@@ -145,7 +151,9 @@ impl Task {
     pub(crate) const fn role(&self) -> Role {
         match self {
             Self::Protect => Role::Protect,
-            Self::EndProtection | Self::Withdraw(_) | Self::VerifyIdentity => Role::Flag,
+            Self::EndProtection | Self::Withdraw(_) | Self::Reinstate(_) | Self::VerifyIdentity => {
+                Role::Flag
+            }
             Self::Dispute(_)
             | Self::DisputeActivity(_)
             | Self::DisputeIdentifier

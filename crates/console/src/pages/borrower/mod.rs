@@ -35,6 +35,7 @@ use super::action::{self, Task, entry};
 use crate::filters;
 use crate::layout::Section;
 use crate::locale::Locale;
+use crate::pages::standing::StandingNote;
 use crate::problem::Page;
 use crate::staff::Staff;
 

@@ -71,6 +71,10 @@ pub(super) enum ItemState {
     Elsewhere,
     /// A dispute that the person's roles do not let them answer.
     ForColleague,
+    /// A loan that the person's roles do not let them report.
+    ForReporter,
+    /// A loan whose reinstatement waits for a second person.
+    Reinstating,
     /// The person's own request was closed by the audit entry of this name.
     Decided(String),
 }
@@ -382,7 +386,9 @@ impl WorkItem {
             ItemState::Requested
             | ItemState::Answered
             | ItemState::Elsewhere
-            | ItemState::ForColleague => Stage::Waiting,
+            | ItemState::ForColleague
+            | ItemState::ForReporter
+            | ItemState::Reinstating => Stage::Waiting,
             ItemState::Moot | ItemState::Decided(_) => Stage::Closed,
         }
     }
@@ -410,6 +416,7 @@ impl WorkItem {
     pub(super) fn label(&self) -> Message {
         match &self.subject {
             Some(subject) if !matches!(self.state, ItemState::Decided(_)) => subject.label.clone(),
+            None if self.kind == Kind::Loans => Message::verbatim("–"),
             _ => msg!(ui_work_request, id = self.request),
         }
     }

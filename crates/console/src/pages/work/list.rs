@@ -15,6 +15,7 @@ use super::item::WorkItem;
 use super::rank::Urgency;
 use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
 use crate::layout::Section;
+use crate::pages::standing;
 use crate::pages::untold::ResultGroup;
 use crate::problem::Problem;
 use crate::staff::Staff;
@@ -107,7 +108,8 @@ impl ListReader<'_> {
     async fn without_reviews(&self) -> Result<WorkList, Error> {
         let staff = self.staff;
         let has_cases = self.staff.may(CASE_ROLES);
-        let (overview, untold, own, all, disputes) = tokio::try_join!(
+        let has_loans = staff.may(standing::LIST_ROLES) && self.lists(Kind::Loans);
+        let (overview, untold, own, all, disputes, loans) = tokio::try_join!(
             self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
             self.optional(
                 (has_cases && self.lists(Kind::Tell)).then_some(v1::ListUntoldRequest {})
@@ -118,6 +120,7 @@ impl ListReader<'_> {
             ),
             self.all_requests(),
             self.disputes(),
+            self.optional(has_loans.then_some(v1::ListDisputedLoansRequest {})),
         )?;
         let imports = self.imports(&own.decided).await?;
         let requests = all.unwrap_or(own.pending);
@@ -157,6 +160,7 @@ impl ListReader<'_> {
                 .map(|it| WorkItem::remedy(staff, it)),
         );
         items.extend(ResultGroup::all(&untold.results).map(|it| WorkItem::untold(staff, &it)));
+        items.extend(loans.loans.into_iter().map(|it| WorkItem::loan(staff, it)));
 
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
@@ -165,6 +169,7 @@ impl ListReader<'_> {
             own.more.then_some(Kind::Approvals),
             more_remedies.then_some(Kind::Remedies),
             untold.more.then_some(Kind::Tell),
+            loans.more.then_some(Kind::Loans),
         ];
         let incomplete = incomplete
             .into_iter()

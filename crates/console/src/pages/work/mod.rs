@@ -6,6 +6,7 @@ mod complaint;
 mod effect;
 mod item;
 mod list;
+mod loans;
 mod position;
 mod rank;
 mod restrictions;

@@ -37,6 +37,7 @@ options! {
         Disputes = "DISPUTES",
         Approvals = "APPROVALS",
         Remedies = "REMEDIES",
+        Loans = "LOANS",
         Reviews = "REVIEWS",
         Tell = "TELL",
     }

@@ -19,6 +19,7 @@ pub(super) enum Urgency {
     Remedy,
     Review,
     Tell,
+    Loan,
     Declined,
     Waiting,
     Closed,
@@ -45,6 +46,7 @@ impl WorkItem {
             (_, Kind::Remedies) => Urgency::Remedy,
             (_, Kind::Reviews) => Urgency::Review,
             (_, Kind::Tell) => Urgency::Tell,
+            (_, Kind::Loans) => Urgency::Loan,
             _ => match (self.is_due_soon(now), self.is_minor) {
                 (true, false) => Urgency::DueSoon,
                 (true, true) => Urgency::MinorDueSoon,
@@ -114,6 +116,7 @@ mod tests {
             item(Kind::Reviews, ItemState::Braked, 9, None),
             item(Kind::Reviews, ItemState::Open, 8, None),
             item(Kind::Tell, ItemState::Open, 30, None),
+            item(Kind::Loans, ItemState::Open, 40, None),
             item(Kind::Approvals, decided("APPROVAL_REJECTED"), 5, None),
             item(
                 Kind::Disputes,

@@ -97,6 +97,8 @@ impl Row {
             ItemState::Answered => ("ANSWERED", "warning"),
             ItemState::Elsewhere => ("ELSEWHERE", ""),
             ItemState::ForColleague => ("FOR_COLLEAGUE", ""),
+            ItemState::ForReporter => ("FOR_REPORTER", ""),
+            ItemState::Reinstating => ("REINSTATING", "warning"),
             ItemState::Decided(act) => {
                 return (
                     msg!(report_act, act),

@@ -1,8 +1,9 @@
-//! Whether arrears are reported often enough, and whether repeated reports waste the quota.
+//! Whether arrears are reported often enough, whether disputes keep reports from counting, and whether
+//! repeated reports waste the quota.
 
 use interlock_client::Client;
 use interlock_engine::local::LoanSettings;
-use interlock_i18n::msg;
+use interlock_i18n::{Message, msg};
 use interlock_record::Span;
 use interlock_wire::v1;
 use tonic::Code;
@@ -12,7 +13,7 @@ use super::site::Site;
 use crate::chain::Chain;
 use crate::clock::now;
 use crate::manual;
-use crate::output::quoted;
+use crate::output::{printable, quoted};
 use crate::view::time;
 
 /// The recommended `renew_every`.
@@ -30,7 +31,7 @@ pub(super) async fn check(
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
 ) -> anyhow::Result<Option<v1::SharingStatus>> {
-    let reporting = match fetch(node).await {
+    let response = match fetch(node).await {
         // The running node is older than this program.
         Err(error) if error.code() == Some(Code::Unimplemented) => {
             findings.push(Finding::skipped(
@@ -42,6 +43,8 @@ pub(super) async fn check(
         result => result?,
     };
 
+    findings.extend(disputed_loans(site, &response));
+    let reporting = response.status;
     match &reporting {
         Some(reporting) => {
             findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
@@ -63,14 +66,40 @@ pub(super) async fn check(
     Ok(reporting.and_then(|it| it.sharing))
 }
 
-/// `None` if the node's scan takes too long.
-async fn fetch(node: &Client) -> Result<Option<v1::ReportingStatus>, interlock_client::Error> {
+/// The response has no `status` if the node's scan takes too long.
+async fn fetch(node: &Client) -> Result<v1::GetReportingStatusResponse, interlock_client::Error> {
+    let mut response = v1::GetReportingStatusResponse::default();
     for _ in 0..MAX_POLLS {
-        if let Some(status) = node.call(&v1::GetReportingStatusRequest {}).await?.status {
-            return Ok(Some(status));
+        response = node.call(&v1::GetReportingStatusRequest {}).await?;
+        if response.status.is_some() {
+            break;
         }
     }
-    Ok(None)
+    Ok(response)
+}
+
+fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) -> Option<Finding> {
+    let count = response.disputed_loans;
+    let mut numbers: Vec<_> = response
+        .first_disputed_loans
+        .iter()
+        .map(|it| Message::verbatim(printable(it)))
+        .collect();
+    if count > numbers.len() as u64 {
+        numbers.push(Message::verbatim("..."));
+    }
+
+    let loans = Message::list(numbers, msg!(separator_items))?;
+    Some(Finding::warning(
+        "DISPUTED_LOANS",
+        msg!(doctor_disputed_loans, count, loans),
+        msg!(doctor_disputed_loans_why),
+        msg!(
+            doctor_disputed_loans_fix,
+            command = site.ask("export stale-loans"),
+            see = see(manual::REINSTATE)
+        ),
+    ))
 }
 
 fn unfinished_scan() -> Finding {

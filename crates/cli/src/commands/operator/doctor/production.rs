@@ -91,12 +91,12 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
             table => msg!(production_set_in_table, line, table, config),
         };
         let what = msg!(production_missing, setting = setting.name());
-        findings.push(Finding::wrong(
-            "PRODUCTION_SETTING",
-            what,
-            (setting.risk)(),
-            fix,
-        ));
+        let finding = if setting.is_required() {
+            Finding::wrong
+        } else {
+            Finding::warning
+        };
+        findings.push(finding("PRODUCTION_SETTING", what, (setting.risk)(), fix));
     }
 }
 

@@ -284,8 +284,10 @@ impl MemberArgs {
         if self.production {
             check_system(std::env::consts::OS)?;
         }
-        let lacks_settings =
-            || Config::load(&files.config()).is_ok_and(|it| !missing(&it).is_empty());
+        let lacks_settings = || {
+            Config::load(&files.config())
+                .is_ok_and(|config| missing(&config).iter().any(|it| it.is_required()))
+        };
         let ignored = [
             (self.production && lacks_settings()).then_some("--production"),
             self.recovery_key.is_some().then_some("--recovery-key"),

@@ -28,7 +28,8 @@ use crate::view::{previewed, short};
 ///
 /// An application or loan is ended by UPHELD or CORRECTED, and kept by REJECTED. If only the use of
 /// a phone, card or device is disputed, they remove that link and leave the application.
-/// Upholding that a loan is not the borrower's also withdraws its flags and its history.
+/// Upholding that a loan is not the borrower's also withdraws its flags and its history. UPHELD also
+/// blocks the loan's later reports; see `interlock loan reinstate`.
 ///
 /// With --complaint, each dispute gets an answer of its own, and a line with its result. The exit
 /// code is that of the worst result. It is safe to repeat the command: it leaves out the disputes
@@ -120,6 +121,12 @@ impl Resolve {
             counted(disputes.len(), "dispute"),
             self.outcome
         )];
+        if self.outcome == Outcome::Corrected {
+            lines.push(
+                "Applications and running loans stop counting. Only REJECTED keeps them."
+                    .to_owned(),
+            );
+        }
         for dispute in disputes {
             let flag = unhex(&dispute.view.flag).unwrap_or_default();
             lines.push(format!("  {dispute}: {}", self.effect(node, flag).await));
@@ -157,7 +164,9 @@ impl Resolve {
         }
         let end = match self.outcome {
             Outcome::Upheld => "The borrower is right: this permanently ends",
-            _ => "The dispute ends, and so does a disputed application or loan",
+            _ => {
+                "The dispute ends, and a disputed application or running loan stops counting (only REJECTED keeps it)"
+            }
         };
 
         let effect = self.effect(&node, flag.as_bytes().to_vec()).await;

@@ -3,8 +3,10 @@
 mod check;
 mod import;
 mod records;
+mod reinstate;
 mod report;
 mod show;
+mod standing;
 
 use clap::Subcommand;
 
@@ -19,6 +21,7 @@ pub(crate) enum LoanCommand {
     Show(show::Show),
     Records(records::Records),
     Check(Box<check::Check>),
+    Reinstate(reinstate::Reinstate),
 }
 
 impl LoanCommand {
@@ -29,6 +32,7 @@ impl LoanCommand {
             Self::Show(command) => command.run(output).await,
             Self::Records(command) => command.run(output).await,
             Self::Check(command) => command.run(output).await,
+            Self::Reinstate(command) => command.run(output).await,
         }
     }
 }

@@ -71,7 +71,8 @@ pub(crate) struct Report {
     /// Replace a different report with the same --as-of.
     #[arg(long)]
     correction: bool,
-    /// State that the arrears are new since a dispute of this loan was upheld.
+    /// Reinstate the loan with this report, as `loan reinstate` does. It also confirms a change of
+    /// borrower, or a buy-back.
     #[arg(long)]
     new_facts: bool,
     /// This platform's reference for the notice sent to the borrower. It never leaves this node.
@@ -111,7 +112,7 @@ enum Status {
 }
 
 #[derive(Debug, Serialize)]
-struct Reported {
+pub(super) struct Reported {
     loan: String,
     dry_run: bool,
     #[serde(flatten)]
@@ -143,44 +144,11 @@ impl Report {
         };
         let response = response.map_err(Failure::from)?;
 
-        let standing_flag = response
-            .outcomes
-            .first()
-            .map(|it| hex(&it.standing_flag))
-            .filter(|it| !it.is_empty());
-        let outcome = LoanOutcomeView::all(response)
-            .pop()
-            .context("the node sent no outcome")?;
-        let why = outcome
-            .why
-            .as_deref()
-            .map(|why| localised(&why.replace("loans[0].", "").replace("backfill[0].", "")));
-        let room = outcome
-            .room_at
-            .map(|at| format!("; there is room at {}", LocalTime(at)));
-        let exit = match outcome.result {
-            LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
-            LoanResult::Refused => Exit::Refused,
-            LoanResult::Held | LoanResult::NotInEffect | LoanResult::Unspecified => Exit::No,
-        };
-
-        // A refused loan number may be the borrower's identifier.
-        let loan = if exit == Exit::Refused {
-            String::new()
-        } else {
-            self.loan
-        };
-        output.result(&Reported {
-            loan,
-            dry_run: self.dry_run,
-            outcome,
-            standing_flag,
-        })?;
+        let reported = Reported::new(self.loan, self.dry_run, response)?;
+        output.result(&reported)?;
         output.flush()?;
-        if let Some(why) = why {
-            say(&format!("{why}{}", room.unwrap_or_default()));
-        }
-        Ok(exit)
+        reported.say_why();
+        Ok(reported.exit())
     }
 
     /// Refuses a report of which an older node would ignore a part.
@@ -260,6 +228,56 @@ impl Report {
             balance: self.balance.clone().unwrap_or_default(),
             overdue_amount: self.overdue_amount.clone().unwrap_or_default(),
         })
+    }
+}
+
+impl Reported {
+    /// The outcome of a request with one report.
+    pub(super) fn new(
+        mut loan: String,
+        dry_run: bool,
+        response: v1::ReportLoansResponse,
+    ) -> anyhow::Result<Self> {
+        let standing_flag = response
+            .outcomes
+            .first()
+            .map(|it| hex(&it.standing_flag))
+            .filter(|it| !it.is_empty());
+        let outcome = LoanOutcomeView::all(response)
+            .pop()
+            .context("the node sent no outcome")?;
+
+        // A refused loan number may be the borrower's identifier.
+        if outcome.result == LoanResult::Refused {
+            loan.clear();
+        }
+        Ok(Self {
+            loan,
+            dry_run,
+            outcome,
+            standing_flag,
+        })
+    }
+
+    pub(super) const fn exit(&self) -> Exit {
+        match self.outcome.result {
+            LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
+            LoanResult::Refused => Exit::Refused,
+            LoanResult::Held | LoanResult::NotInEffect | LoanResult::Unspecified => Exit::No,
+        }
+    }
+
+    /// Prints the cause or the warning on stderr.
+    pub(super) fn say_why(&self) {
+        let Some(why) = &self.outcome.why else {
+            return;
+        };
+        let why = localised(&why.replace("loans[0].", "").replace("backfill[0].", ""));
+        let room = self
+            .outcome
+            .room_at
+            .map(|at| format!("; there is room at {}", LocalTime(at)));
+        say(&format!("{why}{}", room.unwrap_or_default()));
     }
 }
 

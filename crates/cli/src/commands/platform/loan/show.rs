@@ -7,6 +7,7 @@ use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
 use interlock_wire::v1;
 use serde::Serialize;
 
+use super::standing::{remedy_lines, state_lines};
 use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
@@ -112,8 +113,11 @@ impl fmt::Display for Found {
             } else {
                 "not counted"
             };
-            writeln!(f, "activity      {activity}")?;
-            writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
+            write!(f, "activity      {activity}")?;
+            if let Some(standing) = &loan.standing {
+                write!(f, "{}{}", state_lines(standing), remedy_lines(standing))?;
+            }
+            writeln!(f, "\nreported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;
 
             let history = if self.in_periods {

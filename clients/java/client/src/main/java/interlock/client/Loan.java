@@ -55,6 +55,11 @@ public final class Loan {
     return message.getRunning();
   }
 
+  /** Present if a dispute keeps the loan from being flagged, or from counting as running. */
+  public Optional<LoansOuterClass.LoanStanding> standing() {
+    return message.hasStanding() ? Optional.of(message.getStanding()) : Optional.empty();
+  }
+
   /** The id of the loan's latest OVERDUE flag, whether or not it still counts. */
   public Optional<String> flag() {
     return Wire.id(message.getFlag().getStatement());

@@ -1,0 +1,177 @@
+//! `interlock loan reinstate`.
+
+use std::fmt;
+use std::time::Duration;
+
+use clap::Args;
+use interlock_client::view::{LoanStandingView, LoanView};
+use interlock_client::{Client, Error, PreviewLoans};
+use interlock_wire::v1;
+use serde::Serialize;
+use tokio::time::{Instant, sleep};
+
+use super::report::Reported;
+use super::standing::state_lines;
+use crate::client::NodeArgs;
+use crate::consent::{Consent, confirm};
+use crate::exit::{Exit, Failure, say};
+use crate::output::{Output, printable};
+use crate::view::{previewed, time_or_dash};
+
+/// How long the counter has to confirm that the loan counts again.
+const COUNTER_WAIT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Let a loan that has lost a dispute be flagged and counted again.
+///
+/// First check that the loan's latest report is true, and send the borrower a new notice. The node
+/// repeats that report, and the borrower can dispute it again. `interlock export stale-loans` lists
+/// the loans that may need this.
+///
+/// Use your own token: only a person restores a loan's count, or reinstates a loan at all on a node
+/// with `confirm_reinstatement`. After an upheld NOT_MINE the loan is flagged again, but never counted.
+///
+/// Exits with code 1 if the loan is reinstated but its flag or count has not returned yet, and with
+/// code 5 if it was not reinstated.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  interlock loan reinstate L-2041 --notice-ref N-5120 --why \"the payment bounced\"")]
+pub(crate) struct Reinstate {
+    /// This platform's loan number.
+    loan: String,
+    /// This platform's reference for the new notice to the borrower. Required with the node's
+    /// `confirm_reinstatement`. It never leaves this node.
+    #[arg(long, value_name = "TEXT")]
+    notice_ref: Option<String>,
+    /// Show the outcome without writing anything.
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    consent: Consent,
+    /// The reason, for the node's audit log. Never include a borrower's identifier: the text is
+    /// stored permanently.
+    #[arg(long, value_name = "TEXT", help_heading = "Audit")]
+    why: String,
+    #[command(flatten)]
+    node: NodeArgs,
+}
+
+#[derive(Debug, Serialize)]
+struct Reinstated {
+    #[serde(flatten)]
+    reported: Reported,
+    /// What disputes still do to the loan.
+    standing: Option<LoanStandingView>,
+}
+
+impl Reinstate {
+    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let node = self.node.connect().await?.with_reason(&self.why);
+        let request = v1::ReportLoansRequest {
+            reinstate: Some(v1::LoanReinstatement {
+                loan: self.loan.clone(),
+                notice_ref: self.notice_ref.clone().unwrap_or_default(),
+            }),
+            ..Default::default()
+        };
+
+        let preview = node.call(&PreviewLoans(request.clone())).await;
+        let mut preview = preview.map_err(refusal)?;
+        let effect = previewed(&Ok(preview.effect.take().map(Into::into)));
+        let preview = Reported::new(self.loan.clone(), self.dry_run, preview)?;
+        if self.dry_run || preview.exit() == Exit::Refused {
+            return show_outcome(output, &preview);
+        }
+        if self.consent.is_asked()
+            && let Some(loan) = self.stored(&node).await?
+        {
+            confirm(&question(&loan, &effect)).await?;
+        }
+
+        let response = node.call(&request).await.map_err(Failure::from)?;
+        let reported = Reported::new(self.loan.clone(), false, response)?;
+        if reported.exit() == Exit::Refused {
+            return show_outcome(output, &reported);
+        }
+
+        let standing = self.final_standing(&node).await?;
+        let done = Reinstated { reported, standing };
+        output.result(&done)?;
+        output.flush()?;
+        done.reported.say_why();
+
+        if standing.is_some_and(|it| it.can_reinstate()) {
+            say(
+                "the loan does not count as running yet: the counter is unavailable, or is too old to reinstate loans; check again with `interlock loan show`",
+            );
+            return Ok(Exit::No);
+        }
+        Ok(done.reported.exit())
+    }
+
+    async fn stored(&self, node: &Client) -> Result<Option<LoanView>, Failure> {
+        Ok(node.loans(vec![self.loan.clone()]).await?.pop())
+    }
+
+    /// The loan's standing once the counter has answered, or has had time to.
+    async fn final_standing(&self, node: &Client) -> Result<Option<LoanStandingView>, Failure> {
+        let deadline = Instant::now() + COUNTER_WAIT;
+        loop {
+            let standing = self.stored(node).await?.and_then(|it| it.standing);
+            if !standing.is_some_and(|it| it.can_reinstate()) || Instant::now() >= deadline {
+                return Ok(standing);
+            }
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+}
+
+fn show_outcome(output: &mut Output, reported: &Reported) -> anyhow::Result<Exit> {
+    output.result(reported)?;
+    output.flush()?;
+    reported.say_why();
+    Ok(reported.exit())
+}
+
+/// What the person is asked to confirm.
+fn question(loan: &LoanView, effect: &str) -> String {
+    let days = match loan.days_overdue {
+        0 => String::new(),
+        days => format!(", days overdue {days}"),
+    };
+    let standing = loan.standing.as_ref().map(state_lines);
+    format!(
+        "You confirm that this report is true, and that the borrower has been notified.\n\
+         loan          {}\n\
+         status        {} as of {}{days}{}\n\
+         effect        {effect}\n\
+         Reinstate it?",
+        printable(&loan.loan),
+        loan.status,
+        time_or_dash(loan.as_of),
+        standing.unwrap_or_default(),
+    )
+}
+
+/// An older node ignores `reinstate`, and so complains that the request has no loans.
+fn refusal(error: Error) -> Failure {
+    let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
+    if violations.any(|(field, _)| field == "loans") {
+        return Failure::new(
+            Exit::Refused,
+            "the node is too old to reinstate a loan: upgrade it to a release after 0.5.0, or report the loan again with --new-facts",
+        );
+    }
+    error.into()
+}
+
+impl fmt::Display for Reinstated {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.reported)?;
+        match self.standing {
+            Some(standing) => f.write_str(&state_lines(&standing)),
+            None => write!(f, "\nstanding      normal: no dispute affects the loan"),
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The task of reinstating a loan: which loan it is about, and what reinstating it would do.
+
+use interlock_client::view::{LoanOutcomeView, LoanResult, LoanStandingView, LoanView};
+use interlock_client::{Error, PreviewLoans, v1};
+use interlock_i18n::{Message, msg};
+
+use super::Task;
+use super::effect::{Effect, loan_caveat};
+use super::item::Facts;
+use crate::pages::borrower::case::Case;
+use crate::pages::borrower::subject::masked;
+use crate::pages::standing;
+use crate::problem;
+use crate::staff::Staff;
+
+/// Stands in for the notice in the form's first preview, before anything is typed.
+pub(super) const ANY_NOTICE: &str = "(new notice)";
+
+/// A loan that can be reinstated.
+pub(super) struct Reinstatement {
+    pub loan: LoanView,
+    standing: LoanStandingView,
+    /// Whether somebody has already asked to reinstate it.
+    pub awaits_approval: bool,
+}
+
+impl Reinstatement {
+    /// `None` for other tasks, and if nothing is left to reinstate.
+    pub(super) async fn find(
+        staff: &Staff,
+        task: &Task,
+        case: Option<&Case>,
+    ) -> Result<Option<Self>, Error> {
+        if !matches!(task, Task::Reinstate(_)) {
+            return Ok(None);
+        }
+
+        // The node lists a blocked loan only once it has been reported again.
+        let all = standing::listed(staff).await?.loans;
+        let listed = all.into_iter().find(|it| standing::task(&it.loan) == *task);
+        let loan = if let Some(listed) = &listed {
+            staff.client.loans(vec![listed.loan.clone()]).await?.pop()
+        } else {
+            let mut loans = case.iter().flat_map(|it| &it.loans);
+            loans.find(|it| standing::task(&it.loan) == *task).cloned()
+        };
+
+        Ok(loan.and_then(|loan| {
+            Some(Self {
+                standing: loan.standing.filter(LoanStandingView::can_reinstate)?,
+                awaits_approval: listed.is_some_and(|it| it.pending_request != 0),
+                loan,
+            })
+        }))
+    }
+
+    pub(super) fn facts(&self, staff: &Staff) -> Facts {
+        let loan = &self.loan;
+        let status = msg!(report_loan_status, status = loan.status);
+        let days = (loan.days_overdue > 0).then(|| msg!(days, count = loan.days_overdue));
+        let state = Message::list([status].into_iter().chain(days), Message::verbatim(" · "))
+            .expect("the list has the status");
+        let date = loan.as_of.map(|at| staff.locale.date(at));
+
+        let mut facts = vec![
+            (msg!(ui_loan_number), Message::verbatim(masked(&loan.loan))),
+            (
+                msg!(ui_standing_latest),
+                msg!(ui_standing_report, state, date = date.unwrap_or_default()),
+            ),
+        ];
+        facts.extend(standing::states(staff, &self.standing));
+        facts
+    }
+
+    /// The effect of reinstating the loan with this notice, or why the node would refuse.
+    pub(super) async fn preview(&self, staff: &Staff, notice_ref: &str) -> Result<Effect, Message> {
+        let request = PreviewLoans(request(&self.loan.loan, notice_ref));
+        let preview = staff.client.call(&request).await;
+        let mut preview = preview.map_err(|error| problem::describe(&error))?;
+        let needs_approval = preview.needs_approval();
+        let summary = preview.effect.take();
+        let Some(outcome) = LoanOutcomeView::all(preview).pop() else {
+            return Err(msg!(ui_effect_unknown));
+        };
+
+        let mut caveat = loan_caveat(&outcome);
+        if outcome.result == LoanResult::Refused {
+            return Err(caveat.unwrap_or_else(|| msg!(ui_effect_unknown)));
+        }
+
+        let mut count = None;
+        match self.standing.uncounted {
+            Some(it) if !it.permanent => count = Some(msg!(ui_standing_counts_again)),
+            // The node's own warning would not say why.
+            Some(_) if outcome.result == LoanResult::Applied => {
+                caveat = Some(msg!(ui_standing_never_counts));
+            }
+            _ => {}
+        }
+        let flags = self.standing.block.map(|_| msg!(ui_standing_flags_again));
+        let effect = Effect {
+            everywhere: outcome.before.zip(outcome.after),
+            notes: flags.into_iter().chain(count).collect(),
+            needs_approval,
+            ..Effect::default()
+        };
+        Ok(effect.summarised(summary, caveat))
+    }
+}
+
+pub(super) fn request(loan: &str, notice_ref: &str) -> v1::ReportLoansRequest {
+    v1::ReportLoansRequest {
+        reinstate: Some(v1::LoanReinstatement {
+            loan: loan.to_owned(),
+            notice_ref: notice_ref.to_owned(),
+        }),
+        ..Default::default()
+    }
+}

@@ -1,0 +1,61 @@
+//! Loans that have lost a dispute: how pages find them, and word their standing.
+
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
+use interlock_client::Error;
+use interlock_client::v1::{self, Role};
+use interlock_client::view::{LoanStandingView, LoanView};
+use interlock_i18n::{Message, msg};
+
+use super::action::Task;
+use crate::staff::Staff;
+
+/// The roles that may list the loans which need a decision.
+pub(crate) const LIST_ROLES: &[Role] = &[Role::Flag, Role::Review, Role::Dispute];
+
+/// A loan's standing, as its row on the Borrower page shows it.
+pub(crate) struct StandingNote {
+    pub states: Vec<(Message, Message)>,
+    pub remedy: Message,
+    /// The path of the form that reinstates it, if the person can use that.
+    pub form: Option<String>,
+}
+
+impl StandingNote {
+    /// `page` is the path of the Borrower page.
+    pub(crate) fn of(staff: &Staff, loan: &LoanView, page: &str) -> Option<Self> {
+        let standing = loan.standing?;
+        let has_form = standing.can_reinstate() && staff.may(&[Role::Flag]);
+        Some(Self {
+            states: states(staff, &standing),
+            remedy: standing.remedy(),
+            form: has_form.then(|| task(&loan.loan).path(page)),
+        })
+    }
+}
+
+/// The name and the explanation of each state.
+pub(crate) fn states(staff: &Staff, standing: &LoanStandingView) -> Vec<(Message, Message)> {
+    let states = standing.explanations(|at| staff.locale.date(at));
+    states
+        .into_iter()
+        .map(|(state, text)| (msg!(ui_standing_state, state), text))
+        .collect()
+}
+
+/// The task of reinstating a loan. It has a hash of the number, which does not belong in a URL.
+pub(crate) fn task(loan: &str) -> Task {
+    let mut hasher = DefaultHasher::new();
+    loan.hash(&mut hasher);
+    Task::Reinstate(hasher.finish())
+}
+
+/// The loans that need a decision. An older node lists none.
+pub(crate) async fn listed(staff: &Staff) -> Result<v1::ListDisputedLoansResponse, Error> {
+    match staff.client.call(&v1::ListDisputedLoansRequest {}).await {
+        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
+            Ok(v1::ListDisputedLoansResponse::default())
+        }
+        result => result,
+    }
+}

@@ -1,0 +1,24 @@
+## Loans that have lost a dispute
+
+ui_standing_state =
+    { $state ->
+        [BLOCKED] Blocked
+        [DENIED] Denied
+       *[UNCOUNTED] Not counted
+    }
+ui_standing_item = Loan { $loan }: { $states }
+ui_standing_latest = Latest report
+ui_standing_report = { $state }, as of { $date }
+ui_standing_reinstate = Reinstate
+ui_standing_notice_hint = The new notice that tells the borrower of this. It must differ from the loan’s earlier notices.
+ui_standing_counts_again = The loan counts as running again.
+ui_standing_flags_again = Its arrears can be flagged again.
+ui_standing_never_counts = The loan still does not count as running, because we agreed that it is not this borrower’s.
+ui_purpose_standing = Check of a loan after a dispute
+
+## What an answer does to a loan
+
+ui_answer_corrected_activity = We have already corrected it: the record ends too
+ui_answer_ends_count = The loan stops counting as running, until somebody reinstates it.
+ui_answer_blocks = If we report this loan’s arrears again, they are flagged only if they are new, or somebody reinstates the loan.
+ui_answer_denies = If we report this loan’s arrears again, they are flagged only if somebody reinstates the loan.

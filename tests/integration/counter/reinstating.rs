@@ -1,0 +1,50 @@
+//! Staff reinstate loans from the command line, and learn whether these count again.
+
+use super::complaints::{complaints, employee, expect};
+use super::{Backing, Rig, about, all_sent, counts, found};
+use crate::eventually;
+use crate::importing::day;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reinstatement_says_whether_the_loan_counts_again() {
+    let consortium = found(2);
+    consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
+    let mut rig = Rig::new(consortium, Backing::Memory).run().await;
+    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let li = employee(acme, "li");
+    let state = "--status OVERDUE --days-overdue 35 --applied-measure LOCK";
+    let shared = format!("--record-activity --granted-at {}", day(50));
+
+    for (who, outcome) in [(1, "CORRECTED"), (2, "CORRECTED"), (3, "UPHELD")] {
+        let report = format!("loan report L-{who} --as-of 2d {state} {shared}");
+        about(acme, who, &report);
+        all_sent(acme).await;
+        about(bolt, who, "activity dispute --ground NOT_MINE");
+        let complaint = complaints(acme, &[1]).await.remove(0).reference;
+        let answer = format!("dispute resolve --complaint {complaint} --outcome {outcome}");
+        expect(acme, &li, &answer, (0, "1 done"));
+        all_sent(acme).await;
+    }
+
+    let reinstate = |who| format!("loan reinstate L-{who} --why checked");
+    expect(acme, &li, &reinstate(1), (0, "standing      normal"));
+    assert_eq!(counts(bolt, 1).await.1, 1);
+
+    // Nothing more can be done about a permanent end, so the loan is not listed.
+    expect(acme, &li, &reinstate(3), (0, "permanently ended its count"));
+    let listed = expect(acme, &li, "export stale-loans", (0, "L-2"));
+    assert!(
+        !listed.contains("L-1") && !listed.contains("L-3"),
+        "{listed}"
+    );
+
+    rig.stop_counter().await;
+    let outage = (1, "does not count as running yet");
+    expect(rig.node(0), &li, &reinstate(2), outage);
+    rig.start_counter().await;
+    eventually("the loan counts again", async || {
+        let listed = expect(rig.node(0), &li, "export stale-loans", (0, ""));
+        (!listed.contains("L-2")).then_some(()).ok_or(listed)
+    })
+    .await;
+}

@@ -40,6 +40,33 @@ pub(super) const PERMITTED: &[Permitted] = &[
         today: "*not reinstated*",
         extent: Extent::Value,
     },
+    Permitted {
+        corrects: "loan show did not say that a dispute blocks the loan, or keeps it from counting",
+        run: "*",
+        call: "* loan show *",
+        path: "/stdout/*",
+        released: "(nothing)",
+        today: "*A dispute *",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "loan show named no remedy for such a loan",
+        run: "*",
+        call: "* loan show *",
+        path: "/stdout/*",
+        released: "(nothing)",
+        today: "\"remedy  *",
+        extent: Extent::Value,
+    },
+    Permitted {
+        corrects: "loan show did not name the command that reinstates such a loan",
+        run: "*",
+        call: "* loan show *",
+        path: "/stdout/*",
+        released: "(nothing)",
+        today: "*interlock loan reinstate*",
+        extent: Extent::Value,
+    },
 ];
 
 /// A permitted difference. All five patterns must match in full; `*` matches any text.

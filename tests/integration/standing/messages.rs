@@ -57,8 +57,7 @@ pub(super) fn time(day: i64) -> Time {
 }
 
 fn day(at: Option<prost_types::Timestamp>) -> i64 {
-    let days = instant(at).since(start()).micros() / Span::from_days(1).micros();
-    days.try_into().expect("a day of the run")
+    instant(at).since(start()).micros() / Span::from_days(1).micros()
 }
 
 pub(super) fn number(who: usize) -> String {

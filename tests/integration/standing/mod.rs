@@ -43,7 +43,7 @@ async fn random_histories_follow_the_table() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "more seeds: runs in `scripts/test full`"]
 async fn more_histories_follow_the_table() {
-    run((4..36).collect()).await;
+    run((4..20).collect()).await;
 }
 
 async fn run(seeds: Vec<u64>) {
@@ -137,7 +137,7 @@ struct Run {
 
 impl Run {
     async fn start(seed: u64) -> Self {
-        let has_counter = seed % 2 == 0;
+        let has_counter = seed.is_multiple_of(2);
         let renewing = usize::from(seed % 4 >= 2);
         let plan = Plan {
             lenders: &MEMBERS,

@@ -134,7 +134,11 @@ impl Steps {
             kinds.push((Kind::ReportWithNewFacts, if has_lost { 2 } else { 1 }));
             kinds.push((Kind::Reinstate, if has_lost { 3 } else { 1 }));
         }
-        if loan.can_dispute(cell.0, day) {
+
+        // The design does not say which date a loan shows after it is disowned twice.
+        let is_disowned = loan.view().uncounted.is_some_and(|it| it.is_permanent);
+        let disowns_again = is_disowned && cell == (Target::Flag, Ground::NotMine, End::Upheld);
+        if loan.can_dispute(cell.0, day) && !disowns_again {
             let is_first = self.first_dispute.is_some();
             kinds.push((Kind::Dispute, if is_first { 20 } else { 5 }));
         }

@@ -30,6 +30,7 @@ fn borrower(diagnostic: &DiagnosticView) -> Option<Message> {
         Code::LoanFlaggedAfterDispute => msg!(node_loan_flagged_after_dispute),
         Code::LoanNotCounted if diagnostic.arg("at").is_some() => msg!(node_loan_uncounted),
         Code::LoanNotReinstated => msg!(node_loan_not_reinstated, needs = diagnostic.arg("needs")?),
+        Code::LoanFlaggedAtNextReport => msg!(node_loan_flagged_at_next_report),
         Code::LoanReopened => msg!(node_loan_reopened),
         Code::LoanDisowned => msg!(node_loan_disowned),
         Code::LoanFlagsStay => msg!(node_loan_flags_stay),

@@ -1004,6 +1004,7 @@ node_loan_not_reinstated =
         [LATER_DATE] the loan is not reinstated, because the report is dated before the dispute ended
        *[DISPUTE] there is nothing to reinstate, because no dispute affects this loan
     }
+node_loan_flagged_at_next_report = the loan’s latest report dates from before the end of the dispute, so only the next report of arrears raises a flag
 node_loan_reopened = the loan runs again, although it was reported as settled: if this report is outdated, correct it
 node_loan_flags_stay = the loan no longer counts as running, and its arrears are not flagged again until new ones begin or it is reinstated; its flags and history stay: if they are wrong, report the repayment or correct the loan
 node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too

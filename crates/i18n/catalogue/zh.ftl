@@ -984,6 +984,7 @@ node_loan_not_reinstated =
         [LATER_DATE] 借款未恢复：报送的日期早于异议结束的时间
        *[DISPUTE] 这笔借款未受异议影响，无需恢复
     }
+node_loan_flagged_at_next_report = 这笔借款最近一次报送早于异议结束之时，因此要到下次报送逾期时才会重新标记
 node_loan_reopened = 这笔借款此前已报送为结清，现又报送为未结清；如本次报送的数据已过时，请更正
 node_loan_flags_stay = 这笔借款不再计为在贷，且在发生新的逾期或人工恢复之前不再标记；已有的标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
 node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回

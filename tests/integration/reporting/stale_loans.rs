@@ -293,6 +293,14 @@ async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
         .collect::<Vec<_>>())
     .fails_with("not flagged");
     assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked, uncounted"]);
+    let [config, bundle] =
+        ["node.toml", "bundle.tar.gz"].map(|it| acme.path(it).display().to_string());
+    say(&["support-bundle", "--config", &config, "--out", &bundle]);
+    let unpacked = std::process::Command::new("tar")
+        .args(["-xzOf", &bundle])
+        .output();
+    let unpacked = String::from_utf8(unpacked.expect("tar runs").stdout).expect("it is text");
+    assert!(unpacked.contains("lost a dispute: ..."), "{unpacked}");
     assert!(
         command(acme, "loan show blocked").contains("standing      BLOCKED. A dispute was upheld")
     );

@@ -37,7 +37,7 @@ pub struct LoanBlockView {
 pub struct LoanUncountedView {
     /// When the dispute was answered, or lapsed.
     pub since: Option<Time>,
-    /// Whether this member has agreed that the loan is not the borrower's, which nothing reverses.
+    /// Whether no reinstatement restores the count, as after an upheld `NOT_MINE`.
     pub permanent: bool,
 }
 

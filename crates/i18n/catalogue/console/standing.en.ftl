@@ -13,7 +13,7 @@ ui_standing_reinstate = Reinstate
 ui_standing_notice_hint = The new notice that tells the borrower of this. It must differ from the loan’s earlier notices.
 ui_standing_counts_again = The loan counts as running again.
 ui_standing_flags_again = Its arrears can be flagged again.
-ui_standing_never_counts = The loan still does not count as running, because we agreed that it is not this borrower’s.
+ui_standing_never_counts = The loan still does not count as running, because a dispute has ended that permanently.
 ui_purpose_standing = Check of a loan after a dispute
 
 ## What an answer does to a loan

@@ -13,7 +13,7 @@ ui_standing_reinstate = 恢复
 ui_standing_notice_hint = 就此次恢复向借款人发出的新告知，不得与这笔借款此前的告知编号相同。
 ui_standing_counts_again = 这笔借款将重新计为在贷。
 ui_standing_flags_again = 其逾期可再次被标记。
-ui_standing_never_counts = 本机构已认可这笔借款并非本人所借，因此仍不计为在贷。
+ui_standing_never_counts = 异议已永久终止这笔借款的在贷记录，因此仍不计为在贷。
 ui_purpose_standing = 异议后核实借款
 
 ## What an answer does to a loan

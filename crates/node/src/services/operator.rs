@@ -166,14 +166,19 @@ impl Operator for OperatorService {
 
     async fn get_reporting_status(
         &self,
-        _: Request<v1::GetReportingStatusRequest>,
+        call: Request<v1::GetReportingStatusRequest>,
     ) -> Reply<v1::GetReportingStatusResponse> {
-        Caller::require()?;
+        let may_read_loans = person::origin(&call, self.country)?.has_role(v1::Role::Flag);
         let status = self.arrears.reporting_status(self).await?;
 
         let node = self.read.clone();
         let disputed = read_store(move || node.disputed_loans()).await?;
-        let first = disputed.iter().take(NAMED_DISPUTED_LOANS);
+        let named = if may_read_loans {
+            NAMED_DISPUTED_LOANS
+        } else {
+            0
+        };
+        let first = disputed.iter().take(named);
         Ok(Response::new(v1::GetReportingStatusResponse {
             status,
             disputed_loans: disputed.len() as u64,

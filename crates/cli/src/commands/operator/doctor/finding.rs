@@ -47,6 +47,8 @@ pub(in crate::commands::operator) struct Finding {
     /// Whether another finding summarises this one, so that a terminal omits it.
     pub is_summarised: bool,
     what: Message,
+    /// What to tell outsiders instead, if `what` names loans.
+    pub(super) redacted: Option<Message>,
     /// What the node, the system or a library says of it.
     detail: Option<String>,
     /// The catalogue's version of `detail`, if the node sent a known code.
@@ -77,6 +79,7 @@ impl Finding {
             is_skipped: false,
             is_summarised: false,
             what,
+            redacted: None,
             detail: None,
             translation: None,
             why: None,
@@ -143,6 +146,12 @@ impl Finding {
             why: self.why.as_ref().map(|message| message.text(language)),
             fix: self.fix.as_ref().map(|message| message.text(language)),
         }
+    }
+
+    /// The finding as it may leave the lender.
+    pub(in crate::commands::operator) fn redact(mut self) -> Self {
+        self.what = self.redacted.take().unwrap_or(self.what);
+        self
     }
 
     /// One line where all is well, else several.

@@ -90,7 +90,7 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
     }
 
     let loans = Message::list(numbers, msg!(separator_items))?;
-    Some(Finding::warning(
+    let mut finding = Finding::warning(
         "DISPUTED_LOANS",
         msg!(doctor_disputed_loans, count, loans),
         msg!(doctor_disputed_loans_why),
@@ -99,7 +99,9 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
             command = site.ask("export stale-loans"),
             see = see(manual::REINSTATE)
         ),
-    ))
+    );
+    finding.redacted = Some(msg!(doctor_disputed_loans, count, loans = "..."));
+    Some(finding)
 }
 
 fn unfinished_scan() -> Finding {

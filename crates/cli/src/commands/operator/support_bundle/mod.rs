@@ -163,8 +163,8 @@ fn file_name(now: Time) -> PathBuf {
 async fn findings(config: &Path) -> anyhow::Result<String> {
     let (findings, _) = examine(config).await?;
     let lines: Vec<String> = findings
-        .iter()
-        .map(|finding| finding.text(Language::English))
+        .into_iter()
+        .map(|finding| finding.redact().text(Language::English))
         .collect();
     Ok(lines.join("\n") + "\n")
 }

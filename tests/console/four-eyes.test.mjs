@@ -249,6 +249,7 @@ test("a blocked loan is found on the work list, and reinstated by two people", a
 
   await checker.goto("/work?kind=approvals");
   await follow(checker.locator("tr", { hasText: "Reinstate a loan" }).getByRole("link"));
+  assert.match(await text(checker), /New notice: /);
   await submitAction(checker, "YES");
   await bolt.waitForMeasure(idNumber(40), "REDUCE_LIMIT");
   await clerk.reload();

@@ -78,7 +78,9 @@ async fn new_arrears_need_a_reinstatement_if_the_entry_was_disputed_as_not_mine(
             .json;
         assert_eq!(outcome["result"], result, "{outcome}");
         assert_eq!(
-            outcome.to_string().contains("new_facts"),
+            outcome
+                .to_string()
+                .contains("no arrears of this loan count"),
             ground == "NOT_MINE"
         );
     }

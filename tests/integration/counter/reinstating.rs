@@ -29,6 +29,9 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     let reinstate = |who| format!("loan reinstate L-{who} --why checked");
     expect(acme, &li, &reinstate(1), (0, "standing      normal"));
     assert_eq!(counts(bolt, 1).await.1, 1);
+    expect(acme, &li, &reinstate(1), (0, "UNCHANGED"));
+    let audit = expect(acme, &li, "export audit", (0, ""));
+    assert_eq!(audit.matches("LOAN_REINSTATED").count(), 1, "{audit}");
 
     // Nothing more can be done about a permanent end, so the loan is not listed.
     expect(acme, &li, &reinstate(3), (0, "permanently ended its count"));

@@ -102,8 +102,8 @@ async fn a_row_that_cannot_end_its_flag_names_a_remedy_that_works() {
     assert_eq!(counts(&import(acme, &later, repaid), ["repayments"]), [1]);
 
     // A list that is imported again must not pass for newer than the report that followed it.
-    let current = "loan,id_number,status\nD,#4,CURRENT\n";
-    let bounced = "loan,id_number,days_overdue,notice_ref\nD,#4,95,N-4\n";
+    let current = "loan,id_number,status\nE,#5,CURRENT\n";
+    let bounced = "loan,id_number,days_overdue,notice_ref\nE,#5,95,N-5\n";
     import(acme, &format!("{LIST} @1"), current);
     import(acme, &later, bounced);
     let again = import(acme, &format!("{LIST} @1"), current);

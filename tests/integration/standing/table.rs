@@ -308,7 +308,8 @@ impl Loan {
         let fails_to_reinstate = report.new_facts && !self.reinstates(report);
         if report.new_facts {
             self.apply_new_facts(report, day);
-        } else if self.is_settled() && report.status != Status::Settled {
+        }
+        if self.is_settled() && report.status != Status::Settled {
             warnings.insert(Warning::Reopened);
         }
 
@@ -380,7 +381,9 @@ impl Loan {
             return self.reinstate_earlier_report(report, day);
         }
         self.reports.pop();
-        self.report(report, day)
+        let mut outcome = self.report(report, day);
+        outcome.warnings.remove(&Warning::Reopened);
+        outcome
     }
 
     /// Reinstates a loan that has not been reported since the last dispute that it lost.

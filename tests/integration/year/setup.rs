@@ -140,7 +140,7 @@ impl Setup {
             match &plan.released {
                 Some((lender, program)) if *lender == index => {
                     node.reconfigure(|config| {
-                        config["loans"]["confirm_reinstatement"] = toml_edit::Item::None
+                        config["loans"]["confirm_reinstatement"] = toml_edit::Item::None;
                     });
                     node.start_program(program);
                 }

@@ -78,6 +78,9 @@ pub struct PendingItemView {
     pub group: Option<String>,
     pub added_identifiers: Vec<Term<IdType>>,
     pub new_facts: bool,
+    /// The new notice of a reinstatement.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub notice_ref: Option<String>,
 }
 
 impl From<v1::PendingChange> for PendingChangeView {
@@ -113,6 +116,7 @@ impl From<v1::PendingChange> for PendingChangeView {
                 .map(Term::from_wire)
                 .collect(),
             new_facts: it.new_facts,
+            notice_ref: (!it.notice_ref.is_empty()).then_some(it.notice_ref),
         });
         Self {
             act,

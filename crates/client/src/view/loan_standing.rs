@@ -80,9 +80,9 @@ impl LoanStandingView {
     /// What the lender can do, if a report of the loan is stored.
     pub fn remedy(&self) -> Message {
         let remedy = match (self.block, self.uncounted) {
-            (Some(_), _) => "FLAG",
-            (None, Some(uncounted)) if uncounted.permanent => "FINAL",
-            (None, _) => "COUNT",
+            (Some(block), uncounted) if block.suppresses_arrears || uncounted.is_none() => "FLAG",
+            (_, Some(uncounted)) if uncounted.permanent => "FINAL",
+            _ => "COUNT",
         };
         msg!(standing_remedy, remedy)
     }

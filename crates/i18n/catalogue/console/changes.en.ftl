@@ -76,6 +76,7 @@ ui_change_field =
         [FROM] From { $value }
         [UNTIL] Until { $value }
         [GROUP] Group: { $value }
+        [NOTICE] New notice: { $value }
         [ADDED] Newly names: { $value }
         [NO_GROUP] No group
        *[FORMER] No longer names: { $value }

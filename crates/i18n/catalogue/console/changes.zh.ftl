@@ -76,6 +76,7 @@ ui_change_field =
         [FROM] 自 { $value } 起
         [UNTIL] 至 { $value }
         [GROUP] 客户分组：{ $value }
+        [NOTICE] 新的告知编号：{ $value }
         [ADDED] 新关联：{ $value }
         [NO_GROUP] 无客户分组
        *[FORMER] 不再关联：{ $value }

@@ -126,7 +126,6 @@ fn a_write_off_that_is_recovered_in_full_is_repaid() {
             ("lost;si;8400;400;7900", "refused"),
             ("open;si;0;400;", "refused"),
             ("open;no;2;0;0", "WrittenOff 2 0"),
-            (";si;0;95;", "refused"),
         ],
     );
     assert_judged(
@@ -149,6 +148,11 @@ fn a_write_off_that_is_recovered_in_full_is_repaid() {
     // Ledgers also mark a loan as settled when they write it off.
     let refusal = judged("settled", "lost;si");
     assert!(refusal.ends_with("map it as recovered"), "{refusal}");
+
+    // Without a status, nothing says that there was a write-off to recover.
+    let text = "loan,id_number,days_overdue,Back\nA,ID,95,2026-05-01\n";
+    let map = confirmed(text, Kind::Loans, &Map::default(), &["recovered:Back"]);
+    assert!(reports(source(text), &map).ends_with("refused 2"));
 }
 
 #[test]

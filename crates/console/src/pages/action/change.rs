@@ -337,6 +337,7 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
             .map(|it| field(if it.is_empty() { "NO_GROUP" } else { "GROUP" }, it)),
         it.new_facts
             .then(|| msg!(ui_change_term, term = "NEW_FACTS")),
+        it.notice_ref.clone().map(|it| field("NOTICE", it)),
         crate::words::items(
             it.added_identifiers
                 .iter()

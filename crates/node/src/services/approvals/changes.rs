@@ -324,6 +324,10 @@ fn pending_report(
         ),
         added_identifiers: added(&stored, &borrower),
         new_facts: report.new_facts,
+        notice_ref: match report.state.notice {
+            Some(notice) if is_reinstatement => notice,
+            _ => String::new(),
+        },
         ..Default::default()
     };
     Ok((item, borrower))

@@ -175,7 +175,7 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::ReinstatementNeedsNotice => (
             Code::LoanNotReinstated.with("needs", "NOTICE"),
-            "not reinstated: send the borrower a new notice, and give its reference as notice_ref (--notice-ref)".into(),
+            "not reinstated: that needs the reference of a notice (--notice-ref) which this loan did not have before the dispute ended: send the borrower a new one".into(),
         ),
         LoanCaveat::ReinstatementTooEarly(at) => (
             Code::LoanNotReinstated.with("needs", "LATER_DATE"),
@@ -403,7 +403,7 @@ fn blocked(block: LostDispute) -> (v1::Diagnostic, String) {
     (
         code.with("at", at),
         format!(
-            "not flagged: a dispute {ended} at {at}; {until}: if the reports are true, reinstate it (interlock loan reinstate, or a report with new_facts)"
+            "not flagged: a dispute {ended} at {at}; {until}: if the reports are true, have staff reinstate it (interlock loan reinstate)"
         ),
     )
 }

@@ -29,7 +29,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// the loans that may need this.
 ///
 /// Use your own token: only a person restores a loan's count, or reinstates a loan at all on a node
-/// with `confirm_reinstatement`. After an upheld NOT_MINE the loan is flagged again, but never counted.
+/// with `confirm_reinstatement`. After an upheld `NOT_MINE` the loan is flagged again, but never counted.
 ///
 /// Exits with code 1 if the loan is reinstated but its flag or count has not returned yet, and with
 /// code 5 if it was not reinstated.

@@ -488,6 +488,7 @@ fn describe(it: &PendingItemView) -> String {
             text(it.group.as_ref().map(|it| format!("{it:?}"))),
         ),
         ("", text(it.new_facts.then_some("new facts"))),
+        ("notice ", text(it.notice_ref.as_ref())),
         (
             "newly names ",
             it.added_identifiers

@@ -176,7 +176,8 @@ pub(super) fn loan_warnings(
     // A payment can bounce, but an outdated extract is the likelier cause.
     let before = row.history.iter().rfind(|it| it.state.as_of < state.as_of);
     if let Some(settled) = before.filter(|it| it.state.status() == LoanStatus::Settled)
-        && !(report.new_facts || loan.is_backfill)
+        && report.reinstated_at.is_none()
+        && !loan.is_backfill
     {
         warnings.push(LoanCaveat::Reopened(time(settled.state.as_of)));
     }

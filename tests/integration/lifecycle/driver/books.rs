@@ -186,6 +186,17 @@ impl Driver<'_> {
         });
         let what = format!("(loan, status, as of, running) at {lender:?}");
         self.compare::<Vec<_>>(Check::Loans, what, &got.collect(), &expected.collect());
+
+        if let Some(loan) = self.op.loan().filter(|it| it.0 == lender)
+            && let Some(stored) = response
+                .get_ref()
+                .loans
+                .iter()
+                .find(|it| it.loan == loan.number())
+            && !self.cluster.target.is_release()
+        {
+            self.check_standing(loan, stored).await?;
+        }
         Ok(())
     }
 

@@ -27,6 +27,7 @@ mod results;
 mod retention;
 mod reviews;
 mod settings;
+mod standing;
 mod stream;
 mod unreported;
 mod views;

@@ -58,7 +58,12 @@ impl Driver<'_> {
         // A letter that explains the measure of a check does not open with these words.
         let expected = applied == Measure::None && !has_locked && notice.last_check.is_none();
         // A rotation under rules 2 can leave a replaced flag on the old tag.
-        if has_locked || !self.model.split.contains(&person) {
+        let is_split = self.model.split.contains(&person);
+        // A suppressed report shows the lender's lock too, until the disputed flags are erased.
+        let mut accounts = self.model.accounts.iter();
+        let may_have_locked =
+            accounts.any(|(loan, it)| loan.0 == lender && it.suppresses_arrears_of(person));
+        if has_locked || !(is_split || may_have_locked) {
             self.compare(Check::Notice, what, &is_free, &expected);
         }
         if has_locked && applied < Measure::Lock && !self.cluster.target.is_release() {

@@ -105,6 +105,20 @@ impl Account {
             .filter(|report| report.api == Api::Reports)
     }
 
+    /// Whether a dispute has kept this person's stored report from being flagged.
+    pub(crate) fn suppresses_arrears_of(&self, person: Person) -> bool {
+        let stored = self.stored().filter(|it| it.borrower == person);
+        stored.is_some() && stored == self.suppressed && self.flag.is_none()
+    }
+
+    /// Whether an upheld dispute has done so, and still blocks the loan.
+    pub(crate) fn is_blocked_in_arrears(&self) -> bool {
+        self.stored().is_some_and(|it| {
+            self.suppresses_arrears_of(it.borrower)
+                && self.upheld_at[it.borrower as usize].is_some()
+        })
+    }
+
     /// The correction of the stored report, if this change is possible.
     pub(super) fn correction(&self, change: Change) -> Option<Report> {
         let stored = self.stored().filter(|it| self.truth == Some(*it))?;

@@ -28,7 +28,7 @@ pub struct Example {
     pub days_overdue: u16,
     /// The amount in arrears that is sent, in the node's currency.
     pub overdue_amount: Option<String>,
-    /// In a plan of loans: `FLAGGED`, `RENEWED`, `FLAG_ENDS`, `EXEMPT`, `SOLD` or `NO_FLAG`.
+    /// In a plan of loans: `FLAGGED`, `RENEWED`, `FLAG_ENDS`, `FLAG_STAYS`, `EXEMPT`, `SOLD` or `NO_FLAG`.
     pub effect: Option<&'static str>,
 }
 
@@ -142,6 +142,9 @@ impl fmt::Display for Example {
             Some("FLAGGED") => ", and its borrower is flagged.",
             Some("RENEWED") => ", and its flag is renewed.",
             Some("FLAG_ENDS") => ", and its flag ends.",
+            Some("FLAG_STAYS") => {
+                ", and any flag stays unless the row names a member as the buyer."
+            }
             Some("EXEMPT") => ", which is too little for a flag.",
             Some("SOLD") => " to a member, and your flag ends.",
             Some(_) => ", and no flag changes.",

@@ -245,6 +245,7 @@ ui_import_form_hint =
         [NOTICE_REF] The reference of your notice to the borrower. Production settings require it for a flag.
         [APPLIED_MEASURE] Needed if it differs between loans.
         [SOLD] A mark, a date or an amount.
+        [BUYER] A sold loan keeps its flag unless this is the id of a member, which may be your own.
         [WRITTEN_OFF] A mark, a date or, best, the amount. Such a loan is unpaid, even with 0 days overdue.
         [RECOVERED] A mark or date of the recovery in full, or the amount recovered. Without it, a write-off stays flagged even after it is paid.
         [LIST_DAY] The day or month that the rows describe. It is checked against the date that you give, so that an old list changes nothing.
@@ -398,6 +399,7 @@ ui_import_example_effect =
         [FLAGGED] { $row }, and is flagged.
         [RENEWED] { $row }, and its flag is renewed.
         [FLAG_ENDS] { $row }, and its flag ends.
+        [FLAG_STAYS] { $row }, and any flag stays unless the row names a member as the buyer.
         [EXEMPT] { $row }, and is not flagged.
         [SOLD] { $row }, and its flag becomes history.
         [NO_FLAG] { $row }, and gets no new flag.

@@ -241,6 +241,7 @@ ui_import_form_hint =
         [NOTICE_REF] 向借款人发出的告知的编号。生产环境设置下，报送标记必须提供。
         [APPLIED_MEASURE] 各笔借款的措施不同时需要。
         [SOLD] 标志、日期或金额。
+        [BUYER] 已转让的借款仍被标记，除非此列填写的是成员机构（含本机构）的编号。
         [WRITTEN_OFF] 标志、日期或金额，最好是金额。即使逾期天数为 0，这类借款也未还清。
         [RECOVERED] 全额收回的标志或日期，或已收回的金额。缺少此项时，已核销的借款即使还清也仍被标记。
         [LIST_DAY] 各行数据所属的日期或月份。将与所填的数据日期核对，以免误导入旧名单。
@@ -394,6 +395,7 @@ ui_import_example_effect =
         [FLAGGED] { $row }，将报送标记。
         [RENEWED] { $row }，将续报标记。
         [FLAG_ENDS] { $row }，其标记将解除。
+        [FLAG_STAYS] { $row }，已有的标记继续有效，除非该行填写的受让方是成员机构。
         [EXEMPT] { $row }，不予标记。
         [SOLD] { $row }，其标记将转为历史记录。
         [NO_FLAG] { $row }，不新增标记。

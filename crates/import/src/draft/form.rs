@@ -22,12 +22,14 @@ pub(super) const DAYS: &str = "days_overdue";
 const STATUS: &str = "status";
 pub(super) const AMOUNT: &str = "overdue_amount";
 const BALANCE: &str = "balance";
+const SOLD: &str = "sold";
+const BUYER: &str = "buyer";
 const WRITTEN_OFF: &str = "written_off";
 const OTHER_DEBT: &str = "arrears";
 pub(super) const OVERDUE_SINCE: &str = "overdue_since";
 const RECOVERED: &str = "recovered";
 pub(super) const LIST_DAY: &str = "list_day";
-const FIELDS: [&str; 19] = [
+const FIELDS: [&str; 20] = [
     LOAN,
     BVN,
     ID_NUMBER,
@@ -42,7 +44,8 @@ const FIELDS: [&str; 19] = [
     "closed_at",
     "notice_ref",
     "applied_measure",
-    "sold",
+    SOLD,
+    BUYER,
     WRITTEN_OFF,
     OTHER_DEBT,
     RECOVERED,
@@ -105,7 +108,7 @@ impl Form {
             "phone",
             DAYS,
             AMOUNT,
-            "sold",
+            SOLD,
             WRITTEN_OFF,
             OTHER_DEBT,
             RECOVERED,
@@ -322,15 +325,18 @@ impl Draft {
         self.asked.extend(needed);
     }
 
-    /// The fields that would decide the flags of the list's repaid and written-off loans, and that
-    /// an unread column could have.
+    /// The fields that would decide the flags of the list's repaid, sold and written-off loans, and
+    /// that an unread column could have.
     fn fields_of_ended_loans(&self) -> Vec<&'static str> {
         let read_as = |name| self.columns.iter().filter(move |it| it.read_as == name);
-        let has_write_offs = self.reads(WRITTEN_OFF)
-            || read_as(Some(STATUS))
+        let has_status = |status: Status| {
+            read_as(Some(STATUS))
                 .flat_map(|it| &it.codes)
                 .filter_map(|it| it.meaning)
-                .any(|it| it.code == Status::WrittenOff.name());
+                .any(|it| it.code == status.name())
+        };
+        let has_sales = self.reads(SOLD) || has_status(Status::Sold);
+        let has_write_offs = self.reads(WRITTEN_OFF) || has_status(Status::WrittenOff);
 
         let unread = || read_as(None).filter(|it| it.key.is_none());
         let has_unread = unread().next().is_some();
@@ -339,6 +345,9 @@ impl Draft {
         let mut fields = Vec::new();
         if self.has_repaid_arrears && has_unread && !self.reads(BALANCE) {
             fields.push(BALANCE);
+        }
+        if has_sales && has_unread && !self.reads(BUYER) {
+            fields.push(BUYER);
         }
         if has_write_offs && has_unread_sum && !self.reads(WRITTEN_OFF) {
             fields.push(WRITTEN_OFF);

@@ -486,11 +486,13 @@ impl Plan {
 /// Picks example rows. `classes` is indexed by item, and has the class of each one that is sent.
 fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Vec<Example> {
     let describe = |id: ItemId| {
+        let status = items.get(id).data.status;
         let effect = classes
             .get(id as usize)
             .copied()
             .flatten()
             .map(|class| match class {
+                Class::Repayment | Class::Other if status == v1::LoanStatus::Sold => "FLAG_STAYS",
                 Class::Repayment => "FLAG_ENDS",
                 Class::Exempt => "EXEMPT",
                 Class::Sale => "SOLD",
@@ -499,12 +501,7 @@ fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Ve
                 Class::Renewal => "RENEWED",
             });
         (
-            items
-                .get(id)
-                .data
-                .status
-                .as_str_name()
-                .trim_start_matches("LOAN_STATUS_"),
+            status.as_str_name().trim_start_matches("LOAN_STATUS_"),
             effect,
         )
     };

@@ -403,8 +403,10 @@ impl Plan {
             .unwrap_or(u8::MAX)
             .max(expected);
 
+        // A sale withdraws the loan's activity even if its flag stays.
+        let keeps_flag = code(outcome) == DiagnosticCode::LoanFlagContinues;
         let ends = |it: &v1::DerivedStatement| {
-            matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
+            !keeps_flag && matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
         };
         let has_relief = outcome
             .statements

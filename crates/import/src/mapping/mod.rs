@@ -11,6 +11,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
+use interlock_record::Time;
 use interlock_tables::{
     ColumnUsage, FileColumn, Row, Skip, Table, clean, is_rounded_id, match_titles,
 };
@@ -192,6 +193,25 @@ impl Mapping {
         for (index, column) in self.sheets[sheet].1.iter_mut().enumerate() {
             column.load(row, index, cells.next().unwrap_or_default());
         }
+
+        // Unless another cell shows the sale, the buyer's decides it, and an unknown word may mean no.
+        if self.is_sold() {
+            self.sheets[sheet]
+                .1
+                .iter_mut()
+                .for_each(Column::accept_buyer);
+        }
+    }
+
+    /// Whether a cell of the current row, other than the buyer's, says that its loan is sold.
+    fn is_sold(&self) -> bool {
+        self.current().iter().any(|it| match it.field() {
+            Some(Field::Status) => it.value.reading.status == Some(Status::Sold),
+            Some(Field::Sold) => it
+                .cells()
+                .any(|cell| cell.has_happened(Time::MAX) == Some(true)),
+            _ => false,
+        })
     }
 
     /// Moves on to a row of data, and takes note of its codes and notation. Returns whether it is the

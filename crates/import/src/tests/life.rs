@@ -2,7 +2,7 @@
 
 use super::drafts::{confirmed, parsed, reports};
 use super::{loan_list, source};
-use crate::{Kind, Map};
+use crate::{Draft, Kind, Map};
 
 /// A minimum of 100, in the unit of a node's amounts.
 const MINIMUM: u64 = 1_000_000;
@@ -175,5 +175,39 @@ fn a_person_says_whether_the_days_count_from_a_due_date() {
             &["days_overdue:Vence", answer],
         );
         assert_eq!(reports(source(text), &map), expected);
+    }
+}
+
+#[test]
+fn the_buyer_of_a_sold_loan_is_asked_for_and_needs_no_code() {
+    let buyers = |text: &str, map: &Map| -> Vec<_> {
+        let list = loan_list(source(text), map).expect(text);
+        list.states().filter_map(|it| it.buyer).collect()
+    };
+
+    for (title, sold) in [("status", "SOLD"), ("sold", "YES")] {
+        let list = |state: &str, buyer: &str| {
+            format!("loan,id_number,dpd,{title},Cesionario\nA,ID,95,{state},{buyer}\n")
+        };
+        let is_asked = |text: &str| {
+            let draft = Draft::read(&source(text), Kind::Loans, &Map::default()).expect(text);
+            let fields = draft.form.expect("a form").fields();
+            fields.iter().any(|it| it.name == "buyer" && it.is_open)
+        };
+        let first = list(sold, "acme");
+        assert!(is_asked(&first), "{first}");
+
+        let mut map = confirmed(&first, Kind::Loans, &Map::default(), &["buyer:Cesionario"]);
+        assert!(!map.codes.contains_key("Cesionario"));
+        assert_eq!(buyers(&first, &map), ["acme"]);
+        assert_eq!(buyers(&list(sold, "Cobros SA"), &map), ["Cobros SA"]);
+
+        // An unknown word does not sell a loan by itself, and a listed one keeps its meaning.
+        let stopped = reports(source(&list("", "Ninguno")), &map);
+        assert!(stopped.contains("\"Ninguno\""), "{stopped}");
+
+        map.codes
+            .extend(parsed("version = 2\ncodes.Cesionario.acme = 'REFUSE'").codes);
+        assert_eq!(reports(source(&first), &map), "refused 2");
     }
 }

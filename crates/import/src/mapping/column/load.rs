@@ -72,6 +72,19 @@ impl Column {
         }
     }
 
+    /// Takes a buyer's cell for a name, which needs no code, unless it already has a meaning.
+    pub(in crate::mapping) fn accept_buyer(&mut self) {
+        let CurrentCell { text, reading, .. } = &self.value;
+        let is_name = self.field() == Some(Field::Buyer)
+            && reading.mark.is_none()
+            && !is_placeholder(text)
+            && look_up(&self.codes, text).is_none();
+        if is_name {
+            self.value.reading = CellReading::default();
+            self.value.code = None;
+        }
+    }
+
     /// The current cell, once for each field that it has.
     pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
         let CurrentCell { text, reading, .. } = &self.value;

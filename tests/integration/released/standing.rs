@@ -126,6 +126,13 @@ async fn loans_have_their_standing_after_an_upgrade() {
 
     setup.advance(day(31)).await;
     setup.upgrade(0).await;
+    crate::eventually("the copies of entries are indexed", async || {
+        let listed = listed(&setup.nodes[0]).await;
+        (listed == ["entry", "other"])
+            .then_some(())
+            .ok_or(listed.join(" "))
+    })
+    .await;
     let is_denied = async |loan: &Loan| loan.standing().await.block.map(|it| it.denied);
     assert_eq!(is_denied(details).await, Some(false));
     assert_eq!(is_denied(disowned).await, Some(true));
@@ -134,7 +141,6 @@ async fn loans_have_their_standing_after_an_upgrade() {
     assert_eq!(is_denied(other).await, Some(false));
     let uncounted = entry.standing().await.uncounted;
     assert_eq!(uncounted.map(|it| it.permanent), Some(false));
-    assert_eq!(listed(&setup.nodes[0]).await, ["entry", "other"]);
 
     let applied = (LoanResult::Applied, None);
     let blocked = (

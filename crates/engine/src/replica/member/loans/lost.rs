@@ -60,8 +60,9 @@ impl History<'_> {
         // outlasts a restore of the node.
         let unmarked = entry.filter(|it| marker.is_none_or(|known| known.closed_at < it.opened_at));
         // For most grounds, 0.5.0 wrote the marker of a denial. The entry has the true ground.
-        if let (Some(marker), Some(entry), None) = (&mut marker, entry, unmarked)
-            && entry.is_upheld
+        if unmarked.is_none()
+            && let Some(entry) = entry.filter(|it| it.is_upheld)
+            && let Some(marker) = &mut marker
         {
             marker.is_denial = entry.is_denial;
         }

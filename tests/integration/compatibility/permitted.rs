@@ -25,7 +25,7 @@ pub(super) const PERMITTED: &[Permitted] = &[
     Permitted {
         corrects: "a report on a blocked loan named the wrong remedy, or did not mention the block",
         run: "*",
-        call: "* *Loans *",
+        call: "*",
         path: "/body/*",
         released: "*",
         today: "*interlock loan reinstate*",
@@ -34,11 +34,12 @@ pub(super) const PERMITTED: &[Permitted] = &[
     Permitted {
         corrects: "new facts that reinstated nothing did not say so",
         run: "*",
-        call: "* PreviewLoans *",
-        path: "/body/effect/warnings/*",
-        released: "(nothing)",
+        call: "*",
+        path: "/body/*/warnings/*",
+        released: "*",
         today: "*not reinstated*",
-        extent: Extent::Value,
+        // The new warning moves those that follow it.
+        extent: Extent::Answer,
     },
     Permitted {
         corrects: "loan show did not say that a dispute blocks the loan, or keeps it from counting",

@@ -284,17 +284,10 @@ fn pending_report(
     let stored = context
         .evidence_reader(&context.charters.now())
         .loan(&report.loan)?;
-    let is_reinstatement = match &stored {
-        Some(loan) if report.new_facts => {
-            let standing = context.loan_standing(&report.loan, &loan.row)?;
-            standing.reversible_since().is_some()
-        }
-        _ => false,
-    };
     let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
     let term = if report.correction {
         CORRECTION
-    } else if is_reinstatement {
+    } else if report.reinstated_at.is_some() {
         REINSTATEMENT
     } else if is_backfill {
         "BACKFILL"
@@ -325,7 +318,7 @@ fn pending_report(
         added_identifiers: added(&stored, &borrower),
         new_facts: report.new_facts,
         notice_ref: match report.state.notice {
-            Some(notice) if is_reinstatement => notice,
+            Some(notice) if report.new_facts => notice,
             _ => String::new(),
         },
         ..Default::default()

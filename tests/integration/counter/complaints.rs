@@ -228,6 +228,17 @@ async fn the_console_answers_and_approves_a_complaint() {
         assert_has(&page, record);
     }
 
+    // The form of a single dispute says what each answer does to the loan.
+    let (before, _) = page
+        .split_once("\">Loan D-7</a>")
+        .expect("the loan has a link");
+    let (_, link) = before.rsplit_once('"').expect("the link has a target");
+    let single = console
+        .get(&link.replace("&#38;", "&").replace("&amp;", "&"))
+        .body;
+    assert_has(&single, "The loan stops counting as running");
+    assert_has(&single, "flagged only if somebody reinstates the loan");
+
     let loans = complaint
         .disputes
         .iter()

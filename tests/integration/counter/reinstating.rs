@@ -1,9 +1,12 @@
 //! Staff reinstate loans from the command line, and learn whether these count again.
 
+use interlock_wire::v1;
+
 use super::complaints::{complaints, employee, expect};
 use super::{Backing, Rig, about, all_sent, counts, found};
 use crate::eventually;
 use crate::importing::day;
+use crate::support::approvals::staff;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reinstatement_says_whether_the_loan_counts_again() {
@@ -25,6 +28,15 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
         expect(acme, &li, &answer, (0, "1 done"));
         all_sent(acme).await;
     }
+
+    // An operator learns how many loans are affected, but not which.
+    let operator = staff(acme, "ops", "operate");
+    let status = operator.call(&v1::GetReportingStatusRequest {}).await;
+    let status = status.expect("it answers");
+    assert_eq!(
+        (status.disputed_loans, status.first_disputed_loans),
+        (2, vec![])
+    );
 
     let reinstate = |who| format!("loan reinstate L-{who} --why checked");
     expect(acme, &li, &reinstate(1), (0, "standing      normal"));

@@ -163,3 +163,15 @@ async fn the_form_asks_for_what_the_node_and_the_options_require() {
     );
     assert_eq!(status(acme, "A"), "OVERDUE");
 }
+
+#[tokio::test]
+async fn a_sale_whose_flag_stays_is_no_repayment() {
+    let consortium = strict().await;
+    let acme = &consortium.nodes[0];
+    let before = "loan,id_number,days_overdue,granted_at,notice_ref\nA,#1,95,@200,N-1\n";
+    import(acme, &format!("{LIST} @31 --record-activity"), before);
+
+    let table = "loan,id_number,status,buyer\nA,#1,SOLD,Collector\n";
+    let sold = import(acme, &format!("{LIST} @1"), table);
+    assert_eq!(counts(&sold, ["repayments", "others"]), [0, 1], "{sold:?}");
+}

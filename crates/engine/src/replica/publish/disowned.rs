@@ -134,7 +134,7 @@ fn upholds_denial(write: &CounterWrite) -> bool {
 }
 
 /// A dispute of activity says "this is not mine", unless it gives another ground.
-fn denies_loan(ground: Option<DisputeGround>) -> bool {
+pub(crate) fn denies_loan(ground: Option<DisputeGround>) -> bool {
     ground.is_none_or(|it| it == DisputeGround::NotMine)
 }
 

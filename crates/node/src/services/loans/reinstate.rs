@@ -7,6 +7,7 @@ use interlock_record::MAX_CASE_REF_BYTES;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
+use super::report::check_text;
 use super::{LoansService, describe};
 use crate::services::borrower::Resolver;
 use crate::services::common::requests::non_empty;
@@ -35,13 +36,13 @@ impl LoansService {
 
         let mut violations = Violations::default();
         let notice = &request.notice_ref;
-        let field = "reinstate.notice_ref";
-        if notice.len() > MAX_CASE_REF_BYTES || notice.chars().any(char::is_control) {
-            let message =
-                format!("expected at most {MAX_CASE_REF_BYTES} bytes without control characters");
-            violations.add(field, message);
-        }
-        resolver.check_reference(field, notice, None, &mut violations);
+        check_text(
+            resolver,
+            "reinstate.notice_ref",
+            (notice, MAX_CASE_REF_BYTES),
+            None,
+            &mut violations,
+        );
         match &stored {
             None => violations.add(
                 "reinstate.loan",

@@ -6,7 +6,7 @@ use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time
 use interlock_wire::{Violations, v1};
 
 use super::super::LoansService;
-use super::super::borrower::{Resolver, Usage};
+use super::super::borrower::{Borrower, Resolver, Usage};
 use super::super::common::diagnostics::Gap;
 use super::super::common::requests::{Validated, event_time, free_text, measure, non_empty};
 use super::BACKFILL;
@@ -91,6 +91,22 @@ impl ParsedState {
     }
 }
 
+/// Checks that a reference is at most `limit` bytes of plain text, and contains no identifier.
+pub(super) fn check_text(
+    resolver: &Resolver,
+    field: impl Into<String>,
+    (text, limit): (&str, usize),
+    borrower: Option<&Borrower>,
+    violations: &mut Violations,
+) {
+    if text.len() > limit || text.chars().any(char::is_control) {
+        let message = format!("expected at most {limit} bytes without control characters");
+        violations.add(field, message);
+    } else {
+        resolver.check_reference(field, text, borrower, violations);
+    }
+}
+
 impl LoansService {
     /// Validates the report at `index` of a request's list, and replaces its raw identifiers by tags.
     /// Also returns why some of the borrower's tags are unknown, if any are.
@@ -122,12 +138,13 @@ impl LoansService {
             ("buyer", &item.buyer, MAX_CASE_REF_BYTES),
             ("application", &item.application, MAX_CASE_REF_BYTES),
         ] {
-            if text.len() > limit || text.chars().any(char::is_control) {
-                let message = format!("expected at most {limit} bytes without control characters");
-                violations.add(at(name), message);
-            } else {
-                resolver.check_reference(at(name), text, borrower.as_ref(), &mut violations);
-            }
+            check_text(
+                resolver,
+                at(name),
+                (text, limit),
+                borrower.as_ref(),
+                &mut violations,
+            );
         }
         free_text(
             resolver.country,

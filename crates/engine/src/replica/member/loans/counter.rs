@@ -22,7 +22,7 @@ use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
-use crate::replica::publish::{own_case_number, reader, withdrawal};
+use crate::replica::publish::{denies_loan, own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::CountedLoan;
@@ -304,7 +304,7 @@ pub(crate) fn keep_upheld(
     work: &mut Work<'_>,
 ) {
     keep_marker(marker_key(UPHELD, number, tag), work.now.micros(), work);
-    if ground.is_some_and(|it| it != DisputeGround::NotMine) {
+    if !denies_loan(ground) {
         keep_marker(marker_key(NOT_DENIED, number, tag), work.now.micros(), work);
     }
 }

@@ -12,6 +12,7 @@ use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
 use crate::replica::member::loans::activity::{disproved_at, grants, is_disproved, own_activities};
 use crate::replica::member::loans::merge::time;
+use crate::replica::publish::denies_loan;
 use crate::timeline::{FlagDispute, dispute_of};
 
 /// Everything that a loan's standing depends on, apart from its reports.
@@ -185,8 +186,7 @@ impl History<'_> {
             let dispute = dispute_of(self.reader.charters.policies(), activity);
             let answer = dispute.as_ref().and_then(|it| it.answer);
             let is_upheld = matches!(answer, Some((_, Outcome::Upheld)));
-            let ground = self.dispute_ground(id);
-            let is_denial = ground.is_none_or(|it| it == DisputeGround::NotMine);
+            let is_denial = denies_loan(self.dispute_ground(id));
             let is_permanent = conceded_at.is_some() || (is_upheld && is_denial);
 
             if is_permanent || kind != ActivityKind::Granted || last_recorded <= Some(closed_at) {
@@ -259,8 +259,8 @@ fn loan_flag_disputes<'a>(flags: &[KnownFlag<'a>]) -> Vec<NamedDispute<'a>> {
         scopes.push(scope);
 
         for dispute in flag.disputes() {
-            let denies_loan = flag.flag.id_type.is_document() && flag.is_disowned_by(&dispute);
-            if flag.is_named_by(&dispute) && (is_arrears(flag) || denies_loan) {
+            let is_disowned = flag.flag.id_type.is_document() && flag.is_disowned_by(&dispute);
+            if flag.is_named_by(&dispute) && (is_arrears(flag) || is_disowned) {
                 disputes.push((*flag, dispute));
             }
         }

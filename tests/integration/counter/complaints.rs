@@ -102,7 +102,8 @@ fn text(value: &Value) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_complaint_at_the_counter_is_answered_from_the_command_line() {
     let rig = Rig::new(strict(found(2)), Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     draw_down(acme).await;
     all_sent(acme).await;
     answer_by_command(acme, bolt).await;
@@ -113,7 +114,8 @@ async fn a_complaint_at_the_counter_is_answered_from_the_command_line() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_complaint_in_the_feeds_is_answered_from_the_command_line() {
     let consortium = strict(found(2)).run(2).await;
-    let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
+    let acme = &consortium.nodes[0];
+    let bolt = &consortium.nodes[1];
     draw_down(acme).await;
     eventually("bolt has the loans", async || {
         let loans = about(bolt, 1, "explain")["seen"]["loans"].take();
@@ -208,7 +210,8 @@ async fn answer_by_command(acme: &Node, bolt: &Node) {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_console_answers_and_approves_a_complaint() {
     let rig = Rig::new(strict(found(2)), Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     draw_down(acme).await;
     all_sent(acme).await;
     let complaint = complain(acme, bolt).await;
@@ -281,7 +284,8 @@ async fn flags_are_disputed_by_short_references_and_each_approval_checks_its_eff
     let policy = super::POLICY.replace("points = 100", "points = 4");
     let consortium = Consortium::found_governed_with(&["acme", "bolt"], &policy, |_| String::new());
     let consortium = strict(consortium).run(2).await;
-    let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
+    let acme = &consortium.nodes[0];
+    let bolt = &consortium.nodes[1];
     let [li, wang] = ["li", "wang"].map(|name| employee(acme, name));
 
     default_on(acme, "D-1", "70d", 25);

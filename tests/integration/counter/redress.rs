@@ -39,7 +39,8 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
     rig.node(0)
         .reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
     let rig = rig.run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     let letter = |node| about(node, 1, "explain --borrower --lang en")["text"].to_string();
 
     report(acme, 1, "CURRENT");
@@ -76,7 +77,8 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
     assert_eq!(counts(bolt, 1).await.1, 1);
 
     // The counter does not tell other members of the reinstatement.
-    let (own, other) = (letter(acme), letter(bolt));
+    let own = letter(acme);
+    let other = letter(bolt);
     assert!(own.contains("the lender reported it again on"), "{own}");
     assert!(
         other.contains("no longer counts, unless the lender reports it again"),

@@ -13,7 +13,8 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     let consortium = found(2);
     consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
     let mut rig = Rig::new(consortium, Backing::Memory).run().await;
-    let (acme, bolt) = (rig.node(0), rig.node(1));
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     let li = employee(acme, "li");
     let state = "--status OVERDUE --days-overdue 35 --applied-measure LOCK";
     let shared = format!("--record-activity --granted-at {}", day(50));
@@ -37,6 +38,10 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
         (status.disputed_loans, status.first_disputed_loans),
         (2, vec![])
     );
+
+    // The remedy for a denied loan concerns its arrears only while a report of them is suppressed.
+    let denied = expect(acme, &li, "loan show L-3", (0, "DENIED"));
+    assert!(denied.contains("It cannot count again"), "{denied}");
 
     let reinstate = |who| format!("loan reinstate L-{who} --why checked");
     expect(acme, &li, &reinstate(1), (0, "standing      normal"));

@@ -63,7 +63,8 @@ async fn every_member_dates_the_report_that_follows_a_lapse() {
         node.reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
     }
     let consortium = consortium.run(2).await;
-    let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
+    let acme = &consortium.nodes[0];
+    let bolt = &consortium.nodes[1];
     let on = async |day: &str| {
         for node in [bolt, acme] {
             let time = format!("2090-{day}T00:00:00Z");

@@ -172,8 +172,13 @@ async fn a_sale_whose_flag_stays_is_no_repayment() {
     import(acme, &format!("{LIST} @31 --record-activity"), before);
 
     let table = "loan,id_number,status,buyer\nA,#1,SOLD,Collector\n";
-    let plan = import(acme, &format!("{LIST} @1 --dry-run"), table);
-    assert!(format!("{plan:?}").contains("FLAG_STAYS"), "{plan:?}");
+    let with_own_title = table.replace("buyer", "受让方");
+    let form = typed(acme, &list(1, ""), &with_own_title, "- 0 0 0 n");
+    assert!(
+        form.stdout.contains("is sold, and any flag stays"),
+        "{}",
+        form.stdout
+    );
 
     let sold = import(acme, &format!("{LIST} @1"), table);
     assert_eq!(counts(&sold, ["repayments", "others"]), [0, 1], "{sold:?}");

@@ -20,6 +20,7 @@ mod loans;
 mod operations;
 mod privacy;
 mod program;
+mod protection;
 mod redress;
 mod released;
 mod replication;

@@ -21,6 +21,7 @@ macro_rules! sections {
 
 sections! {
     NOT_SIGNING = "guides/troubleshooting.md", "The node does not sign";
+    UNPROTECTED = "guides/troubleshooting.md", "You are not fully protected";
     READINESS = "guides/monitoring.md", "Readiness";
     LOST_COMMITS = "guides/troubleshooting.md", "The store has lost commits";
     SILENT_MEMBER = "guides/troubleshooting.md", "A member has stopped reporting";

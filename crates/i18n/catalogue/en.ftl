@@ -1133,7 +1133,7 @@ doctor_token_expired_why = callers that still use it are rejected. If there are 
 doctor_token_person = single sign-on is set up, and staff also have tokens: { $tokens }
 doctor_token_person_why = a token and a company account count as two people unless the names match, so one person could approve their own request. Revoke these tokens, or check that each is marked with its holder's account name
 doctor_token_expiring = the token { $name } expires at { $time }
-doctor_token_expiring_why = its callers will be rejected: give them a new token
+doctor_token_expiring_why = its callers will be rejected: give them a new token, and then revoke this one
 
 ## Doctor: disk and limits
 
@@ -1308,7 +1308,7 @@ doctor_copies_resent = the counter has lost data, and members are sending their 
 doctor_copies_resent_why = until they have finished, counts may be wrong, and checks say so
 doctor_copies_resent_fix = keep the node running; the recovery needs no action
 doctor_counter_budget = { $member } has used { $used } of its daily budget of { $budget } identifiers
-doctor_counter_budget_why = once it is used up, the counter refuses the member's checks and disputes until midnight UTC
+doctor_counter_budget_why = the counter refuses the member's drawdown checks from 80%, and all its checks and disputes from 100%, until midnight UTC
 doctor_instance_why = this instance cannot answer application checks
 doctor_instance_database = the counter cannot use PostgreSQL
 doctor_instance_running = { $address } accepts connections
@@ -1340,7 +1340,7 @@ doctor_no_borrower_contact_fix =
        *[no] set borrower_contact in { $config } and restart the node (in a cluster, every node)
     }
 doctor_arrears_skipped = unreported arrears were not checked: the node runs an older version
-doctor_backup_skipped = backups were not checked: searching the journal failed or took too long
+doctor_backup_skipped = backups and refused reports were not checked: the running node is older than this program
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk

@@ -27,6 +27,7 @@ production_risk_journal = the journal keeps traces of erased borrowers permanent
 production_risk_idempotency_keys = idempotency keys accumulate without limit
 production_risk_strict_loans = a loan report that contradicts earlier ones is accepted
 production_risk_renew_every = every report of unchanged arrears signs a flag and uses up quota
+production_risk_report_interval = if your reporting job stops, nothing warns you for weeks
 production_risk_reinstatement = a nightly job can flag a borrower again after a lost dispute, without anybody checking the loan
 production_risk_require_map = an import may guess what a list's columns mean, and flag the wrong people
 production_risk_simulated = the node enforces no measure and sends no flag
@@ -60,3 +61,9 @@ protection_held_fix =
 protection_lone_node = this member runs a lone node
 protection_lone_node_why = if its disk fails, you lose the loan reports, customers and manual actions since the last backup, and the stored checks
 protection_lone_node_fix = add a second node: { $see }
+protection_why =
+    { KNOWN($since) ->
+        [yes] you have not been fully protected since { $since }
+       *[no] you are not fully protected
+    }
+protection_no_interval = report_interval under [loans] is not set

@@ -27,6 +27,7 @@ production_risk_journal = 日志会永久保留已删除借款人的痕迹
 production_risk_idempotency_keys = 幂等键会无限累积
 production_risk_strict_loans = 与此前上报内容矛盾的贷款上报也会被接受
 production_risk_renew_every = 逾期状态未变时，每次上报仍会签发标记并占用配额
+production_risk_report_interval = 上报任务停止后，数周内都不会有任何提醒
 production_risk_reinstatement = 异议成立或未按期答复后，夜间任务可能未经人工核实就再次标记借款人
 production_risk_require_map = 导入时可能猜错各列的含义，从而标记错误的人
 production_risk_simulated = 节点不执行任何措施，也不发送任何标记
@@ -60,3 +61,9 @@ protection_held_fix =
 protection_lone_node = 本机构只有一个节点
 protection_lone_node_why = 一旦磁盘故障，上次备份之后的贷款上报、客户和人工操作，以及已保存的申请核查都会丢失
 protection_lone_node_fix = 请增加第二个节点：{ $see }
+protection_why =
+    { KNOWN($since) ->
+        [yes] 本机构自 { $since } 起未得到完整保护
+       *[no] 本机构未得到完整保护
+    }
+protection_no_interval = 未设置 [loans] 下的 report_interval

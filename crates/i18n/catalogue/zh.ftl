@@ -1112,7 +1112,7 @@ doctor_token_expired_why = 仍在使用它的调用方会被拒绝；如已无�
 doctor_token_person = 已启用单点登录，但员工仍持有令牌：{ $tokens }
 doctor_token_person_why = 令牌持有人与公司账号的名称不一致时，会被视为两个人，同一人便可批准自己的申请。请吊销这些令牌，或确认每个令牌都标注了持有人的账号名
 doctor_token_expiring = 令牌 { $name } 将于 { $time } 失效
-doctor_token_expiring_why = 届时使用它的调用方会被拒绝：请换发新令牌
+doctor_token_expiring_why = 届时使用它的调用方会被拒绝：请换发新令牌，然后吊销此令牌
 
 ## Doctor: disk and limits
 
@@ -1279,7 +1279,7 @@ doctor_copies_resent = 计数服务丢失了数据，各机构正在重新发送
 doctor_copies_resent_why = 完成之前，计数可能有误，核查结果会注明这一点
 doctor_copies_resent_fix = 保持节点运行即可，恢复无需人工操作
 doctor_counter_budget = { $member } 的每日额度为 { $budget } 个标识，已用 { $used } 个
-doctor_counter_budget_why = 额度用完后，计数服务将拒绝该机构的核查和异议，直到 UTC 零点
+doctor_counter_budget_why = 用到 80% 时计数服务将拒绝该机构的提款核查，用完后拒绝其全部核查和异议，直到 UTC 零点
 doctor_instance_why = 本实例无法响应申请核查
 doctor_instance_database = 计数服务无法使用 PostgreSQL
 doctor_instance_running = { $address } 可以连接
@@ -1311,7 +1311,7 @@ doctor_no_borrower_contact_fix =
        *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
 doctor_arrears_skipped = 未检查未再报送的逾期：节点运行的是旧版本
-doctor_backup_skipped = 未检查备份：搜索日志失败或耗时过长
+doctor_backup_skipped = 未检查备份和被拒绝的上报：正在运行的节点比本程序旧
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上

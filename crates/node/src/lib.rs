@@ -13,6 +13,7 @@ pub mod custody;
 mod listeners;
 pub mod metrics;
 pub mod peers;
+pub mod protection;
 pub mod readiness;
 pub mod runtime;
 mod services;

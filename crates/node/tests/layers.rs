@@ -20,7 +20,7 @@ const LAYERS: &[&[&str]] = &[
     ],
     // The writer pushes records to the peers, and they submit what they receive.
     &["writer", "peers"],
-    &["readiness"],
+    &["readiness", "protection"],
     &["storage"],
     &["checks"],
     &["listeners::encrypted"],

@@ -27,7 +27,7 @@ pub enum Effect {
     Read,
     /// The member's data.
     Write,
-    /// The running node, such as its leadership, but no data.
+    /// The running node, such as its leadership or its warnings, but no data.
     Control,
 }
 
@@ -144,6 +144,7 @@ impl Method {
             Self::SendImportBatch    => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag, Apply, Watch])),
             Self::FinishImport       => (Write,   Leader,        Safe,   ByPeople,  Roles(&[Flag, Apply, Watch])),
             Self::UndoImport         => (Write,   Leader,        Safe,   Audited,   Roles(&[Flag, Apply, Watch])),
+            Self::NoteRefusedRows    => (Control, Leader,        Safe,   Unaudited, Roles(&[Flag])),
             Self::PreviewUndo        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag, Apply, Review])),
             Self::ListImports        => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag, Apply, Watch, Review, Role::Audit])),
 
@@ -152,6 +153,7 @@ impl Method {
             Self::WatchJournal       => (Read,    OnlyCurrent,   Safe,   Unaudited, Roles(&[Operate])),
             Self::ListFlagTimes      => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
             Self::GetReportingStatus => (Read,    Leader,        Safe,   Unaudited, Roles(&[Operate])),
+            Self::GetProtection      => (Read,    Leader,        Safe,   Unaudited, AnyToken),
             Self::AcknowledgeLoss    => (Write,   Leader,        Safe,   Audited,   Roles(&[Operate])),
             Self::ConfirmClock       => (Write,   Leader,        Safe,   Audited,   Roles(&[Operate])),
 

@@ -13,6 +13,7 @@ mod ci {
     mod mailbox;
     pub(super) mod membership;
     pub(super) mod outages;
+    mod protection;
     mod reads;
     mod restores;
     mod rotations;

@@ -1,6 +1,6 @@
 //! A signed-in session of the web console, without a browser. `tests/console` has the browser tests.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use crate::support::consortium::Consortium;
@@ -18,14 +18,16 @@ pub(crate) struct ConsoleSession {
 impl ConsoleSession {
     /// Starts a console for the comma-separated `nodes`, and signs in.
     pub(crate) async fn start(consortium: &Consortium, nodes: &str, token: &str) -> Self {
+        Self::start_in(&consortium.path(""), nodes, token).await
+    }
+
+    /// The same, with its log and cookies in this directory.
+    pub(crate) async fn start_in(directory: &Path, nodes: &str, token: &str) -> Self {
         let (address, mut command) = (reserve_address(), program());
         command.args([
             "console", "--lang", "en", "--listen", &address, "--node", nodes,
         ]);
-        let console = Process::spawn(
-            command.stdout(Stdio::null()),
-            consortium.path("console.log"),
-        );
+        let console = Process::spawn(command.stdout(Stdio::null()), directory.join("console.log"));
         console
             .wait_for("the console listens", || {
                 std::net::TcpStream::connect(&address).ok()
@@ -33,7 +35,7 @@ impl ConsoleSession {
             .await;
         let session = Self {
             address,
-            cookies: consortium.path("cookies"),
+            cookies: directory.join("cookies"),
             _console: console,
         };
         assert_eq!(

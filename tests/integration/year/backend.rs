@@ -15,6 +15,10 @@ use crate::support::tokens::{create, with_token};
 
 pub(super) struct Backend {
     pub(super) book: BTreeMap<usize, Loan>,
+    /// The drawdowns on each borrower's credit line, after the first.
+    drawdowns: BTreeMap<usize, Vec<Loan>>,
+    /// The loans that have left the book today, each with its final status.
+    ended: Vec<Loan>,
     /// The outcomes of the last nightly list, by borrower.
     pub(super) outcomes: BTreeMap<usize, v1::LoanOutcome>,
     borrowers: Vec<usize>,
@@ -50,6 +54,8 @@ impl Backend {
         let accounts = follow(node, &token).await;
         Self {
             book: BTreeMap::new(),
+            drawdowns: BTreeMap::new(),
+            ended: Vec::new(),
             outcomes: BTreeMap::new(),
             borrowers,
             client,
@@ -145,11 +151,28 @@ impl Backend {
     }
 
     /// Checks a drawdown on a credit line, and reports it as a loan of its own.
-    pub(super) async fn pay_out(&self, who: usize, drawdown: usize, now: Time) {
+    pub(super) async fn pay_out(&mut self, who: usize, drawdown: usize, now: Time) {
         self.check_drawdown(who).await;
         let mut loan = Loan::new(who, now);
         loan.number = format!("{}-{drawdown}", loan.number);
         assert_eq!(self.send(vec![loan.report(now)]).await, []);
+        self.drawdowns.entry(who).or_default().push(loan);
+    }
+
+    /// Leaves a borrower's loans out of the nightly list. [`Self::report_ended`] tells the node why.
+    pub(super) fn remove(&mut self, who: usize, status: v1::LoanStatus) {
+        let drawdowns = self.drawdowns.remove(&who).unwrap_or_default();
+        let loans = self.book.remove(&who).into_iter().chain(drawdowns);
+        self.ended.extend(loans.map(|loan| Loan { status, ..loan }));
+    }
+
+    pub(super) async fn report_ended(&mut self, as_of: Time) {
+        let reports = self
+            .ended
+            .drain(..)
+            .map(|mut it| it.report(as_of))
+            .collect();
+        assert_eq!(self.send(reports).await, []);
     }
 
     pub(super) async fn lend_by_passport(&mut self, who: usize, now: Time) {
@@ -187,14 +210,20 @@ impl Backend {
             .call(&request)
             .await
             .expect("the close is answered");
-        self.book.remove(&who);
+        self.remove(who, v1::LoanStatus::Settled);
     }
 
     /// The nightly job. Returns the outcomes that are not successes.
     pub(super) async fn report_book(&mut self, as_of: Time) -> Vec<v1::LoanOutcome> {
         let listed = self.book.iter_mut().filter(|(_, it)| it.is_listed());
-        let (borrowers, reports): (Vec<_>, _) =
+        let (borrowers, mut reports): (Vec<_>, Vec<_>) =
             listed.map(|(who, it)| (*who, it.report(as_of))).unzip();
+        reports.extend(
+            self.drawdowns
+                .values_mut()
+                .flatten()
+                .map(|it| it.report(as_of)),
+        );
         let outcomes = self.outcomes_of(reports).await;
         self.outcomes = borrowers.into_iter().zip(outcomes.clone()).collect();
         failures(outcomes)

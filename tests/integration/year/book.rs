@@ -7,32 +7,32 @@ use interlock_wire::v1::{self, LoanStatus, Measure};
 
 use crate::importing::person;
 
-pub(super) struct Loan {
-    pub(super) number: String,
-    pub(super) documents: Vec<v1::Subject>,
-    pub(super) granted_at: Time,
-    pub(super) status: LoanStatus,
+pub(crate) struct Loan {
+    pub(crate) number: String,
+    pub(crate) documents: Vec<v1::Subject>,
+    pub(crate) granted_at: Time,
+    pub(crate) status: LoanStatus,
     /// When the oldest unpaid instalment was due.
-    pub(super) due_at: Time,
-    pub(super) always_sets_new_facts: bool,
+    pub(crate) due_at: Time,
+    pub(crate) always_sets_new_facts: bool,
     /// The time and status of each report so far.
-    pub(super) sent: Vec<(Time, LoanStatus)>,
+    pub(crate) sent: Vec<(Time, LoanStatus)>,
 }
 
-pub(super) fn id_number(who: usize) -> v1::Subject {
+pub(crate) fn id_number(who: usize) -> v1::Subject {
     identifier(IdType::IdNumber, person(who))
 }
 
-pub(super) fn passport(who: usize) -> v1::Subject {
+pub(crate) fn passport(who: usize) -> v1::Subject {
     identifier(IdType::Passport, format!("CHN EJ4829{who:03}"))
 }
 
-pub(super) fn loan_number(who: usize) -> String {
+pub(crate) fn loan_number(who: usize) -> String {
     format!("L-{who}")
 }
 
 impl Loan {
-    pub(super) fn new(who: usize, now: Time) -> Self {
+    pub(crate) fn new(who: usize, now: Time) -> Self {
         Self {
             number: loan_number(who),
             documents: vec![id_number(who)],
@@ -45,7 +45,7 @@ impl Loan {
     }
 
     /// Whether it belongs in the nightly list. A sale or a settlement is listed once.
-    pub(super) fn is_listed(&self) -> bool {
+    pub(crate) fn is_listed(&self) -> bool {
         let has_ended = matches!(self.status, LoanStatus::Settled | LoanStatus::Sold);
         !has_ended
             || self
@@ -54,7 +54,7 @@ impl Loan {
                 .is_none_or(|(_, status)| *status != self.status)
     }
 
-    pub(super) fn report(&mut self, as_of: Time) -> v1::LoanReport {
+    pub(crate) fn report(&mut self, as_of: Time) -> v1::LoanReport {
         let days = as_of.since(self.due_at).micros() / Span::from_days(1).micros();
         let status = match self.status {
             LoanStatus::Overdue if days == 0 => LoanStatus::Current,
@@ -89,7 +89,7 @@ impl Loan {
     }
 
     /// Replaces every report of arrears with CURRENT.
-    pub(super) fn corrections(&mut self) -> Vec<v1::LoanReport> {
+    pub(crate) fn corrections(&mut self) -> Vec<v1::LoanReport> {
         self.status = LoanStatus::Current;
         let wrong: Vec<_> = self
             .sent

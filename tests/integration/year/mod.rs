@@ -1,7 +1,7 @@
 //! A year of five lenders on the recommended set-up. `stories.txt` has the borrowers and all expected answers.
 
 mod backend;
-mod book;
+pub(crate) mod book;
 pub(crate) mod setup;
 mod staff;
 mod story;
@@ -18,6 +18,7 @@ use self::setup::{CounterDatabase, LENDERS, Plan, Setup};
 use self::staff::Staff;
 use self::story::{Event, Line, Story, stories};
 use crate::eventually;
+use crate::protection::{back_up, fresh_conditions};
 use crate::released::releases::NEWEST_RELEASE;
 use crate::standing::listed;
 use crate::support::approvals::owner;
@@ -68,7 +69,9 @@ async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>)
         database: Some(database),
         released: released.map(|program| (1, program)),
     };
+    let released = plan.released.as_ref().map(|(lender, _)| *lender);
     let mut year = Year::start(Setup::start(start, plan).await, &stories).await;
+    year.released = released;
     for day in 0..DAYS {
         let mut today = Vec::new();
         for (who, story) in stories.iter().enumerate() {
@@ -95,6 +98,7 @@ async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>)
             year.check_report(who, stories[who].title, line).await;
         }
         year.check_measures(day, &stories).await;
+        year.check_protection(day).await;
     }
     assert!(
         year.mistakes.is_empty(),
@@ -107,6 +111,8 @@ struct Year {
     setup: Setup,
     backends: Vec<Backend>,
     staff: Vec<Staff>,
+    /// The lender that runs a released program.
+    released: Option<usize>,
     /// The lender whose node is restored before it sends tonight's list.
     failing: Option<usize>,
     /// The end of the measure in the first drawdown check of each borrower and day that expects one.
@@ -129,6 +135,7 @@ impl Year {
             setup,
             backends,
             staff,
+            released: None,
             failing: None,
             ends: BTreeMap::new(),
             mistakes: Vec::new(),
@@ -230,7 +237,7 @@ impl Year {
                 let corrections = backend.loan(who).corrections();
                 assert_eq!(backend.send(corrections).await, []);
             }
-            Event::LeavesBook => drop(backend.book.remove(&who)),
+            Event::LeavesBook => backend.remove(who, LoanStatus::ReportedInError),
             Event::IsListedAsOverdue => backend.loan(who).status = LoanStatus::Overdue,
             Event::AlwaysSetsNewFacts => backend.loan(who).always_sets_new_facts = true,
             Event::Reinstates => staff.reinstate(node, who).await,
@@ -307,6 +314,24 @@ impl Year {
                 let place = format!("night {}, {title:?} at {}", line.day, node.name);
                 self.mistakes
                     .push(format!("{place}: expected {key}={expected}, got {got}"));
+            }
+        }
+    }
+
+    /// After its nightly job and its backup, no lender may be warned of anything.
+    async fn check_protection(&mut self, day: u16) {
+        for (lender, node) in self.setup.nodes.iter().enumerate() {
+            // Only now, so that the stories show what a dispute or a close does by itself.
+            self.backends[lender].report_ended(self.setup.now()).await;
+            if self.released == Some(lender) {
+                continue;
+            }
+            back_up(node).await;
+            let conditions = fresh_conditions(node).await;
+            if !conditions.is_empty() {
+                let place = format!("night {day} at {}", node.name);
+                self.mistakes
+                    .push(format!("{place}: warned of {conditions:?}"));
             }
         }
     }

@@ -108,7 +108,8 @@ pub(crate) struct Setup {
     /// The counter's clock, which the nodes' clocks follow.
     clock: Clock,
     /// It runs in this process, because the program cannot step a counter's clock.
-    _counter: Option<Counter>,
+    counter: Option<Counter>,
+    counter_address: String,
     database: Option<CounterDatabase>,
     dir: TempDir,
 }
@@ -127,8 +128,12 @@ impl Setup {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let mut nodes = found(dir.path(), &plan);
         let clock = Clock::standing_at(now);
+        let address = reserve_address();
         let counter = match &plan.database {
-            Some(database) => Some(start_counter(dir.path(), database, &clock, &nodes).await),
+            Some(database) => {
+                let options = counter_options(dir.path(), database, &clock);
+                Some(start_counter(options, &address, &nodes).await)
+            }
             None => None,
         };
 
@@ -141,6 +146,7 @@ impl Setup {
                 Some((lender, program)) if *lender == index => {
                     node.reconfigure(|config| {
                         config["loans"]["confirm_reinstatement"] = toml_edit::Item::None;
+                        config["loans"]["report_interval"] = toml_edit::Item::None;
                     });
                     node.start_program(program);
                 }
@@ -153,13 +159,14 @@ impl Setup {
             nodes,
             channels,
             clock,
-            _counter: counter,
+            counter,
+            counter_address: address,
             database: plan.database,
             dir,
         }
     }
 
-    pub(super) fn now(&self) -> Time {
+    pub(crate) fn now(&self) -> Time {
         self.clock.now()
     }
 
@@ -224,6 +231,20 @@ impl Setup {
                 .await;
             moved.expect("the counter answers");
         }
+    }
+
+    pub(crate) async fn stop_counter(&mut self) {
+        let counter = self.counter.take().expect("the counter runs");
+        counter.run_until(async {}).await.expect("it stops");
+    }
+
+    /// Starts the stopped counter, whose database must be in memory.
+    pub(crate) async fn start_counter(&mut self, daily_budget: u64) {
+        let database = self.database.as_ref().expect("a counter");
+        let mut options = counter_options(self.dir.path(), database, &self.clock);
+        options.limits.daily_budget = daily_budget;
+        let counter = Counter::start(options, &self.counter_address).await;
+        self.counter = Some(counter.expect("the counter starts"));
     }
 
     pub(super) fn back_up_counter(&mut self) {
@@ -304,7 +325,7 @@ impl Setup {
         self.start_again(lender).await;
     }
 
-    async fn start_again(&mut self, lender: usize) {
+    pub(crate) async fn start_again(&mut self, lender: usize) {
         let now = self.now();
         let node = &mut self.nodes[lender];
         node.reconfigure(|config| config["clock"]["stands_at"] = now.to_string().into());
@@ -357,35 +378,32 @@ fn found(dir: &Path, plan: &Plan) -> Vec<Node> {
     nodes
 }
 
+fn counter_options(dir: &Path, database: &CounterDatabase, clock: &Clock) -> Options {
+    Options {
+        charter: std::fs::read_to_string(dir.join("charter.json")).expect("it exists"),
+        key_check: CounterKey::new(&COUNTER_KEY).check(),
+        signer: Arc::new(SigningKey::from_seed(COUNTER_SIGNING_KEY)),
+        store: database.create(),
+        limits: Limits::default(),
+        clock: clock.clone(),
+    }
+}
+
 /// Starts the counter, and adds it to the nodes' configurations.
-async fn start_counter(
-    dir: &Path,
-    database: &CounterDatabase,
-    clock: &Clock,
-    nodes: &[Node],
-) -> Counter {
-    let signer = SigningKey::from_seed(COUNTER_SIGNING_KEY);
-    let address = reserve_address();
+async fn start_counter(options: Options, address: &str, nodes: &[Node]) -> Counter {
+    let public_key = SigningKey::from_seed(COUNTER_SIGNING_KEY).public();
     for node in nodes {
         node.reconfigure(|config| {
             config["counter"]["addresses"] =
-                toml_edit::value(toml_edit::Array::from_iter([&address]));
-            config["counter"]["public_key"] = signer.public().to_string().into();
+                toml_edit::value(toml_edit::Array::from_iter([address]));
+            config["counter"]["public_key"] = public_key.to_string().into();
             config["counter"]["key"] = "counter.key".into();
             config["counter"]["timeout"] = "30s".into();
         });
     }
 
-    let options = Options {
-        charter: std::fs::read_to_string(dir.join("charter.json")).expect("it exists"),
-        key_check: CounterKey::new(&COUNTER_KEY).check(),
-        signer: Arc::new(signer),
-        store: database.create(),
-        limits: Limits::default(),
-        clock: clock.clone(),
-    };
     options.initialise().await.expect("the store is set up");
-    Counter::start(options, &address)
+    Counter::start(options, address)
         .await
         .expect("the counter starts")
 }

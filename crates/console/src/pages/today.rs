@@ -1,10 +1,12 @@
-//! Today: the search box, the top of the work list, and the locks of the last days.
+//! Today: whether the lender is protected, the search box, the top of the work list, and the locks of the last days.
 
 use askama::Template;
 use axum::Extension;
+use interlock_client::Error;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
 use interlock_i18n::{Message, msg};
+use tonic::Code;
 
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
@@ -24,6 +26,8 @@ const BAR_HEIGHT: u64 = 84;
 #[template(path = "today.html")]
 struct Today<'a> {
     staff: &'a Staff,
+    badge: Badge,
+    risks: Vec<Risk>,
     search: Option<SearchForm<'a>>,
     overview: v1::GetOverviewResponse,
     is_work_unavailable: bool,
@@ -33,6 +37,19 @@ struct Today<'a> {
     days: Vec<Day>,
     unheard: Option<Message>,
     announcements: Vec<Announcement>,
+}
+
+/// The state of the node in a few words.
+struct Badge {
+    tone: &'static str,
+    text: Message,
+}
+
+/// A condition under which the lender is not fully protected.
+struct Risk {
+    code: String,
+    sentence: Message,
+    since: Option<String>,
 }
 
 /// A count that links to its part of the work list.
@@ -60,7 +77,11 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
             .await
             .map(Some)
     };
-    let (work, announcements) = tokio::join!(work, policy::announcements(&staff));
+    let (work, announcements, protection) = tokio::join!(
+        work,
+        policy::announcements(&staff),
+        staff.client.call(&v1::GetProtectionRequest {})
+    );
     // The search box needs no leader, and this is the page that staff see first.
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
@@ -88,6 +109,8 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
 
     let page = Today {
         staff: &staff,
+        badge: badge(&staff, protection.as_ref()),
+        risks: risks(&staff, protection.unwrap_or_default().conditions),
         search: staff
             .may(Section::Borrower.roles())
             .then(|| SearchForm::new(&staff)),
@@ -101,6 +124,27 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         announcements,
     };
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
+}
+
+/// It is green only if the node has found nothing, or is too old to look.
+fn badge(staff: &Staff, protection: Result<&v1::GetProtectionResponse, &Error>) -> Badge {
+    let (tone, text) = match protection {
+        _ if !staff.source.readiness.ready => ("error", msg!(ui_today_degraded)),
+        Ok(list) if !list.conditions.is_empty() => ("warning", msg!(ui_today_unprotected)),
+        Ok(list) if !list.incomplete => ("done", msg!(ui_today_ready)),
+        Err(error) if error.code() == Some(Code::Unimplemented) => ("done", msg!(ui_today_ready)),
+        Ok(_) | Err(_) => ("warning", msg!(ui_today_unchecked)),
+    };
+    Badge { tone, text }
+}
+
+fn risks(staff: &Staff, conditions: Vec<v1::UnprotectedCondition>) -> Vec<Risk> {
+    let risks = conditions.into_iter().map(|condition| Risk {
+        sentence: msg!(unprotected, code = condition.code, count = condition.count),
+        since: time(condition.since).map(|at| staff.locale.time(at)),
+        code: condition.code,
+    });
+    risks.collect()
 }
 
 fn tiles(

@@ -19,6 +19,7 @@ mod outbox;
 mod packed;
 mod queued;
 mod records;
+mod refusals;
 mod retention;
 mod trust;
 mod upkeep;
@@ -58,13 +59,15 @@ pub use outbox::{
 pub use queued::{QueuedItem, QueuedLoan, QueuedUpdate, QueuedWrite};
 pub(crate) use records::EncodedLogRow;
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
+pub use refusals::{MAX_REFUSED_LOANS, RefusalsRow, RefusedReports};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
 pub use trust::{
     CharterRow, CharterSignatureRow, MailboxRow, MissingContentRow, SeenMark, SeenRow, VoteRow,
 };
 pub use upkeep::{
-    ClockRow, DestroyingRow, JumpRow, LossRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
-    RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow, loss_awaiting_replay,
+    ClockRow, DestroyingRow, JumpRow, LastBackupRow, LossRow, PurgeRow, PurgedColumnRow,
+    RecallTaskRow, RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
+    loss_awaiting_replay,
 };
 
 use super::{Column, LedgerError};
@@ -143,6 +146,8 @@ stored! {
     ApprovalRow => Meta,
     PendingChangeRow => Meta,
     ImportRow => Meta,
+    RefusalsRow => Meta,
+    LastBackupRow => Meta,
     AuditLinkRow => Meta,
     OutboxRow => Meta,
     OutboxItem => Meta,

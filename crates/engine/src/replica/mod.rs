@@ -94,7 +94,7 @@ use std::sync::Arc;
 use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 
 use crate::charter::Charter;
-use crate::ledger::rows::{CountersRow, Encoding};
+use crate::ledger::rows::{CountersRow, Encoding, LastBackupRow, RefusalsRow};
 use crate::ledger::{Changes, Column, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
@@ -398,6 +398,12 @@ impl Replica {
             Input::BackedUp { backup, records } => {
                 work.events
                     .push(JournalEvent::BackupMade { backup, records });
+                let made_at = work.now.micros();
+                work.draft
+                    .put(LastBackupRow::KEY.to_vec(), &LastBackupRow { made_at });
+            }
+            Input::RefusedReports(refused) => {
+                RefusalsRow::add(&refused, work.now, &mut work.draft)?
             }
             Input::AcknowledgeLoss(reason) => self.loss.acknowledge(reason, work),
             Input::Tick | Input::ConfirmClock => {

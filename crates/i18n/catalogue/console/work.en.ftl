@@ -314,6 +314,11 @@ ui_brake_done = Done. People affected: { $count }.
 
 ui_today_ready = The node is ready
 ui_today_degraded = The node is degraded
+ui_today_unprotected = You are not fully protected
+ui_today_unchecked = Your protection has not been checked yet
+ui_today_risks = What is at risk
+ui_today_risks_hint = Give the code to whoever operates your node. The troubleshooting guide has the remedy.
+ui_today_since = since { $time }
 ui_today_unavailable = The work list and actions are unavailable at the moment. You can still look up borrowers.
 ui_today_tile =
     { $kind ->

@@ -314,6 +314,11 @@ ui_brake_done = 已完成，涉及 { $count } 人。
 
 ui_today_ready = 节点正常
 ui_today_degraded = 节点异常
+ui_today_unprotected = 本机构未得到完整保护
+ui_today_unchecked = 尚未完成保护状况检查
+ui_today_risks = 当前风险
+ui_today_risks_hint = 请将代码告知节点的运维人员，处理办法见故障排查指南。
+ui_today_since = 自 { $time } 起
 ui_today_unavailable = 待办事项和各项操作暂时不可用，仍可查询借款人。
 ui_today_tile =
     { $kind ->

@@ -12,6 +12,7 @@ use interlock_wire::v1::EffectWarning;
 
 use crate::items::{Identifier, Items, Text, hash};
 use crate::mapping::{Fields, Mapping};
+use crate::node::MAX_BATCH;
 use crate::rows::RowId;
 use crate::session::Session;
 use crate::vocabulary::list_date::check_sheets;
@@ -53,6 +54,8 @@ pub struct Input {
     summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
+    /// The first keys of rows that were refused while the file was read.
+    pub(crate) refused_keys: Vec<String>,
     /// All cells of rows whose key is uncertain.
     mentions: HashSet<u64>,
 }
@@ -156,6 +159,7 @@ impl Input {
             guesses: None,
             summary: table.summary(),
             unread_keys: HashSet::new(),
+            refused_keys: Vec::new(),
             mentions: HashSet::new(),
         };
 
@@ -285,6 +289,9 @@ impl Input {
                 // A row of units below the header passes for data.
                 if key.is_none() {
                     self.mapping.captions.add_unit(row.cells());
+                }
+                if self.refused_keys.len() < MAX_BATCH {
+                    self.refused_keys.extend(key.clone());
                 }
                 self.note_unread(key, &row);
                 self.rows.set(id, RowOutcome::Refused, &cause);

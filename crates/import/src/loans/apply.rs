@@ -12,7 +12,7 @@ use interlock_wire::{time, timestamp};
 
 use super::plan::{code, history_waits};
 use super::{Plan, Queued, Quota, Remaining, Turn};
-use crate::node::{MAX_BATCH, one_each};
+use crate::node::{MAX_BATCH, if_supported, one_each};
 use crate::pipeline::{batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, import_states, item_tree};
@@ -46,7 +46,8 @@ impl Plan {
         now: Time,
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
-        if self.input.session.is_none() && !self.queue.is_empty() {
+        let is_first_pass = self.input.session.is_none();
+        if is_first_pass && !self.queue.is_empty() {
             let is_change = |it: &&Queued| {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
             };
@@ -61,6 +62,9 @@ impl Plan {
             self.input
                 .start(node, self.item_tree(), plan, self.measures.as_ref())
                 .await?;
+        }
+        if is_first_pass && !self.options.backfill {
+            if_supported(node.call(&self.refused_rows()).await)?;
         }
 
         if let Some(first) = self.queue.first() {
@@ -154,6 +158,21 @@ impl Plan {
             self.input.close(node).await
         } else {
             result
+        }
+    }
+
+    /// The rows that are never sent, so that the node would not know of their refusal.
+    fn refused_rows(&self) -> v1::NoteRefusedRowsRequest {
+        let rows = &self.input.rows;
+        let refused_items = self
+            .items
+            .ids()
+            .filter(|id| rows.fate(self.items.get(*id).row) == RowOutcome::Refused)
+            .map(|id| self.items.key(id).to_owned());
+        let loans = self.input.refused_keys.iter().cloned().chain(refused_items);
+        v1::NoteRefusedRowsRequest {
+            rows: rows.counts().refused,
+            loans: loans.take(MAX_BATCH).collect(),
         }
     }
 

@@ -41,8 +41,9 @@ impl<R> CallBody<R> {
         running: R,
     ) -> Self {
         // An answer that is nothing but an error has its status here.
-        if let Some(status) = Status::from_header_map(headers) {
-            call.code = status.code();
+        match Status::from_header_map(headers) {
+            Some(status) => call.code = status.code(),
+            None => call.note_response(),
         }
         let ends = caller.token().cloned().zip(stream).map(|(token, stream)| {
             let ended: TokenEnd = Box::pin(ended(token, clock));

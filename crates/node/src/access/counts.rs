@@ -1,60 +1,94 @@
-//! How many calls came to the API, by method, token and outcome.
+//! How many calls came to the API, by method, token and outcome, and how long they took.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use interlock_record::Time;
+use interlock_wire::methods::{Callers, Method};
+use interlock_wire::v1::Role;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
+use tokio::time::Instant;
 use tonic::Code;
+
+use super::failures::RecentCalls;
+
+/// The name under which calls are listed whose token was missing or not valid. No token can have it.
+const NO_VALID_TOKEN: &str = "(no valid token)";
+/// The name under which calls are listed that needed no token.
+const NO_TOKEN_NEEDED: &str = "(socket or open API)";
 
 /// The method, the token's name (empty: none was needed), and the code with which the call ended.
 type Kind = (&'static str, String, &'static str);
 
 /// The calls that have ended since the node's start.
 #[derive(Debug, Default)]
-pub(crate) struct CallCounts(Mutex<BTreeMap<Kind, EndedCalls>>);
+pub(crate) struct CallCounts {
+    ended: Mutex<EndedCalls>,
+    pub durations: CallDurations,
+}
 
-/// Calls of one kind that have ended.
+/// How many seconds the calls of each method took. Streams are left out. All clones share it.
+#[derive(Debug, Clone)]
+pub(crate) struct CallDurations(pub Family<[(&'static str, &'static str); 1], Histogram>);
+
+impl Default for CallDurations {
+    fn default() -> Self {
+        // From 0.25 ms to 16 s.
+        let buckets = || Histogram::new(exponential_buckets(0.000_25, 2.0, 17));
+        Self(Family::new_with_constructor(buckets))
+    }
+}
+
+impl CallDurations {
+    pub(crate) fn observe(&self, method: &'static str, took: Duration) {
+        let histogram = self.0.get_or_create(&[("method", method)]);
+        histogram.observe(took.as_secs_f64());
+    }
+}
+
 #[derive(Debug, Default)]
 struct EndedCalls {
-    count: u64,
-    /// When the latest of them began.
-    last_began: Option<Time>,
+    counts: BTreeMap<Kind, u64>,
+    recent: RecentCalls,
 }
 
 impl CallCounts {
     /// A call to the method at `path` begins; `None`: there is no such method.
     pub(super) fn begin(self: &Arc<Self>, path: Option<&'static str>, now: Time) -> CountedCall {
-        let method = path
-            .and_then(|path| path.rsplit('/').next())
-            .unwrap_or("unknown");
-        let token = String::new();
-        let code = Code::Cancelled;
+        let method = path.and_then(Method::from_path);
         CountedCall {
             counts: self.clone(),
-            method,
+            method: path
+                .and_then(|path| path.rsplit('/').next())
+                .unwrap_or("unknown"),
             began: now,
-            token,
-            code,
+            timer: method.is_some_and(|it| !it.is_stream()).then(Instant::now),
+            is_watched: method.is_some_and(is_for_lending),
+            token: String::new(),
+            code: Code::Cancelled,
         }
     }
 
     /// All counts.
     pub(crate) fn all(&self) -> Vec<(Kind, u64)> {
-        let counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        counts
-            .iter()
-            .map(|(kind, ended)| (kind.clone(), ended.count))
-            .collect()
+        self.lock().counts.clone().into_iter().collect()
     }
 
-    /// When the latest call of this method began that has succeeded.
-    pub(crate) fn last_success(&self, method: &str) -> Option<Time> {
-        let counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let succeeded = counts
-            .iter()
-            .filter(|((of, _, code), _)| *of == method && *code == name(Code::Ok));
-        succeeded.filter_map(|(_, ended)| ended.last_began).max()
+    /// The programs most of whose recent calls have failed, each with the time when that began.
+    pub(crate) fn failing_callers(&self, now: Time) -> Vec<(String, Time)> {
+        self.lock().recent.failing(now)
     }
+
+    fn lock(&self) -> MutexGuard<'_, EndedCalls> {
+        self.ended.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Calls for operators and probes are left out, so that looking at a node does not change the result.
+fn is_for_lending(method: Method) -> bool {
+    matches!(method.spec().callers, Callers::Roles(roles) if !roles.contains(&Role::Operate))
 }
 
 /// A call; it is counted when it is dropped.
@@ -63,22 +97,48 @@ pub(crate) struct CountedCall {
     counts: Arc<CallCounts>,
     method: &'static str,
     began: Time,
+    /// `None` for a stream.
+    timer: Option<Instant>,
+    /// Whether its outcome has yet to be added to its caller's recent calls.
+    pub is_watched: bool,
     pub token: String,
     /// How it ends; the caller goes away unless something else is known.
     pub code: Code,
 }
 
+impl CountedCall {
+    /// The response has begun without an error. A stream has then succeeded, however it ends.
+    pub(super) fn note_response(&mut self) {
+        if self.timer.is_none() && std::mem::take(&mut self.is_watched) {
+            let recent = &mut self.counts.lock().recent;
+            recent.add(self.caller(), self.began, false);
+        }
+    }
+
+    fn caller(&self) -> &str {
+        match self.token.as_str() {
+            "" if self.code == Code::Unauthenticated => NO_VALID_TOKEN,
+            "" => NO_TOKEN_NEEDED,
+            name => name,
+        }
+    }
+}
+
 impl Drop for CountedCall {
     fn drop(&mut self) {
-        let kind = (
-            self.method,
-            std::mem::take(&mut self.token),
-            name(self.code),
-        );
-        let mut counts = self.counts.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let ended = counts.entry(kind).or_default();
-        ended.count += 1;
-        ended.last_began = ended.last_began.max(Some(self.began));
+        if let Some(timer) = self.timer {
+            self.counts.durations.observe(self.method, timer.elapsed());
+        }
+
+        let mut ended = self.counts.lock();
+        if self.is_watched {
+            let has_failed = self.code != Code::Ok;
+            ended.recent.add(self.caller(), self.began, has_failed);
+        }
+
+        let token = std::mem::take(&mut self.token);
+        let kind = (self.method, token, name(self.code));
+        *ended.counts.entry(kind).or_default() += 1;
     }
 }
 

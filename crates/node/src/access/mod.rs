@@ -4,6 +4,7 @@
 mod call_body;
 mod caller;
 mod counts;
+mod failures;
 mod forwarded;
 mod provider_keys;
 mod rate;
@@ -28,7 +29,7 @@ use crate::custody::SecretAccess;
 
 pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
-pub(crate) use counts::{CallCounts, CountedCall};
+pub(crate) use counts::{CallCounts, CallDurations, CountedCall};
 pub(crate) use forwarded::SystemUser;
 pub(crate) use sso::Sso;
 pub(crate) use token_file::Holder;
@@ -189,6 +190,7 @@ impl Access {
                 .as_ref()
                 .ok_or_else(|| refusal(ErrorReason::BadToken, why))?;
             sso::METRIC_LABEL.clone_into(&mut call.token);
+            call.is_watched = false;
             sso.verify(text, now)?
         } else {
             let token = tokens
@@ -196,6 +198,8 @@ impl Access {
                 .filter(|it| it.expires_at.is_none_or(|end| now < end));
             let token = token.ok_or_else(bad_token)?;
             call.token.clone_from(&token.shown.name);
+            // People see their errors, and a request for approval is one.
+            call.is_watched &= token.shown.person.is_empty();
             token
         };
 

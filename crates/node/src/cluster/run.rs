@@ -115,7 +115,7 @@ pub(crate) async fn run<N: Network>(
     let serve = async {
         settle(&cluster).await;
         let source = metrics::Source::of(&handles, &meters, &node.config.data);
-        tasks.spawn(source.earlier_backup.clone().find(&handles));
+        tasks.spawn(handles.protection.last_backup.find(&handles.read));
         listeners::open_api(&node.config, &network, &handles, source, &mut listeners).await?;
         tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
         ready(&handles);

@@ -14,7 +14,7 @@ use super::router::own_request;
 use super::{Cluster, no_leader, snapshot};
 use crate::access::Caller;
 use crate::readiness::cluster::ClusterNode as _;
-use crate::services::{ReadContext, Reply};
+use crate::services::{ProtectionMonitor, ReadContext, Reply};
 use crate::storage::reads::shutting_down;
 
 /// The `Cluster` service. A node without a cluster refuses its calls.
@@ -24,6 +24,7 @@ pub(crate) struct ClusterService(pub Option<Arc<Cluster>>);
 pub(crate) struct SiblingService {
     pub cluster: Arc<Cluster>,
     pub read: ReadContext,
+    pub protection: Arc<ProtectionMonitor>,
 }
 
 impl ClusterService {
@@ -116,6 +117,14 @@ impl Sibling for SiblingService {
             .await
             .map_err(|_| shutting_down())?;
         Ok(Response::new(sibling::SubmitResponse {}))
+    }
+
+    async fn get_node_facts(
+        &self,
+        _: Request<sibling::GetNodeFactsRequest>,
+    ) -> Reply<sibling::NodeFacts> {
+        let facts = self.protection.node_facts(&self.read).await?;
+        Ok(Response::new(facts))
     }
 
     type ReadLookupsStream = ReceiverStream<Result<sibling::ReadLookupsResponse, Status>>;

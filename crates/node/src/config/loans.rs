@@ -24,6 +24,8 @@ pub struct LoansConfig {
     pub min_overdue_amount: Option<Amount>,
     /// For how long a flag covers later reports of the same arrears. Default: every report signs a flag.
     pub renew_every: Option<Span>,
+    /// The longest expected time between two reports of a running loan. Default: missing reports are not noticed.
+    pub report_interval: Option<Span>,
     /// Whether a report that contradicts earlier ones needs `correction` or `new_facts`.
     pub strict: bool,
     /// Whether an unanswered dispute blocks a loan's reports too, and only a person can reinstate a loan.

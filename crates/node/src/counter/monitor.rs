@@ -40,6 +40,8 @@ pub(crate) struct CounterMonitor {
     instances: watch::Sender<Vec<v1::CounterInstance>>,
     /// The last result of [`compare_members`].
     pub comparison: watch::Sender<MemberComparison>,
+    /// Since when the counter has failed every poll.
+    pub lost_at: watch::Sender<Option<Time>>,
 }
 
 impl CounterContext {

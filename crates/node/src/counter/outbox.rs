@@ -43,6 +43,9 @@ pub(crate) async fn keep_connected(node: CounterContext) {
             // This notices when the cluster has switched to the counter, which the router must know.
             node.uses_counter();
             let health = counter.usage(&node).await;
+            node.monitor.lost_at.send_modify(|since| {
+                *since = health.is_err().then(|| since.unwrap_or(node.clock.now()));
+            });
             match (counter.health.send_replace(health.clone()), health) {
                 (Err(_), Ok(_)) => tracing::info!("connected to the counter"),
                 (before, Err(error))

@@ -12,7 +12,7 @@ use tonic::service::Routes;
 
 use super::connections::ApiListener;
 use super::counted_calls::Gate;
-use super::encrypted::{ApiCertificate, TlsIncoming, acceptor};
+use super::encrypted::{TlsIncoming, acceptor};
 use super::path_authority::PathAuthority;
 use super::reflection;
 use crate::cluster::ClusterService;
@@ -24,7 +24,7 @@ use crate::system::open_files::OpenFiles;
 use crate::system::private_socket::{self, SocketFile};
 use crate::transport::{Connections, Network};
 
-/// Serves the platform's API at an address and at a Unix socket. Returns the address's certificate, if it has one.
+/// Serves the platform's API at an address and at a Unix socket.
 ///
 /// # Errors
 /// When an address or a socket cannot be listened at.
@@ -33,7 +33,7 @@ pub(super) async fn serve(
     network: &impl Network,
     handles: &NodeHandles,
     listeners: &mut JoinSet<()>,
-) -> anyhow::Result<Option<Arc<ApiCertificate>>> {
+) -> anyhow::Result<()> {
     let routes = routes(handles, listeners).await.prepare();
     let count = usize::from(config.listen.is_some()) + usize::from(config.socket.is_some());
     let most = OpenFiles::of_this_process().api_connections(config.max_connections, count);
@@ -54,7 +54,6 @@ pub(super) async fn serve(
         shutdown: handles.read.shutdown.clone(),
     };
 
-    let mut certificate = None;
     if let Some(listen) = config.listen {
         let listener = network
             .listen(&listen.to_string())
@@ -66,7 +65,7 @@ pub(super) async fn serve(
             None => listeners.spawn(api.serve(connections)),
             Some(files) => {
                 let (acceptor, shown) = acceptor(&files)?;
-                certificate = Some(shown);
+                handles.protection.certificate.get_or_init(|| shown);
                 listeners.spawn(api.serve(TlsIncoming::new(connections, acceptor)))
             }
         };
@@ -84,7 +83,7 @@ pub(super) async fn serve(
             served.await;
         });
     }
-    Ok(certificate)
+    Ok(())
 }
 
 async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> Routes {

@@ -20,8 +20,6 @@ pub(crate) use siblings::open as open_siblings;
 use anyhow::Context as _;
 use tokio::task::JoinSet;
 
-pub(crate) use encrypted::ApiCertificate;
-
 use crate::config::{Config, MetricsConfig};
 use crate::metrics;
 use crate::peers::PeerContext;
@@ -37,10 +35,10 @@ pub(crate) async fn open_api(
     config: &Config,
     network: &impl Network,
     handles: &NodeHandles,
-    mut source: metrics::Source,
+    source: metrics::Source,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
-    source.certificate = api::serve(&config.api, network, handles, listeners).await?;
+    api::serve(&config.api, network, handles, listeners).await?;
     if let Some(metrics) = &config.metrics {
         serve_metrics(metrics, network, source, &handles.read.shutdown, listeners).await?;
     }

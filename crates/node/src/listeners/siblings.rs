@@ -49,6 +49,7 @@ pub(crate) async fn open<N: Network>(
     let sibling = SiblingService {
         cluster: cluster.clone(),
         read: handles.read.clone(),
+        protection: handles.protection.clone(),
     };
     let own = Routes::new(SiblingServer::new(sibling));
     let own = own

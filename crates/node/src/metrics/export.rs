@@ -4,15 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use interlock_record::Time;
-use interlock_wire::methods::Method;
 use interlock_wire::v1::{ClusterStatus, CounterStatus, DegradedReason};
 
 use super::builder::MetricsBuilder;
 use super::leader::LeaderScrape;
 use super::{Endpoint, Probe, WriterMeters, cluster, counter};
+use crate::access::CallDurations;
 use crate::checks::CheckCounts;
-use crate::listeners::ApiCertificate;
-use crate::metrics::last_backup::EarlierBackup;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::readiness::{Verdict, probes, reason_name};
@@ -30,10 +28,6 @@ pub struct Source {
     meters: WriterMeters,
     /// Where the store is.
     data: PathBuf,
-    /// The certificate of the API's address, if that speaks TLS.
-    pub(crate) certificate: Option<Arc<ApiCertificate>>,
-    /// The last backup before this start.
-    pub(crate) earlier_backup: EarlierBackup,
 }
 
 /// The values of one scrape, except the writer's durations.
@@ -41,6 +35,7 @@ struct Scrape {
     report: Arc<Report>,
     verdict: Verdict,
     calls: Vec<((&'static str, String, &'static str), u64)>,
+    durations: CallDurations,
     lookup_log: LookupLogState,
     checks: CheckCounts,
     store_bytes: u64,
@@ -61,8 +56,6 @@ impl Source {
             handles: handles.clone(),
             meters: meters.clone(),
             data: data.to_owned(),
-            certificate: None,
-            earlier_backup: EarlierBackup::default(),
         }
     }
 
@@ -94,30 +87,35 @@ impl Endpoint for Source {
             access,
             disk,
             cluster,
+            protection,
             ..
         } = &self.handles;
         let leader = self.leader().await?;
         let data = self.data.clone();
-        let certificate = self.certificate.clone();
-        let (store_bytes, certificate_ends) = run_blocking(move || {
-            let ends = certificate.and_then(|certificate| certificate.ends_at());
-            anyhow::Ok((bytes_in(&data)?, ends))
+        let protection = protection.clone();
+        let store = read.store.clone();
+        let (store_bytes, certificate_ends, last_backup) = run_blocking(move || {
+            anyhow::Ok((
+                bytes_in(&data)?,
+                protection.certificate_end(),
+                protection.last_backup.time(&store)?,
+            ))
         })
         .await??;
 
-        let last_backup = access.counts().last_success(Method::MakeBackup.name());
         let scrape = Scrape {
             report: leader
                 .as_ref()
                 .map_or_else(|| writer.last_report(), |it| it.report.clone()),
             verdict: read.readiness.verdict(),
             calls: access.counts().all(),
+            durations: access.counts().durations.clone(),
             lookup_log: read.lookup_log.state(),
             checks: read.checks.counts(),
             store_bytes,
             disk: disk.now(),
             certificate_ends,
-            last_backup: last_backup.or_else(|| self.earlier_backup.time()),
+            last_backup,
             leader,
             cluster: cluster.as_ref().map(|cluster| cluster.status()),
             counter: read.counter_context.counter_status(),
@@ -249,6 +247,9 @@ impl Scrape {
         });
         let help = "Completed API calls, by token name (empty if none) and gRPC code";
         to.counters("api_calls", help, calls);
+        let help = "Time to answer an API call, without streams";
+        to.registry
+            .register("api_call_seconds", help, self.durations.0.clone());
 
         let help = "Earliest expiry in the API's certificate chain; absent without TLS";
         to.moment(
@@ -256,7 +257,7 @@ impl Scrape {
             help,
             self.certificate_ends,
         );
-        let help = "Time of the last backup; 0 if none since a week before the node started";
+        let help = "Time of the last backup; 0 if none is known";
         to.moment(
             "last_backup_timestamp_seconds",
             help,

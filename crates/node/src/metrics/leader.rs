@@ -9,13 +9,14 @@ use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
-use interlock_wire::v1::{Absence, ReportingStatus};
+use interlock_wire::v1::{Absence, ReportingStatus, Token, UnprotectedCondition};
 
 use super::MAX_DUE_COUNTED;
 use super::builder::{Labels, MetricsBuilder};
 use super::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
+use crate::protection;
 use crate::readiness::absence::absence;
 use crate::runtime::handles::NodeHandles;
 use crate::system::threads::run_blocking;
@@ -39,6 +40,8 @@ pub(super) struct LeaderScrape {
     pub backlog: ReviewBacklog,
     /// `None` until the first scan has finished.
     pub reporting: Option<ReportingStatus>,
+    pub unprotected: Vec<UnprotectedCondition>,
+    pub tokens: Vec<Token>,
     pub at: Time,
 }
 
@@ -89,6 +92,9 @@ impl LeaderScrape {
         })
         .await??;
 
+        let protection = &handles.protection;
+        let unprotected = protection.list(&handles.read, &report).await?.conditions;
+
         let members = expected_peers(&report).map(|peer| peer.member);
         let charters = handles.read.charters.now();
         let mailbox = links.mailbox();
@@ -107,7 +113,9 @@ impl LeaderScrape {
             queued: writer.queued(),
             expected_wait: writer.expected_wait(),
             refused_writes: writer.refused(),
-            reporting: handles.arrears.last_reporting_status(&handles.read),
+            reporting: protection.arrears.last_reporting_status(),
+            unprotected,
+            tokens: protection.tokens(),
             report,
             timers_due,
             backlog,
@@ -120,6 +128,7 @@ impl LeaderScrape {
         self.charter(to);
         self.people(to);
         self.arrears(to);
+        self.protection(to);
         self.peers(to);
         self.absent_members(to);
         self.budgets(to);
@@ -310,6 +319,23 @@ impl LeaderScrape {
         let flags = silent.map(|it| (vec![("peer", it.member.clone())], it.unpaid_flags));
         let help = "Unpaid OVERDUE flags of a member that has stopped reporting; otherwise absent";
         to.gauges("peer_unreported_flags", help, flags);
+    }
+
+    fn protection(&self, to: &mut MetricsBuilder) {
+        let counts = protection::codes().map(|code| {
+            let found = self.unprotected.iter().find(|it| it.code == code);
+            let labels = vec![("condition", code.to_owned())];
+            (labels, found.map_or(0, |it| it.count))
+        });
+        let help = "The count of a condition that leaves the lender unprotected; 0 unless it holds";
+        to.gauges("unprotected", help, counts);
+
+        let ends = self.tokens.iter().filter_map(|token| {
+            let labels = vec![("token", token.name.clone())];
+            Some((labels, u64::try_from(token.expires_at?.seconds).ok()?))
+        });
+        let help = "When the token expires; absent if it does not";
+        to.gauges("token_end_timestamp_seconds", help, ends);
     }
 
     fn peers(&self, to: &mut MetricsBuilder) {

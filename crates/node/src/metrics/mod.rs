@@ -1,13 +1,12 @@
 //! The metrics of docs/reference/metrics.md for Prometheus, over HTTP on a loopback address.
 //!
 //! Labels are members, names of tokens, and stable names that are fixed in the program, so no metric can name a
-//! subject. Everything except the writer's durations and the unreported arrears is read for each scrape.
+//! subject. Everything except durations and the results of the background scan is read for each scrape.
 
 mod builder;
 mod cluster;
 mod counter;
 mod export;
-mod last_backup;
 mod leader;
 mod review_backlog;
 mod serve;

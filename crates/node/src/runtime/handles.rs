@@ -29,9 +29,9 @@ use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::{
-    AccessService, ActivitiesService, ApprovalsService, ArrearsMonitor, BackupService,
-    CaseworkService, CustomersService, GovernanceService, ImportsService, LoansService,
-    OperatorService, PlatformService, ProofService, ReadContext, ReadState, ReportsService,
+    AccessService, ActivitiesService, ApprovalsService, BackupService, CaseworkService,
+    CustomersService, GovernanceService, ImportsService, LoansService, OperatorService,
+    PlatformService, ProofService, ProtectionMonitor, ReadContext, ReadState, ReportsService,
     ReviewService, SteppingService, WriteContext,
 };
 use crate::system::shutdown::Shutdown;
@@ -52,7 +52,7 @@ pub struct NodeHandles {
     pub(crate) loans: LoansConfig,
     pub(crate) imports: ImportsConfig,
     pub(crate) restrict_lender_names: bool,
-    pub(crate) arrears: Arc<ArrearsMonitor>,
+    pub(crate) protection: Arc<ProtectionMonitor>,
     pub(crate) started_at: Time,
 }
 
@@ -98,12 +98,12 @@ impl NodeHandles {
         } = *self;
         let summaries = Arc::default();
         let content_keys = self.content_keys.clone();
-        let min_overdue_amount = self.loans.min_overdue_amount;
         let loans = LoansService {
             read: read(),
             write: write(),
             needs_notice,
-            min_overdue_amount,
+            min_overdue_amount: self.loans.min_overdue_amount,
+            report_interval: self.loans.report_interval,
         };
         let reports = ReportsService {
             read: read(),
@@ -191,7 +191,7 @@ impl NodeHandles {
             access,
             disk,
             links,
-            arrears,
+            protection,
             started_at,
             ..
         } = self.clone();
@@ -201,7 +201,7 @@ impl NodeHandles {
             access,
             disk,
             links,
-            arrears,
+            protection,
             started_at,
         }
     }

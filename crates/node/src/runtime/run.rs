@@ -72,7 +72,6 @@ pub async fn run(
     let meters = WriterMeters::default();
     let context = node.peer_context(&network, &credentials, &handles);
     let source = metrics::Source::of(&handles, &meters, &config.data);
-    let earlier_backup = source.earlier_backup.clone();
     listeners::open_api(config, &network, &handles, source, &mut listeners).await?;
     let listen = listeners::open_peers(config, &context, &handles, &mut listeners).await?;
     spawn_local_tasks(&handles, destructions.clone(), &last_commit, &mut peers)?;
@@ -105,7 +104,7 @@ pub async fn run(
         handles.read.counter_context.clone(),
         handles.writer.clone(),
     ));
-    peers.spawn(earlier_backup.find(&handles));
+    peers.spawn(handles.protection.last_backup.find(&handles.read));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
 

@@ -40,7 +40,7 @@ use crate::readiness::cluster::ClusterNode;
 use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
-use crate::services::{ReadContext, ReadState};
+use crate::services::{ArrearsMonitor, ProtectionMonitor, ReadContext, ReadState};
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
@@ -267,6 +267,7 @@ impl Node {
             sandbox: self.sandbox.clone(),
             views: Arc::default(),
             recent_pages: Arc::default(),
+            customer_streams: watch::Sender::default(),
             first_record: Arc::default(),
             clock: clock.clone(),
             country: config.country(),
@@ -279,7 +280,9 @@ impl Node {
         let read = ReadContext::from(read);
         watch_counter(&read.counter_context, config.counter_marker(), tasks);
 
+        let arrears = ArrearsMonitor::new(config.loans.report_interval);
         Ok(NodeHandles {
+            protection: ProtectionMonitor::new(&access, arrears),
             read,
             writer: side.writer,
             cluster,
@@ -292,7 +295,6 @@ impl Node {
             loans: config.loans,
             imports: config.imports,
             restrict_lender_names: config.api.restrict_lender_names,
-            arrears: Arc::default(),
             started_at: clock.now(),
         })
     }

@@ -50,7 +50,25 @@ impl Imports for ImportsService {
             return Err(refusal(ErrorReason::ImportRefused, MAP_REQUIRED));
         }
         require_reason(&origin)?;
-        self.submit(&origin, Write::StartImport(file)).await
+
+        let is_current_list = file.kind() == ImportKind::Loans && !file.backfill;
+        let refused = file.refused;
+        let import = self.submit(&origin, Write::StartImport(file)).await?;
+        // Importers up to 0.5.0 give only this number.
+        if is_current_list {
+            self.0.note_refused_rows(refused, &[]).await?;
+        }
+        Ok(import)
+    }
+
+    async fn note_refused_rows(
+        &self,
+        call: Call<v1::NoteRefusedRowsRequest>,
+    ) -> Reply<v1::NoteRefusedRowsResponse> {
+        Caller::require()?;
+        let v1::NoteRefusedRowsRequest { rows, loans } = call.into_inner();
+        self.0.note_refused_rows(rows, &loans).await?;
+        Ok(Response::new(v1::NoteRefusedRowsResponse {}))
     }
 
     async fn send_import_batch(

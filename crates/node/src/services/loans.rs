@@ -3,6 +3,7 @@
 
 mod outcome;
 mod parts;
+mod refusals;
 mod reinstate;
 mod repayment;
 mod report;
@@ -17,7 +18,7 @@ use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
-use interlock_record::Time;
+use interlock_record::{Span, Time};
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
@@ -105,6 +106,8 @@ pub(crate) struct LoansService {
     pub needs_notice: bool,
     /// Arrears below this amount raise no flag.
     pub min_overdue_amount: Option<Amount>,
+    /// The setting `loans.report_interval`.
+    pub report_interval: Option<Span>,
 }
 
 deref_to_read_context!(LoansService);
@@ -211,6 +214,11 @@ impl LoansService {
             }
             Action::Preview => self.preview_batch(batch, preview_mode(&request)).await?,
         };
+
+        if matches!(action, Action::Report(_)) && !is_backfill {
+            let outcomes = &result.reported.outcomes;
+            Box::pin(self.note_refused_reports(&request.loans, outcomes, &notes)).await;
+        }
 
         // The engine does not see the entries at the counter, so correct its outcomes with them.
         if let Some((counter, ending)) = counter_and_ending {

@@ -2,7 +2,7 @@
 //! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `runtime/handles.rs` builds them.
 //!
 //! `borrower/` turns the identifiers of a request into tags, and `common/` has the other code that several
-//! services use. Every other module is one service.
+//! services use. `protection/` serves the API and the metrics. Every other module is one service.
 
 mod access;
 mod activities;
@@ -18,6 +18,7 @@ mod loans;
 mod operator;
 mod platform;
 mod proof;
+mod protection;
 mod read;
 mod reports;
 mod review;
@@ -52,6 +53,7 @@ pub(crate) use loans::LoansService;
 pub(crate) use operator::OperatorService;
 pub(crate) use platform::PlatformService;
 pub(crate) use proof::ProofService;
+pub(crate) use protection::ProtectionMonitor;
 pub(crate) use read::{ReadContext, ReadState, deref_to_read_context};
 pub(crate) use reports::ReportsService;
 pub(crate) use review::ReviewService;

@@ -24,7 +24,7 @@ use self::charters::{charter_rivals, charter_status};
 use super::common::{person, requests, responses};
 use super::write::AuditedChange;
 use super::{
-    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
+    Cursor, ProtectionMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
     shutting_down,
 };
 use crate::access::Access;
@@ -55,8 +55,8 @@ pub(crate) struct OperatorService {
     pub disk: DiskWatch,
     /// The streams to and from peers.
     pub links: Arc<Links>,
-    /// The last scan for unreported arrears.
-    pub arrears: Arc<ArrearsMonitor>,
+    /// The background scan, and the list of what leaves the lender unprotected.
+    pub protection: Arc<ProtectionMonitor>,
     /// When the node started.
     pub started_at: Time,
 }
@@ -169,7 +169,7 @@ impl Operator for OperatorService {
         call: Request<v1::GetReportingStatusRequest>,
     ) -> Reply<v1::GetReportingStatusResponse> {
         let may_read_loans = person::origin(&call, self.country)?.has_role(v1::Role::Flag);
-        let status = self.arrears.reporting_status(self).await?;
+        let status = self.protection.arrears.reporting_status(self).await?;
 
         let node = self.read.clone();
         let disputed = read_store(move || node.disputed_loans()).await?;
@@ -184,6 +184,21 @@ impl Operator for OperatorService {
             disputed_loans: disputed.len() as u64,
             first_disputed_loans: first.map(|it| it.loan.clone()).collect(),
         }))
+    }
+
+    async fn get_protection(
+        &self,
+        _: Request<v1::GetProtectionRequest>,
+    ) -> Reply<v1::GetProtectionResponse> {
+        let caller = Caller::require()?;
+        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let mut list = self.protection.list(self, &report).await?;
+        if !caller.has_any(&[v1::Role::Operate]) {
+            for condition in &mut list.conditions {
+                condition.tokens.clear();
+            }
+        }
+        Ok(Response::new(list))
     }
 
     async fn acknowledge_loss(

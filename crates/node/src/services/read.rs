@@ -12,6 +12,7 @@ use interlock_record::{Country, FeedId, MemberId, Placeholders, Span, SubjectTag
 use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
+use tokio::sync::watch;
 use tonic::Status;
 
 use super::borrower::FirstRecord;
@@ -78,6 +79,8 @@ pub(crate) struct ReadState {
     pub views: Arc<OwnViews>,
     /// What those who follow the journal have read last.
     pub recent_pages: Arc<RecentPages>,
+    /// Each open stream of customers' decisions holds one of its receivers.
+    pub customer_streams: watch::Sender<()>,
     /// When the consortium's history begins.
     pub first_record: Arc<FirstRecord>,
     /// The clock.

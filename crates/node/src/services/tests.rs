@@ -108,6 +108,7 @@ impl StoppedNode {
             sandbox: Arc::default(),
             views: Arc::default(),
             recent_pages: Arc::default(),
+            customer_streams: watch::Sender::default(),
             first_record: Arc::default(),
             country: Country::CHINA,
             is_country_set: true,
@@ -117,11 +118,13 @@ impl StoppedNode {
             clock: clock.clone(),
             shutdown,
         };
+        let access = Access::open(None).expect("no file to read");
         let handles = NodeHandles {
+            protection: super::ProtectionMonitor::new(&access, super::ArrearsMonitor::new(None)),
             read: read.into(),
             writer,
             cluster: None,
-            access: Access::open(None).expect("no file to read"),
+            access,
             disk,
             salts: Salts::new([0; 32]),
             content_keys: ContentKeys::open(&directory.join("keys")).expect("it opens"),
@@ -130,7 +133,6 @@ impl StoppedNode {
             loans: crate::config::LoansConfig::default(),
             imports: crate::config::ImportsConfig::default(),
             restrict_lender_names: false,
-            arrears: Arc::default(),
             started_at: clock.now(),
         };
         let directory = directory.to_owned();

@@ -6,7 +6,7 @@ mod engine;
 use std::sync::Arc;
 
 use interlock_engine::charter::SignedCharter;
-use interlock_engine::ledger::rows::OutboxRow;
+use interlock_engine::ledger::rows::{OutboxRow, RefusedReports};
 use interlock_engine::local::{Actor, AuditDetail};
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
@@ -127,6 +127,11 @@ impl WriteContext {
             .commit(Input::ForgetChecks(applications))
             .await
             .map_err(|_| shutting_down())
+    }
+
+    /// Stores the hashes of refused loan reports, on which only a warning depends.
+    pub(super) async fn note_refusals(&self, refused: RefusedReports) -> Result<(), Status> {
+        commit(&self.handles.writer, Input::RefusedReports(refused)).await
     }
 
     /// Performs a write for a call, and returns once it is on disk.

@@ -359,8 +359,12 @@ impl Driver<'_> {
         };
         let items = request.loans.iter().chain(&request.backfill);
         let past: Vec<bool> = items.map(repeats_past_correction).collect();
+        let is_backfill = request.loans.is_empty();
         let outcomes = self.write(lender, request).await?.outcomes;
         self.check_details(&outcomes[0]);
+        if !is_backfill && outcomes.iter().any(|it| it.result() == LoanResult::Refused) {
+            self.check_warns_of_refusal(lender).await?;
+        }
         let follows_ended_flag = |outcome: &v1::LoanOutcome| {
             outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code)
                 == Some(v1::DiagnosticCode::LoanLaterFlagEnded)

@@ -15,8 +15,18 @@ use crate::exit::Failure;
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
 pub(super) const BRAKE_CUSTOMERS: i64 = 200;
-/// The keys that a production node may lack, because an earlier release accepted it without them.
-const ADVISED_KEYS: [&str; 1] = ["confirm_reinstatement"];
+/// The interval for a nightly job, with time for a late one.
+pub(super) const REPORT_INTERVAL: &str = "36h";
+
+/// How much the absence of a setting matters.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Importance {
+    Required,
+    /// An earlier release accepted a production node without it.
+    Advised,
+    /// The right value depends on the lender.
+    Optional,
+}
 
 /// A key of `node.toml` that matters in production.
 pub(super) struct Setting {
@@ -111,6 +121,13 @@ pub(super) static SETTINGS: &[Setting] = &[
         value: |_| "14d".into(),
         is_met: |it| it.loans.renew_every.is_some(),
         risk: || msg!(production_risk_renew_every),
+    },
+    Setting {
+        table: "loans",
+        key: "report_interval",
+        value: |_| REPORT_INTERVAL.into(),
+        is_met: |it| it.loans.report_interval.is_some(),
+        risk: || msg!(production_risk_report_interval),
     },
     Setting {
         table: "loans",
@@ -226,9 +243,17 @@ pub(in crate::commands) fn apply_to_sandbox(config: &mut DocumentMut, country: C
 }
 
 impl Setting {
-    /// Whether its absence is a problem, and not just a warning.
+    pub(super) fn importance(&self) -> Importance {
+        match self.key {
+            "confirm_reinstatement" => Importance::Advised,
+            "report_interval" => Importance::Optional,
+            _ => Importance::Required,
+        }
+    }
+
+    /// Whether its absence is a problem.
     pub(super) fn is_required(&self) -> bool {
-        !ADVISED_KEYS.contains(&self.key)
+        self.importance() == Importance::Required
     }
 
     /// The dotted name, such as `api.tokens`.

@@ -27,6 +27,19 @@ pub struct RestoreRow {
     pub loss_noted: bool,
 }
 
+/// When the last backup was made, at any node of the member. Older programs note that only in the journal.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct LastBackupRow {
+    /// The time, µs.
+    #[prost(sint64, tag = "1")]
+    pub made_at: i64,
+}
+
+impl LastBackupRow {
+    /// Its key.
+    pub const KEY: &[u8] = b"last-backup";
+}
+
 /// A pending destruction.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 pub struct DestroyingRow {

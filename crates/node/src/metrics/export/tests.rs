@@ -10,7 +10,9 @@ use interlock_engine::replica::{
 };
 use interlock_record::{MemberId, Span};
 use interlock_trials::consortium::{Consortium, Shape};
-use interlock_wire::v1::{Absence, ClusterNode, ReportingStatus, SilentMember};
+use interlock_wire::v1::{
+    Absence, ClusterNode, ReportingStatus, SilentMember, Token, UnprotectedCondition,
+};
 
 use super::*;
 use crate::metrics::review_backlog::ReviewBacklog;
@@ -121,6 +123,16 @@ fn leader() -> LeaderScrape {
             deadline: Time::from_micros(1_900_000_000_000_000),
         },
         reporting: Some(reporting()),
+        unprotected: vec![UnprotectedCondition {
+            code: "REFUSED_REPORTS".to_owned(),
+            count: 10,
+            ..Default::default()
+        }],
+        tokens: vec![Token {
+            name: "loans".to_owned(),
+            expires_at: Time::from_micros(1_950_000_000_000_000).map(interlock_wire::timestamp),
+            ..Default::default()
+        }],
         at: now(),
     }
 }
@@ -182,6 +194,7 @@ fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> Stri
         report: leader().report,
         verdict: Verdict::default(),
         calls: vec![(("Lookup", "loans".to_owned(), "OK"), 34)],
+        durations: CallDurations::default(),
         lookup_log: LookupLogState {
             waiting: 3,
             missing: 8,
@@ -204,6 +217,9 @@ fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> Stri
     };
     let meters = WriterMeters::default();
     meters.stepped(std::time::Duration::from_millis(3));
+    scrape
+        .durations
+        .observe("Lookup", std::time::Duration::from_millis(3));
     scrape.text(&meters).expect("text")
 }
 
@@ -237,9 +253,10 @@ fn reference_page(scrape: &str) -> String {
     let help = metadata("# HELP ");
     let mut page = PAGE_HEADER.to_owned();
     for (name, kind) in metadata("# TYPE ") {
-        let sample = scrape
-            .lines()
-            .find_map(|line| line.strip_prefix(name)?.strip_prefix('{'));
+        let sample = scrape.lines().find_map(|line| {
+            let rest = line.strip_prefix(name)?;
+            rest.trim_start_matches("_count").strip_prefix('{')
+        });
         let pairs = sample.into_iter().flat_map(|sample| sample.split(','));
         let labels: Vec<_> = pairs
             .filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0)))
@@ -283,6 +300,10 @@ fn values_and_labels_are_as_they_should_be() {
     let lines: BTreeSet<&str> = text.lines().collect();
     for line in [
         "interlock_records_total 5",
+        "interlock_unprotected{condition=\"REFUSED_REPORTS\"} 10",
+        "interlock_unprotected{condition=\"BACKUP\"} 0",
+        "interlock_token_end_timestamp_seconds{token=\"loans\"} 1950000000",
+        "interlock_api_call_seconds_count{method=\"Lookup\"} 1",
         "interlock_absence_blocks{kind=\"VOTES\"} 1",
         "interlock_absence_blocks{kind=\"ERASURES\"} 0",
         "interlock_statements_total 9",
@@ -324,8 +345,19 @@ fn values_and_labels_are_as_they_should_be() {
                 .map(|(name, _)| name)
         });
     let known = [
-        "cluster", "code", "kind", "le", "measure", "method", "node", "peer", "reason", "sign",
-        "standing", "token",
+        "cluster",
+        "code",
+        "condition",
+        "kind",
+        "le",
+        "measure",
+        "method",
+        "node",
+        "peer",
+        "reason",
+        "sign",
+        "standing",
+        "token",
     ];
     assert!(
         labels.into_iter().all(|label| known.contains(&label)),

@@ -105,6 +105,7 @@ pub(super) async fn watch_decisions(
 
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
+        let _open = customers.then(|| context.customer_streams.subscribe());
         send_decisions(&context, Arc::new(filter), start, with_state, &sender).await
     }))
 }

@@ -3,7 +3,7 @@
 use interlock_i18n::msg;
 use interlock_wire::v1;
 
-use super::finding::{Finding, State, see};
+use super::finding::{Finding, see};
 use super::site::Site;
 use crate::chain::Chain;
 use crate::clock::now;
@@ -11,8 +11,6 @@ use crate::manual;
 
 /// With fewer groups, a count can show which lender a borrower has applied to.
 const MIN_GROUPS: u32 = 5;
-/// The alerts on budgets have the same threshold.
-const BUDGET_WARNING_PERCENT: u64 = 80;
 
 pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let Some(counter) = &site.config.counter else {
@@ -89,14 +87,7 @@ pub(super) fn check_running(
     if counter.problem.is_empty() {
         findings.push(Finding::good("COUNTER", msg!(doctor_counter_up)));
         findings.push(groups(counter.groups));
-        if let Some(mut finding) = budget(&status.member, counter.used, counter.budget) {
-            if counter.used >= counter.budget {
-                finding.state = State::Wrong;
-            }
-            findings.push(finding);
-        }
         findings.extend(recovery(counter));
-        findings.extend(gaps(counter));
     } else if !chain.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
@@ -115,8 +106,8 @@ fn recovery(counter: &v1::CounterStatus) -> Option<Finding> {
         .then(|| Finding::warning("COUNTER_COPIES", what, why, msg!(doctor_copies_resent_fix)))
 }
 
-/// A warning, while entries that the counter has lost may still be missing.
-fn gaps(counter: &v1::CounterStatus) -> Option<Finding> {
+/// The warning that entries which the counter has lost may still be missing.
+pub(super) fn gaps(counter: &v1::CounterStatus) -> Finding {
     let what = if counter.own_entries_missing {
         msg!(doctor_own_entries_missing)
     } else {
@@ -124,8 +115,7 @@ fn gaps(counter: &v1::CounterStatus) -> Option<Finding> {
     };
     let why = msg!(doctor_entries_missing_why);
     let fix = see(manual::COUNTER_GAPS);
-    (counter.own_entries_missing || counter.entries_missing)
-        .then(|| Finding::warning("COUNTER_GAPS", what, why, fix))
+    Finding::warning("COUNTER_GAPS", what, why, fix)
 }
 
 pub(super) fn old_policy() -> Finding {
@@ -145,10 +135,9 @@ pub(super) fn groups(groups: u32) -> Finding {
     Finding::warning("COUNTER_GROUPS", what, why, fix)
 }
 
-/// A warning, if the budget is nearly used.
-pub(super) fn budget(member: &str, used: u64, budget: u64) -> Option<Finding> {
+/// The warning that much of a member's budget is used.
+pub(super) fn budget(member: &str, used: u64, budget: u64) -> Finding {
     let what = msg!(doctor_counter_budget, member, used, budget);
     let why = msg!(doctor_counter_budget_why);
-    (used.saturating_mul(100) >= budget.saturating_mul(BUDGET_WARNING_PERCENT))
-        .then(|| Finding::warning("COUNTER_BUDGET", what, why, see(manual::COUNTER_BUDGETS)))
+    Finding::warning("COUNTER_BUDGET", what, why, see(manual::COUNTER_BUDGETS))
 }

@@ -19,6 +19,9 @@ use crate::{language, manual};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The counter's alert on budgets has the same threshold.
+const BUDGET_WARNING_PERCENT: u64 = 80;
+
 /// Diagnose a counter: what is wrong, why it matters, and how to fix it.
 ///
 /// Checks the configuration, the database and its replication, the policy, the members' budgets, and
@@ -92,7 +95,10 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     findings.extend((!health.has_supported_policy).then(old_policy));
     findings.push(groups(health.groups));
     for (member, used) in &health.used {
-        findings.extend(budget(member.as_str(), *used, limits.budget_of(*member)));
+        let allowed = limits.budget_of(*member);
+        if used.saturating_mul(100) >= allowed.saturating_mul(BUDGET_WARNING_PERCENT) {
+            findings.push(budget(member.as_str(), *used, allowed));
+        }
     }
     for member in limits
         .budgets

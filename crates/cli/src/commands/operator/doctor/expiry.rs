@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
-use interlock_record::{Span, Time};
+use interlock_node::protection::expiry_notice;
+use interlock_record::Span;
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};
@@ -16,8 +17,6 @@ use crate::output::quoted;
 use crate::times::LocalTime;
 use crate::view::time;
 
-/// How long before their end certificates and tokens are named.
-const SOON: Span = Span::from_days(30);
 const DAY: i64 = Span::from_days(1).micros();
 
 pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
@@ -29,7 +28,7 @@ pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
         return;
     };
     let now = now();
-    if end.0 > now.plus(SOON) {
+    if now < expiry_notice(end.0) {
         return;
     }
     let name = quoted(file);
@@ -55,40 +54,32 @@ pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
     });
 }
 
-pub(super) fn check_tokens(site: &Site<'_>, tokens: &[v1::Token], findings: &mut Vec<Finding>) {
-    let names: BTreeSet<&str> = tokens.iter().map(|token| token.name.as_str()).collect();
-    let now = now();
-    for token in tokens {
-        let Some(end) = time(token.expires_at) else {
-            continue;
-        };
+/// The warnings about the tokens that the node has named as expired or expiring.
+pub(super) fn tokens(site: &Site<'_>, all: &[v1::Token], named: &[String]) -> Vec<Finding> {
+    let names: BTreeSet<&str> = all.iter().map(|token| token.name.as_str()).collect();
+    let warning = |token: &v1::Token| {
+        let end = time(token.expires_at)?;
         let name = &token.name;
         let revoke = site.ask(&format!("token revoke {}", word(name)));
-        if end.0 <= now {
-            findings.push(Finding::warning(
+        Some(if end.0 <= now() {
+            Finding::warning(
                 "TOKEN",
                 msg!(doctor_token_expired, name, time = end),
                 msg!(doctor_token_expired_why),
                 Message::verbatim(format!("{revoke}\n{}", site.ask(&create(token, name)))),
-            ));
-        } else if ends_soon(token, end.0) {
+            )
+        } else {
             let next = free_name(name, &names);
-            findings.push(Finding::warning(
+            Finding::warning(
                 "TOKEN",
                 msg!(doctor_token_expiring, name, time = end),
                 msg!(doctor_token_expiring_why),
                 Message::verbatim(site.ask(&create(token, &next))),
-            ));
-        }
-    }
-}
-
-/// Whether somebody should make another one. A token for a day is not named on that day.
-fn ends_soon(token: &v1::Token, end: Time) -> bool {
-    let now = now();
-    let left = end.since(now).micros();
-    let lasts = time(token.created_at).map_or(i64::MAX, |created| end.since(created.0).micros());
-    end <= now.plus(SOON) && left < lasts / 3
+            )
+        })
+    };
+    let expiring = all.iter().filter(|token| named.contains(&token.name));
+    expiring.filter_map(warning).collect()
 }
 
 /// The command that makes a token with the same rights, for as long.

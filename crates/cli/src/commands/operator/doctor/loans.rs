@@ -12,6 +12,7 @@ use super::finding::{Finding, see};
 use super::site::Site;
 use crate::chain::Chain;
 use crate::clock::now;
+use crate::commands::operator::production::REPORT_INTERVAL;
 use crate::manual;
 use crate::output::{printable, quoted};
 use crate::view::time;
@@ -23,14 +24,14 @@ const MAX_POLLS: usize = 10;
 /// `renew_every` is suggested if repeats took at least this share of the quota.
 const MIN_REPEATS_PERCENT: u64 = 25;
 
-/// Also returns what the same scan has found about held flags and unshared loans.
+/// Has the node scan its store, and returns the result. `protection.rs` shows the conditions that it finds.
 pub(super) async fn check(
     node: &Client,
     chain: &Chain,
     site: &Site<'_>,
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
-) -> anyhow::Result<Option<v1::SharingStatus>> {
+) -> anyhow::Result<Option<v1::ReportingStatus>> {
     let response = match fetch(node).await {
         // The running node is older than this program.
         Err(error) if error.code() == Some(Code::Unimplemented) => {
@@ -47,10 +48,12 @@ pub(super) async fn check(
     let reporting = response.status;
     match &reporting {
         Some(reporting) => {
-            findings.extend(stale_loans(site, reporting).or_else(|| own_silence(reporting)));
-            findings.extend(reporting.silent_members.iter().filter_map(silent_member));
-            let former = reporting.flags_without_trustee.iter();
-            findings.extend(former.map(|(member, count)| no_trustee(member, *count)));
+            if reporting.stale_loans == 0 {
+                findings.extend(own_silence(reporting));
+            }
+            if reporting.open_loans > 0 && site.config.loans.report_interval.is_none() {
+                findings.push(no_interval(site));
+            }
         }
         None => findings.push(unfinished_scan()),
     }
@@ -63,7 +66,7 @@ pub(super) async fn check(
             .quota
             .and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
     });
-    Ok(reporting.and_then(|it| it.sharing))
+    Ok(reporting)
 }
 
 /// The response has no `status` if the node's scan takes too long.
@@ -104,6 +107,17 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
     Some(finding)
 }
 
+fn no_interval(site: &Site<'_>) -> Finding {
+    let line = format!("report_interval = {REPORT_INTERVAL:?}");
+    let config = quoted(site.path);
+    Finding::note(
+        "REPORT_INTERVAL",
+        msg!(protection_no_interval),
+        msg!(production_risk_report_interval),
+        msg!(production_set_in_table, line, table = "loans", config),
+    )
+}
+
 fn unfinished_scan() -> Finding {
     let what = msg!(doctor_arrears_unchecked);
     let why = msg!(doctor_arrears_unchecked_why);
@@ -112,7 +126,7 @@ fn unfinished_scan() -> Finding {
     finding
 }
 
-fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding> {
+pub(super) fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding> {
     let decay = time(status.first_decay_at)?;
     let checked = time(status.checked_at)?;
     Some(Finding::warning(
@@ -138,7 +152,7 @@ fn own_silence(status: &v1::ReportingStatus) -> Option<Finding> {
     ))
 }
 
-fn silent_member(silent: &v1::SilentMember) -> Option<Finding> {
+pub(super) fn silent_member(silent: &v1::SilentMember) -> Option<Finding> {
     let since = time(silent.last_flag_at)?;
     Some(Finding::warning(
         "MEMBER_SILENT",
@@ -148,7 +162,7 @@ fn silent_member(silent: &v1::SilentMember) -> Option<Finding> {
     ))
 }
 
-fn no_trustee(member: &str, count: u64) -> Finding {
+pub(super) fn no_trustee(member: &str, count: u64) -> Finding {
     Finding::warning(
         "NO_TRUSTEE",
         msg!(doctor_no_trustee, member, count),

@@ -1,7 +1,6 @@
 //! `interlock node doctor`: what is wrong with a node, why it matters, and what to do.
 
 mod access;
-mod backup;
 mod callers;
 mod charter_limits;
 mod clock;
@@ -206,8 +205,8 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     );
 
     // Only the node's own user may list the tokens.
-    if let Ok(listed) = node.call(&v1::ListTokensRequest {}).await {
-        expiry::check_tokens(&site, &listed.tokens, &mut findings);
+    let tokens = node.call(&v1::ListTokensRequest {}).await;
+    if let Ok(listed) = &tokens {
         people::check(&site, &listed.tokens, &mut findings);
     } else if !status.api_is_open {
         findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
@@ -218,11 +217,15 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     counter_setup::check(&chain, &site, &status, &mut findings);
     counter::check_running(&chain, &site, &status, &mut findings);
     contact::check(&chain, &site, &mut findings);
-    let sharing = loans::check(&node, &chain, &site, &status, &mut findings).await?;
-    protection::check(&chain, &site, &status, sharing.as_ref(), &mut findings);
-    if !status.stepped_clock {
-        findings.extend(backup::check(&node, &site).await);
-    }
+    let reporting = loans::check(&node, &chain, &site, &status, &mut findings).await?;
+    let details = protection::Details {
+        chain: &chain,
+        site: &site,
+        status: &status,
+        reporting: reporting.unwrap_or_default(),
+        tokens: tokens.unwrap_or_default().tokens,
+    };
+    protection::check(&node, &details, &mut findings).await?;
 
     let readiness = status.readiness.map(ReadinessView::from);
     if let Some(verdict) = &readiness {

@@ -11,7 +11,9 @@ use super::site::Site;
 use super::users::Users;
 use crate::chain::Chain;
 use crate::commands::operator::membership::node_of;
-use crate::commands::operator::production::{METRICS, SettingInputs, check_system, missing};
+use crate::commands::operator::production::{
+    Importance, METRICS, SettingInputs, check_system, missing,
+};
 use crate::file::directory_of;
 use crate::manual;
 use crate::output::quoted;
@@ -31,7 +33,8 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
             finding.state = State::Wrong;
         }
     }
-    // A missing look-up log is listed once, with the other settings.
+    // These are listed once, with the other settings.
+    findings.retain(|it| it.check != "REPORT_INTERVAL");
     findings.retain(|it| it.check != "LOOKUP_LOG" || config.lookups.is_some());
     let node = node_of(&config).await?;
     let site = Site {
@@ -91,10 +94,10 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
             table => msg!(production_set_in_table, line, table, config),
         };
         let what = msg!(production_missing, setting = setting.name());
-        let finding = if setting.is_required() {
-            Finding::wrong
-        } else {
-            Finding::warning
+        let finding = match setting.importance() {
+            Importance::Required => Finding::wrong,
+            Importance::Advised => Finding::warning,
+            Importance::Optional => Finding::note,
         };
         findings.push(finding("PRODUCTION_SETTING", what, (setting.risk)(), fix));
     }

@@ -102,7 +102,7 @@ pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
-use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
+use crate::ledger::rows::{LoanIdentifierRow, LoanRow, RefusalsRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
@@ -117,7 +117,7 @@ use crate::replica::publish::{
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
-    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoanResult, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::step::work::Work;
 
@@ -261,6 +261,13 @@ pub(crate) fn report_loans(
     }
     let answer = executor.answer;
 
+    if batch.has_current_reports() {
+        let accepted = keys
+            .iter()
+            .zip(&answer.outcomes)
+            .filter(|(_, outcome)| outcome.result != LoanResult::Refused);
+        RefusalsRow::clear(accepted.map(|(key, _)| key), work.now, &mut work.draft)?;
+    }
     if !work.disputes.is_empty() {
         publisher.copy_disputes(feeds, work)?;
     }

@@ -93,6 +93,8 @@ pub enum Input {
     Checks(Vec<crate::ledger::rows::CheckRow>),
     /// Applications and loans that no longer exist, each with the time up to which its checks are removed.
     ForgetChecks(Vec<(SubjectTag, StatementId, Time)>),
+    /// Loan reports were refused, by the engine or before they reached it.
+    RefusedReports(crate::ledger::rows::RefusedReports),
     /// Proofs of equivocation have arrived, verified.
     Forks {
         /// The peer that sent them.

@@ -38,6 +38,11 @@ impl LoanBatch {
             signs_waiting: false,
         }
     }
+
+    /// Whether the lender reports the loans' current states with it.
+    pub(crate) const fn has_current_reports(&self) -> bool {
+        !self.is_backfill && self.undo.is_none() && !self.signs_waiting
+    }
 }
 
 /// A validated report on one loan.

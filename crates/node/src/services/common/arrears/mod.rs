@@ -1,12 +1,13 @@
 //! Finds unpaid arrears that nobody reports any more, and reports that are repeated needlessly.
 //!
 //! This file reads the OVERDUE flags of one subject, `summary.rs` adds them up, and `monitor.rs` decides when
-//! to scan the store. `sharing.rs` counts held flags and unshared loans during the same scan. Other members'
+//! to scan the store. The same scan counts held flags, and this member's own loans (`book.rs`). Other members'
 //! applications and running loans are never counted, because their issuers are confidential.
 
+mod book;
 mod former_members;
+mod held;
 mod monitor;
-mod sharing;
 mod summary;
 mod thresholds;
 

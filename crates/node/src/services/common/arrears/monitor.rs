@@ -1,14 +1,15 @@
-//! Scans the arrears in the background when the metrics or an operator ask, and keeps the last result.
+//! Scans flags and loans in the background when somebody asks for the result, and keeps the last one.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{Column, LedgerError, Row};
-use interlock_record::Time;
+use interlock_engine::ledger::{Column, LOANS, LedgerError, Row};
+use interlock_record::{Span, Time};
 use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tonic::Status;
 
+use super::book::BookCounts;
 use super::former_members::FlagsWithoutTrustee;
 use super::summary::Summary;
 use super::{ArrearsReader, ROWS_PER_STEP};
@@ -16,16 +17,21 @@ use crate::services::{ReadContext, SubjectScan, read_for_stream};
 
 /// How long a call waits for a scan.
 const MAX_WAIT: Duration = Duration::from_secs(3);
+/// How long the list of conditions waits for one, which is enough for a small store.
+const BRIEF_WAIT: Duration = Duration::from_millis(250);
 /// A result is kept this many times as long as its scan took, so that scans use 1% of a core.
 const KEEP_FACTOR: u32 = 100;
-/// It is kept at least this long.
+/// A scan that takes longer than this would be noticed by look-ups.
+const SHORT_SCAN: Duration = Duration::from_secs(1);
+/// Its result is kept at least this long.
 const MIN_KEEP: Duration = Duration::from_secs(3_600);
 /// It is kept at most this long, so that a warning still comes before the decay.
 const MAX_KEEP: Duration = Duration::from_secs(12 * 3_600);
 
 /// The state that all scans of a node share.
-#[derive(Default)]
 pub(crate) struct ArrearsMonitor {
+    /// The setting `loans.report_interval`.
+    report_interval: Option<Span>,
     /// Held by the one scan that is running.
     running: Arc<Mutex<()>>,
     last: watch::Sender<Option<FinishedScan>>,
@@ -35,35 +41,60 @@ pub(crate) struct ArrearsMonitor {
 struct FinishedScan {
     status: v1::ReportingStatus,
     finished_at: Time,
+    /// The same on a clock that runs even while the node's is stepped.
+    finished: Instant,
     took: Duration,
 }
 
 impl FinishedScan {
     fn age(&self, now: Time) -> Duration {
-        Duration::from_micros(now.micros().abs_diff(self.finished_at.micros()))
+        let age = Duration::from_micros(now.micros().abs_diff(self.finished_at.micros()));
+        age.max(self.finished.elapsed())
     }
 
-    fn is_current(&self, now: Time) -> bool {
-        self.age(now) < (self.took * KEEP_FACTOR).clamp(MIN_KEEP, MAX_KEEP)
+    /// After how long the scan is repeated.
+    fn kept_for(&self) -> Duration {
+        let kept = self.took * KEEP_FACTOR;
+        if self.took < SHORT_SCAN {
+            return kept;
+        }
+        kept.clamp(MIN_KEEP, MAX_KEEP)
+    }
+
+    /// Whether the result may still be shown while the scan is repeated.
+    fn is_recent(&self, now: Time) -> bool {
+        self.age(now) < self.kept_for() + MIN_KEEP
     }
 }
 
 impl ArrearsMonitor {
-    /// The result of the last scan, without waiting. Starts another scan if that result is outdated.
-    pub(crate) fn last_reporting_status(
-        self: &Arc<Self>,
-        context: &ReadContext,
-    ) -> Option<v1::ReportingStatus> {
-        let last = self.last_scan();
-        if last.as_ref().is_none_or(|it| !it.is_current(context.now()))
-            && let Ok(turn) = self.running.clone().try_lock_owned()
-        {
-            tokio::spawn(self.clone().refresh(context.clone(), turn));
+    pub(crate) fn new(report_interval: Option<Span>) -> Self {
+        Self {
+            report_interval,
+            running: Arc::default(),
+            last: watch::Sender::default(),
         }
-        last.map(|it| it.status)
     }
 
-    /// Scans now. If that takes too long, the scan continues, and a current earlier result is returned.
+    /// The result of the last scan.
+    pub(crate) fn last_reporting_status(&self) -> Option<v1::ReportingStatus> {
+        self.last_scan().map(|it| it.status)
+    }
+
+    /// Starts a scan if one is due, and waits briefly for it. Returns whether there is a recent result.
+    pub(in crate::services) async fn update(self: &Arc<Self>, context: &ReadContext) -> bool {
+        let last = self.last_scan();
+        if last.is_none_or(|it| it.age(context.now()) >= it.kept_for())
+            && let Ok(turn) = self.running.clone().try_lock_owned()
+        {
+            let scan = tokio::spawn(self.clone().refresh(context.clone(), turn));
+            let _ = tokio::time::timeout(BRIEF_WAIT, scan).await;
+        }
+        self.last_scan()
+            .is_some_and(|it| it.is_recent(context.now()))
+    }
+
+    /// Scans now. If that takes too long, the scan continues, and a recent result is returned.
     pub(in crate::services) async fn reporting_status(
         self: &Arc<Self>,
         context: &ReadContext,
@@ -84,7 +115,7 @@ impl ArrearsMonitor {
         }
         Ok(self
             .last_scan()
-            .filter(|it| it.is_current(context.now()))
+            .filter(|it| it.is_recent(context.now()))
             .map(|it| it.status))
     }
 
@@ -99,12 +130,13 @@ impl ArrearsMonitor {
     ) -> Result<(), Status> {
         let started = Instant::now();
         let status = tokio::select! {
-            status = scan_store(&context) => status?,
+            status = scan_store(&context, self.report_interval) => status?,
             () = context.shutdown.begun() => return Ok(()),
         };
         let scan = FinishedScan {
             status,
             finished_at: context.now(),
+            finished: Instant::now(),
             took: started.elapsed(),
         };
         self.last.send_replace(Some(scan));
@@ -112,8 +144,18 @@ impl ArrearsMonitor {
     }
 }
 
-async fn scan_store(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+async fn scan_store(
+    context: &ReadContext,
+    report_interval: Option<Span>,
+) -> Result<v1::ReportingStatus, Status> {
     let mut status = scan_arrears(context).await?;
+
+    let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+    let book = BookCounts::new(context, report_interval);
+    add_rows(loans, book, BookCounts::add)
+        .await?
+        .finish(&mut status);
+
     if let Some(flags) = FlagsWithoutTrustee::new(context) {
         let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
         status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
@@ -131,11 +173,7 @@ async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Stat
             ..Default::default()
         });
     };
-    let loans = reader.loan_scan();
-    let mut summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
-    if let Some(loans) = loans {
-        summary = add_rows(loans, summary, Summary::add_loan).await?;
-    }
+    let summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
     read_for_stream(move || summary.finish()).await
 }
 

@@ -102,11 +102,6 @@ impl Summary {
         Ok(())
     }
 
-    /// Adds a row of this member's loans. Blocks.
-    pub(super) fn add_loan(&mut self, row: &Row) -> Result<(), LedgerError> {
-        self.reader.count_loan(row, &mut self.sharing)
-    }
-
     /// The result, once all rows have been added. Blocks.
     pub(super) fn finish(self) -> Result<v1::ReportingStatus, LedgerError> {
         let ArrearsReader {

@@ -1,0 +1,151 @@
+//! The loans whose last report was refused, so that the node can warn of them. Older programs ignore this row.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use interlock_record::Time;
+use prost::Message;
+
+use crate::ledger::{Column, Draft, LOANS, Ledger, LedgerError, loan_key, row};
+
+const KEY: &[u8] = b"refused-loans";
+
+/// The most loans that are remembered. Every batch of reports reads the row.
+pub const MAX_REFUSED_LOANS: usize = 1_000;
+
+/// Refused loan reports.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct RefusalsRow {
+    /// By the [hash](Self::hash) of the loan's number.
+    #[prost(btree_map = "fixed64, message", tag = "1")]
+    loans: BTreeMap<u64, Refusal>,
+    /// The refused rows of the last import that are not in `loans`.
+    #[prost(message, optional, tag = "2")]
+    other_rows: Option<Refusal>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+struct Refusal {
+    #[prost(uint64, tag = "1")]
+    count: u64,
+    /// The first of the consecutive refusals, µs.
+    #[prost(sint64, tag = "2")]
+    since: i64,
+    #[prost(sint64, tag = "3")]
+    expires_at: i64,
+}
+
+/// The refusals of one call or one import.
+#[derive(Debug, Clone)]
+pub struct RefusedReports {
+    /// The [hashes](RefusalsRow::hash) of the loans' numbers.
+    pub loans: Vec<u64>,
+    /// For an import, the number of all its refused rows. It replaces that of the previous import.
+    pub rows: Option<u64>,
+    /// When they stop counting, unless they are repeated.
+    pub expires_at: Time,
+}
+
+impl RefusalsRow {
+    /// The hash of a loan's number.
+    pub fn hash(number: &str) -> u64 {
+        hash_in_key(&loan_key(number))
+    }
+
+    /// The stored row, without the refusals that have expired.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn read(ledger: &dyn Ledger, now: Time) -> Result<Self, LedgerError> {
+        let mut refusals: Self = row(ledger, KEY)?.unwrap_or_default();
+        refusals.expire(now);
+        Ok(refusals)
+    }
+
+    /// The number of refused loans and rows.
+    pub fn count(&self) -> u64 {
+        self.all()
+            .fold(0, |total, it| total.saturating_add(it.count))
+    }
+
+    /// When the first of them was refused.
+    pub fn since(&self) -> Option<Time> {
+        self.all()
+            .map(|it| it.since)
+            .min()
+            .and_then(Time::from_micros)
+    }
+
+    /// Stores new refusals.
+    pub(crate) fn add(
+        refused: &RefusedReports,
+        now: Time,
+        draft: &mut Draft<'_>,
+    ) -> Result<(), LedgerError> {
+        let renewed = |count, earlier: Option<&Refusal>| Refusal {
+            count,
+            since: earlier.map_or(now.micros(), |it| it.since),
+            expires_at: refused.expires_at.micros(),
+        };
+
+        let mut refusals = Self::read(draft, now)?;
+        let mut added = BTreeSet::new();
+        for hash in &refused.loans {
+            let earlier = refusals.loans.get(hash);
+            if earlier.is_some() || refusals.loans.len() < MAX_REFUSED_LOANS {
+                refusals.loans.insert(*hash, renewed(1, earlier));
+                added.insert(hash);
+            }
+        }
+        if let Some(rows) = refused.rows {
+            let others = rows.saturating_sub(added.len() as u64);
+            let earlier = refusals.other_rows.as_ref();
+            refusals.other_rows = (others > 0).then(|| renewed(others, earlier));
+        }
+
+        refusals.store(draft);
+        Ok(())
+    }
+
+    /// Forgets the refusals of the loans with these keys, and those that have expired.
+    pub(crate) fn clear<'a>(
+        accepted: impl Iterator<Item = &'a Vec<u8>>,
+        now: Time,
+        draft: &mut Draft<'_>,
+    ) -> Result<(), LedgerError> {
+        let Some(mut refusals) = draft.row::<Self>(KEY)? else {
+            return Ok(());
+        };
+
+        let before = refusals.count();
+        refusals.expire(now);
+        for key in accepted {
+            refusals.loans.remove(&hash_in_key(key));
+        }
+        if refusals.count() != before {
+            refusals.store(draft);
+        }
+        Ok(())
+    }
+
+    fn all(&self) -> impl Iterator<Item = &Refusal> {
+        self.loans.values().chain(&self.other_rows)
+    }
+
+    fn expire(&mut self, now: Time) {
+        self.loans.retain(|_, it| it.expires_at > now.micros());
+        self.other_rows.take_if(|it| it.expires_at <= now.micros());
+    }
+
+    fn store(&self, draft: &mut Draft<'_>) {
+        if self.count() == 0 {
+            draft.remove(Column::Meta, KEY.to_vec());
+        } else {
+            draft.put(KEY.to_vec(), self);
+        }
+    }
+}
+
+fn hash_in_key(key: &[u8]) -> u64 {
+    let digest = key[LOANS.len()..].first_chunk();
+    u64::from_be_bytes(*digest.expect("a loan's key has a digest"))
+}

@@ -1,0 +1,253 @@
+//! The conditions under which a lender is not fully protected, although its node may be ready.
+//!
+//! Only [`conditions`] judges them, for `doctor`, the metrics and the console alike. `services/protection`
+//! gathers its facts. Nothing here affects readiness, because backends stop lending on degraded answers.
+
+use std::collections::BTreeSet;
+
+use interlock_engine::charter::{Charter, Charters, ProtectionGap};
+use interlock_engine::ledger::rows::RefusalsRow;
+use interlock_record::{Span, Time};
+use interlock_wire::sibling::NodeFacts;
+use interlock_wire::{timestamp, v1};
+use prost_types::Timestamp;
+
+/// How long before their end certificates and tokens are listed.
+const EXPIRY_NOTICE: Span = Span::from_days(30);
+/// The greatest age of the last backup.
+const BACKUP_WITHIN: Span = Span::from_days(2);
+/// The share of the budget at the counter from which it is listed. Drawdown checks stop at 80%.
+const BUDGET_PERCENT: u64 = 60;
+
+/// What the conditions depend on. A fact that is unknown raises none.
+#[derive(Debug, Default)]
+pub struct Facts {
+    /// `None` if the member shares through the feeds.
+    pub counter: Option<v1::CounterStatus>,
+    /// The result of the last background scan.
+    pub reporting: v1::ReportingStatus,
+    /// The state of the brake.
+    pub brake: v1::BrakeStatus,
+    /// The stored tokens of the API.
+    pub tokens: Vec<v1::Token>,
+    /// The number of registered customers.
+    pub customers: u64,
+    /// The refused loan reports that have not expired.
+    pub refusals: RefusalsRow,
+    /// The time of the last backup. Without one, since when the node has been running.
+    pub unsaved_since: Option<Time>,
+    /// One for each of the member's nodes.
+    pub nodes: Vec<NodeFacts>,
+}
+
+/// The extent of a condition. It holds if the count is not 0.
+#[derive(Default)]
+struct Extent {
+    count: u64,
+    since: Option<Time>,
+    tokens: Vec<String>,
+}
+
+type Rule = fn(&Facts, &Charters, Time) -> Extent;
+
+/// Every condition, the most urgent first. Its code is also its `check` in `doctor`, and needs a sentence
+/// in the catalogue and a remedy in the troubleshooting guide.
+const RULES: [(&str, Rule); 17] = [
+    ("COUNTER", |facts, _, _| unusable_counter(facts)),
+    ("FAILING_CALLS", |facts, _, _| failing_calls(facts)),
+    ("NO_CUSTOMERS", |facts, _, _| no_customers(facts)),
+    ("BRAKE", |facts, _, _| brake(facts)),
+    ("MISSING_REPORTS", |facts, _, _| missing_reports(facts)),
+    ("REFUSED_REPORTS", |facts, _, _| refused_reports(facts)),
+    ("COUNTER_BUDGET", |facts, _, _| budget(facts)),
+    ("STALE_LOANS", |facts, _, _| {
+        facts.reporting.stale_loans.into()
+    }),
+    ("UNSHARED_LOANS", |facts, _, _| unshared_loans(facts)),
+    ("HELD_RECORDS", |facts, _, _| held_flags(facts)),
+    ("COUNTER_GAPS", |facts, _, _| counter_gaps(facts)),
+    ("MEMBER_SILENT", |facts, _, _| silent_members(facts)),
+    ("NO_TRUSTEE", |facts, _, _| flags_without_trustee(facts)),
+    ("STACKING", |_, charters, now| stacking(charters, now)),
+    ("TOKEN", |facts, _, now| expiring_tokens(facts, now)),
+    ("API_CERTIFICATE", |facts, _, now| certificates(facts, now)),
+    ("BACKUP", |facts, _, now| no_backup(facts, now)),
+];
+
+/// The codes of all conditions.
+pub fn codes() -> impl Iterator<Item = &'static str> {
+    RULES.iter().map(|(code, _)| *code)
+}
+
+/// The conditions that hold at `now`, the most urgent first.
+pub fn conditions(facts: &Facts, charters: &Charters, now: Time) -> Vec<v1::UnprotectedCondition> {
+    let holding = RULES.iter().filter_map(|(code, rule)| {
+        let extent = rule(facts, charters, now);
+        (extent.count > 0).then(|| v1::UnprotectedCondition {
+            code: (*code).to_owned(),
+            count: extent.count,
+            since: extent.since.map(timestamp),
+            tokens: extent.tokens,
+        })
+    });
+    holding.collect()
+}
+
+/// Why someone who borrows once from each lender is never asked for proof, if that is so at `now`.
+pub fn stacking_gap(charters: &Charters, now: Time) -> Option<ProtectionGap> {
+    // A change of the members applies at once, and a new policy only from its effective date.
+    let mut charter = Charter::clone(charters.newest());
+    charter.policy.clone_from(charters.policy_at(now));
+    charter.stacking_gap()
+}
+
+/// From when on a certificate that ends at this time is listed.
+pub const fn expiry_notice(end: Time) -> Time {
+    end.minus(EXPIRY_NOTICE)
+}
+
+impl From<u64> for Extent {
+    fn from(count: u64) -> Self {
+        Self::new(count, None)
+    }
+}
+
+impl Extent {
+    const fn new(count: u64, since: Option<Time>) -> Self {
+        Self {
+            count,
+            since,
+            tokens: Vec::new(),
+        }
+    }
+
+    /// Counts cases, each with its start if that is known.
+    fn of_cases(starts: impl Iterator<Item = Option<Time>>) -> Self {
+        let starts: Vec<_> = starts.collect();
+        Self::new(starts.len() as u64, starts.into_iter().flatten().min())
+    }
+
+    /// Counts different tokens, each with the start of its case.
+    fn of_tokens<'a>(cases: impl Iterator<Item = (&'a String, Option<Time>)>) -> Self {
+        let (names, starts): (BTreeSet<_>, Vec<_>) = cases.unzip();
+        Self {
+            count: names.len() as u64,
+            since: starts.into_iter().flatten().min(),
+            tokens: names.into_iter().cloned().collect(),
+        }
+    }
+}
+
+fn time(at: Option<Timestamp>) -> Option<Time> {
+    interlock_wire::time(&at?).ok()
+}
+
+/// The counter's figures are unknown while it cannot be used.
+fn usable_counter(facts: &Facts) -> Option<&v1::CounterStatus> {
+    facts.counter.as_ref().filter(|it| it.problem.is_empty())
+}
+
+fn unusable_counter(facts: &Facts) -> Extent {
+    let nodes = facts.nodes.iter().filter(|it| it.lacks_counter);
+    Extent::of_cases(nodes.map(|it| time(it.counter_lost_at)))
+}
+
+/// Its count is the percentage that is used.
+fn budget(facts: &Facts) -> Extent {
+    let percent = usable_counter(facts).map_or(0, |counter| {
+        let used = counter.used.saturating_mul(100);
+        used.checked_div(counter.budget).unwrap_or(100)
+    });
+    if percent < BUDGET_PERCENT {
+        return Extent::default();
+    }
+    percent.into()
+}
+
+fn counter_gaps(facts: &Facts) -> Extent {
+    let has_gaps =
+        usable_counter(facts).is_some_and(|it| it.own_entries_missing || it.entries_missing);
+    u64::from(has_gaps).into()
+}
+
+fn failing_calls(facts: &Facts) -> Extent {
+    let callers = facts.nodes.iter().flat_map(|it| &it.failing_callers);
+    Extent::of_tokens(callers.map(|(name, since)| (name, time(Some(*since)))))
+}
+
+fn no_customers(facts: &Facts) -> Extent {
+    let is_followed = facts.nodes.iter().any(|it| it.customer_streams > 0);
+    if !is_followed || facts.customers > 0 {
+        return Extent::default();
+    }
+    facts.reporting.open_loans.into()
+}
+
+fn brake(facts: &Facts) -> Extent {
+    Extent::new(facts.brake.waiting, time(facts.brake.engaged_at))
+}
+
+fn missing_reports(facts: &Facts) -> Extent {
+    let reporting = &facts.reporting;
+    if reporting.unreported_loans <= reporting.open_loans / 10 {
+        return Extent::default();
+    }
+    Extent::new(reporting.unreported_loans, time(reporting.unreported_since))
+}
+
+fn refused_reports(facts: &Facts) -> Extent {
+    Extent::new(facts.refusals.count(), facts.refusals.since())
+}
+
+fn unshared_loans(facts: &Facts) -> Extent {
+    let sharing = facts.reporting.sharing.as_ref();
+    sharing.map_or(0, |it| it.unshared_loans).into()
+}
+
+fn held_flags(facts: &Facts) -> Extent {
+    let sharing = facts.reporting.sharing.iter();
+    let flags = sharing.flat_map(|it| it.held_flags.values());
+    flags.sum::<u64>().into()
+}
+
+fn silent_members(facts: &Facts) -> Extent {
+    let members = facts.reporting.silent_members.iter();
+    Extent::of_cases(members.map(|it| time(it.last_flag_at)))
+}
+
+fn flags_without_trustee(facts: &Facts) -> Extent {
+    let flags = facts.reporting.flags_without_trustee.values();
+    flags.sum::<u64>().into()
+}
+
+fn stacking(charters: &Charters, now: Time) -> Extent {
+    u64::from(stacking_gap(charters, now).is_some()).into()
+}
+
+fn expiring_tokens(facts: &Facts, now: Time) -> Extent {
+    let expiring = facts.tokens.iter().filter_map(|token| {
+        let end = time(token.expires_at)?;
+        // A token for a day is not listed for most of that day.
+        let life = end.since(time(token.created_at)?);
+        let last_third = end.minus(Span::from_micros(life.micros() / 3)?);
+        let since = expiry_notice(end).max(last_third);
+        (since <= now).then_some((&token.name, Some(since)))
+    });
+    Extent::of_tokens(expiring)
+}
+
+fn certificates(facts: &Facts, now: Time) -> Extent {
+    let ends = facts
+        .nodes
+        .iter()
+        .filter_map(|it| time(it.certificate_ends_at));
+    Extent::of_cases(ends.map(expiry_notice).filter(|it| *it <= now).map(Some))
+}
+
+fn no_backup(facts: &Facts, now: Time) -> Extent {
+    let due = facts.unsaved_since.map(|it| it.plus(BACKUP_WITHIN));
+    Extent::of_cases(due.into_iter().filter(|it| *it < now).map(Some))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,140 @@
+//! Gathers the facts from which [`crate::protection`] lists what leaves the lender unprotected.
+//! It reads no loans: those figures come from the last background scan.
+
+mod last_backup;
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use interlock_engine::ledger::rows::RefusalsRow;
+use interlock_record::Time;
+use interlock_wire::sibling::sibling_client::SiblingClient;
+use interlock_wire::sibling::{GetNodeFactsRequest, NodeFacts};
+use interlock_wire::{timestamp, v1};
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+use tonic::Status;
+
+pub(crate) use self::last_backup::LastBackup;
+use super::{ArrearsMonitor, ReadContext, read_for_stream};
+use crate::access::Access;
+use crate::listeners::encrypted::ApiCertificate;
+use crate::protection::{Facts, conditions};
+use crate::writer::Report;
+
+/// How long another node of the cluster has to answer. One that is down has no callers either.
+const SIBLING_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The sources of facts that a [`ReadContext`] lacks. One serves all terms of a node.
+pub(crate) struct ProtectionMonitor {
+    access: Access,
+    pub arrears: Arc<ArrearsMonitor>,
+    pub last_backup: LastBackup,
+    /// Set once the API listens, if it speaks TLS.
+    pub certificate: OnceLock<Arc<ApiCertificate>>,
+}
+
+impl ProtectionMonitor {
+    pub(crate) fn new(access: &Access, arrears: ArrearsMonitor) -> Arc<Self> {
+        Arc::new(Self {
+            access: access.clone(),
+            arrears: Arc::new(arrears),
+            last_backup: LastBackup::default(),
+            certificate: OnceLock::new(),
+        })
+    }
+
+    /// The member's list. `report` must be that of a single node's writer, or of a leader's.
+    pub(crate) async fn list(
+        self: &Arc<Self>,
+        context: &ReadContext,
+        report: &Report,
+    ) -> Result<v1::GetProtectionResponse, Status> {
+        let (has_recent_scan, mut nodes) =
+            tokio::join!(self.arrears.update(context), sibling_facts(context));
+        nodes.push(self.node_facts(context).await?);
+
+        let this = self.clone();
+        let store = context.store.clone();
+        let now = context.now();
+        let (refusals, last_backup, unsaved_since) = read_for_stream(move || {
+            Ok((
+                RefusalsRow::read(&store, now)?,
+                this.last_backup.time(&store)?,
+                this.last_backup.unsaved_since(&store)?,
+            ))
+        })
+        .await?;
+
+        let facts = Facts {
+            counter: context.counter_context.counter_status(),
+            reporting: self.arrears.last_reporting_status().unwrap_or_default(),
+            brake: v1::BrakeStatus {
+                waiting: report.brake.waiting,
+                engaged_at: report.brake.engaged_at.map(timestamp),
+                ..Default::default()
+            },
+            tokens: self.tokens(),
+            customers: report.customers.total(),
+            refusals,
+            unsaved_since,
+            nodes,
+        };
+        Ok(v1::GetProtectionResponse {
+            conditions: conditions(&facts, &context.charters.now(), now),
+            incomplete: !has_recent_scan || !self.last_backup.is_known(),
+            last_backup_at: last_backup.map(timestamp),
+        })
+    }
+
+    /// What only this node knows.
+    pub(crate) async fn node_facts(
+        self: &Arc<Self>,
+        context: &ReadContext,
+    ) -> Result<NodeFacts, Status> {
+        let this = self.clone();
+        let certificate_end = read_for_stream(move || Ok(this.certificate_end())).await?;
+        let counter = &context.counter_context;
+        let failing = self.access.counts().failing_callers(context.clock.now());
+        Ok(NodeFacts {
+            lacks_counter: counter
+                .counter_status()
+                .is_some_and(|it| !it.problem.is_empty()),
+            counter_lost_at: counter.monitor.lost_at.borrow().map(timestamp),
+            certificate_ends_at: certificate_end.map(timestamp),
+            customer_streams: context.customer_streams.receiver_count() as u64,
+            failing_callers: failing
+                .into_iter()
+                .map(|(name, since)| (name, timestamp(since)))
+                .collect(),
+        })
+    }
+
+    /// When the API's certificate ends. Blocks.
+    pub(crate) fn certificate_end(&self) -> Option<Time> {
+        self.certificate.get()?.ends_at()
+    }
+
+    pub(crate) fn tokens(&self) -> Vec<v1::Token> {
+        self.access.tokens().map(|it| it.list()).unwrap_or_default()
+    }
+}
+
+/// The facts of the cluster's other nodes, without those that are down or too old to have any.
+async fn sibling_facts(context: &ReadContext) -> Vec<NodeFacts> {
+    let siblings = context.cluster.iter().flat_map(|it| it.siblings());
+    let calls: JoinSet<_> = siblings
+        .map(async |(_, channel)| {
+            let mut client = SiblingClient::new(channel);
+            let call = client.get_node_facts(GetNodeFactsRequest {});
+            Some(
+                timeout(SIBLING_TIMEOUT, call)
+                    .await
+                    .ok()?
+                    .ok()?
+                    .into_inner(),
+            )
+        })
+        .collect();
+    calls.join_all().await.into_iter().flatten().collect()
+}

@@ -612,3 +612,118 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 13m
         exp_samples: [{ labels: '{alertname="InterlockCounterBudgetLow"}', value: 1 }]
+
+  - name: InterlockUnprotected
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="BACKUP"}', values: '0x30' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="NO_CUSTOMERS"}', values: '0x10 40x20' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="REFUSED_REPORTS"}', values: '0x10 3x20' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '0x10 90x20' }
+    alert_rule_test:
+      - { alertname: InterlockUnprotected, eval_time: 25m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{ labels: '{alertname="InterlockUnprotected"}', value: 3 }]
+
+  - name: loans that are missing because they were refused raise one alert
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="REFUSED_REPORTS"}', values: '20x30' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '20x30' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{ labels: '{alertname="InterlockUnprotected"}', value: 1 }]
+
+  - name: a stopped job raises one alert, also once its loans are stale
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '90x200' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="STALE_LOANS"}', values: '0x30 9x170' }
+      - { series: 'interlock_stale_loans{job="interlock", instance="a"}', values: '0x30 9x170' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 140m
+        exp_samples: [{ labels: '{alertname="InterlockUnprotected"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 160m
+        exp_samples: [{ labels: '{alertname="InterlockLoansStale"}', value: 1 }]
+
+  - name: a few stale loans do not hide a job that stops later
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '0x150 90x50' }
+      - { series: 'interlock_stale_loans{job="interlock", instance="a"}', values: '1x200' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 200m
+        exp_samples: [{ labels: '{alertname="InterlockLoansStale"}', value: 1 }, { labels: '{alertname="InterlockUnprotected"}', value: 1 }]
+
+  - name: the budget raises one alert at a time
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="COUNTER_BUDGET"}', values: '60x20 80x20' }
+      - { series: 'interlock_counter_budget{job="interlock", instance="a"}', values: '100x40' }
+      - { series: 'interlock_counter_budget_used{job="interlock", instance="a"}', values: '60x20 80x20' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="InterlockUnprotected"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{ labels: '{alertname="InterlockCounterBudgetLow"}', value: 1 }]
+
+  - name: records that stay held raise one alert at a time
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="HELD_RECORDS"}', values: '0 5x1500' }
+      - { series: 'interlock_held_records_total{job="interlock", instance="a"}', values: '0 1x1500' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{ labels: '{alertname="InterlockRecordsHeld"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples: [{ labels: '{alertname="InterlockUnprotected"}', value: 1 }]
+
+  # A moment with enough successes does not restart the wait.
+  - name: InterlockCallsFailing
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="FAILING_CALLS"}', values: '0x10 1x5 0 1x20' }
+    alert_rule_test:
+      - { alertname: InterlockCallsFailing, eval_time: 18m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="InterlockCallsFailing"}', value: 1 }]
+
+  - name: calls that fail during an outage of the counter raise only its alert
+    interval: 1m
+    input_series:
+      - { series: 'interlock_counter_up{job="interlock", instance="a"}', values: '1x10 0x30 1x40' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="COUNTER"}', values: '0x10 1x30 0x40' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="FAILING_CALLS"}', values: '0x10 1x40 0x30' }
+    promql_expr_test:
+      - expr: count by (alertname) (max_over_time(ALERTS{alertstate="firing"}[80m]))
+        eval_time: 80m
+        exp_samples: [{ labels: '{alertname="InterlockCounterUnusable"}', value: 1 }]
+
+  # When the token has expired, the failing calls take over.
+  - name: InterlockTokenExpires
+    interval: 1m
+    input_series:
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="TOKEN"}', values: '0x10 1x120' }
+      - { series: 'interlock_token_end_timestamp_seconds{job="interlock", instance="a", token="loans"}', values: '6000x130' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="FAILING_CALLS"}', values: '0x100 1x30' }
+    alert_rule_test:
+      - { alertname: InterlockTokenExpires, eval_time: 70m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples: [{ labels: '{alertname="InterlockTokenExpires"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 125m
+        exp_samples: [{ labels: '{alertname="InterlockCallsFailing"}', value: 1 }]

@@ -502,6 +502,61 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its daily budget at the counter"
           description: >-
-            Once it is used up, application checks fail or have no counts until midnight UTC. Look for a caller that
-            repeats checks, or ask the counter's operator for a larger budget.
+            Drawdown checks fail or have no counts until midnight UTC, and so do application checks once it is used up.
+            Look for a caller that repeats checks, or ask the counter's operator for a larger budget.
           runbook: docs/guides/running-a-counter.md#budgets
+
+      - alert: InterlockUnprotected
+        # One cause raises one alert. The first part skips the conditions that have their own. The others skip those
+        # that another alert explains: for now, or because a stopped job has also made the loans stale.
+        expr: >-
+          interlock_unprotected{condition!~"COUNTER|FAILING_CALLS|BRAKE|STALE_LOANS|MEMBER_SILENT|TOKEN|API_CERTIFICATE|BACKUP"} > 0
+          unless interlock_unprotected{condition="COUNTER_BUDGET"} >= 80
+          unless (
+            interlock_unprotected{condition="HELD_RECORDS"}
+            and ignoring (condition) increase(interlock_held_records_total[1d]) > 0)
+          unless (
+            interlock_unprotected{condition="MISSING_REPORTS"}
+            <= ignoring (condition) group_left interlock_unprotected{condition="REFUSED_REPORTS"})
+          unless (
+            min_over_time(interlock_unprotected{condition=~"MISSING_REPORTS|REFUSED_REPORTS"}[7d]) > 0
+            and on (job, instance) ALERTS{alertname="InterlockLoansStale", alertstate="firing"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is not fully protected: {{ $labels.condition }}"
+          description: >-
+            The node works, but it misses risks, or other lenders do not learn of yours. `interlock node doctor` says what
+            is at risk, and what to do.
+          runbook: docs/guides/troubleshooting.md#you-are-not-fully-protected
+
+      - alert: InterlockCallsFailing
+        # The listed alerts are faults of the node that make calls fail. A failure is remembered for ten minutes.
+        expr: >-
+          avg_over_time((interlock_unprotected{condition="FAILING_CALLS"} > bool 0)[5m:1m]) > 0.5
+          unless on (job, instance) max_over_time(ALERTS{alertstate="firing", alertname=~
+            "Interlock(NotSigning|ClockWrong|DiskFull|WritesRefused|LookupLogFails|Cluster(Diverged|DatabaseDown|NoLeader)|Counter(Unusable|BudgetLow))"
+          }[15m])
+        for: 8m
+        labels: { severity: warning }
+        annotations:
+          summary: "Most calls of a program to {{ $labels.instance }} fail"
+          description: >-
+            It may be lending without checks, or not reporting. `interlock node doctor` names its token, and
+            `interlock_api_calls_total` has the methods and codes.
+          runbook: docs/guides/troubleshooting.md#you-are-not-fully-protected
+
+      - alert: InterlockTokenExpires
+        expr: >-
+          interlock_unprotected{condition="TOKEN"} > 0
+          unless on (job, instance) (
+            ALERTS{alertname="InterlockCallsFailing", alertstate="firing"}
+            and on (job, instance) interlock_token_end_timestamp_seconds <= time())
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} tokens of {{ $labels.instance }} have expired or will soon"
+          description: >-
+            Their callers are then rejected. `interlock node doctor` names the tokens, and prints the commands that
+            replace them.
+          runbook: docs/guides/troubleshooting.md#you-are-not-fully-protected

@@ -28,8 +28,9 @@ pub use peer_frames::{
     BadFrame, charter_claim, charter_signature, frame_times, frontier_heads, signed_header,
 };
 pub use refusal::{
-    CODE_KEY, DOMAIN, MAX_STATUS_BYTES, Violations, approval_id, first_violation, peer_refusal,
-    refusal, refusal_for_approval, refusal_for_now, retry_delay,
+    CODE_KEY, DOMAIN, ERROR_REASON_TRAILER, MAX_STATUS_BYTES, Violations, approval_id,
+    first_violation, peer_refusal, refusal, refusal_for_approval, refusal_for_now, retry_delay,
+    with_reason_trailer,
 };
 pub use terms::{Unspecified, Vocabulary};
 pub use time::{BadTimestamp, time, timestamp};

@@ -15,6 +15,9 @@ use crate::{Diagnose, ErrorReason};
 /// The domain of every reason.
 pub const DOMAIN: &str = "interlock";
 
+/// The trailer that repeats the reason as text, for clients and proxies that cannot decode the details.
+pub const ERROR_REASON_TRAILER: &str = "interlock-error-reason";
+
 /// After how many milliseconds gRPC libraries may retry
 /// (<https://github.com/grpc/proposal/blob/master/A6-client-retries.md#pushback>).
 const PUSHBACK: &str = "grpc-retry-pushback-ms";
@@ -89,6 +92,17 @@ pub fn refusal_for_now(reason: ErrorReason, message: impl Display, delay: Durati
     status
 }
 
+/// Copies the reason in a status's details, if any, to [`ERROR_REASON_TRAILER`]. Only a status that
+/// this module has not made needs it, such as one that is passed on from the counter.
+pub fn with_reason_trailer(mut status: Status) -> Status {
+    if let Some(info) = status.get_details_error_info()
+        && let Ok(reason) = info.reason.parse()
+    {
+        status.metadata_mut().insert(ERROR_REASON_TRAILER, reason);
+    }
+    status
+}
+
 /// After which time a status tells the caller to send the same request again.
 pub fn retry_delay(status: &Status) -> Option<Duration> {
     status.get_details_retry_info()?.retry_delay
@@ -122,7 +136,7 @@ fn status(
 /// Every status is made here.
 fn bounded_status(code: Code, message: impl Display, details: ErrorDetails) -> Status {
     let message = shortened(message.to_string(), MAX_MESSAGE_BYTES);
-    Status::with_error_details(code, message, details)
+    with_reason_trailer(Status::with_error_details(code, message, details))
 }
 
 /// Fields of a request that are wrong. Only as many are kept as a status can name.

@@ -21,7 +21,6 @@ use interlock_wire::counter::{
 };
 use interlock_wire::v1::{self, IdType, Measure};
 use tonic::{Code, Request, Response, Status};
-use tonic_types::StatusExt as _;
 
 use super::{
     Backing, KEY, LENDERS, Rig, about, application, check, counts, found, on_both_stores,
@@ -31,6 +30,7 @@ use crate::eventually;
 use crate::released::releases::RELEASE_2D1D4D7F;
 use crate::support::doctor::doctor_output;
 use crate::support::governed::{SEEN_SOON, all_at};
+use crate::support::hostile::{reason, reason_trailer};
 
 on_both_stores! {
     ci:
@@ -207,9 +207,10 @@ async fn each_check_of_a_batch_is_charged_and_refused_by_itself() {
     }
     let refused = checks.join_all().await.into_iter().filter_map(Result::err);
     let reasons: Vec<_> = refused
-        .map(|it| it.get_details_error_info().expect("a reason").reason)
+        .map(|it| (reason(&it), reason_trailer(&it)))
         .collect();
-    assert_eq!(reasons, ["COUNTER_BUDGET_USED"; 24]);
+    let expected = "COUNTER_BUDGET_USED".to_owned();
+    assert_eq!(reasons, vec![(expected.clone(), expected); 24]);
 
     let caller = Caller::connect(&rig, 1).await;
     let mut client = CounterClient::new(caller.dialled.channel.clone());

@@ -190,6 +190,13 @@ pub(crate) fn reason(status: &Status) -> String {
     info.unwrap_or_else(|| panic!("an error without a reason: {status:?}"))
 }
 
+/// The same, from the text trailer.
+pub(crate) fn reason_trailer(status: &Status) -> String {
+    let trailer = status.metadata().get("interlock-error-reason");
+    let trailer = trailer.unwrap_or_else(|| panic!("an error without the trailer: {status:?}"));
+    trailer.to_str().expect("it is text").to_owned()
+}
+
 /// An open stream to a node.
 pub(crate) struct Stream {
     frames: mpsc::Sender<peer::PushFrame>,

@@ -34,7 +34,7 @@ use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{self, CallRequest, CallResponse, Entry, List, MAX_IDS, Usage};
-use interlock_wire::{ErrorReason, refusal, v1};
+use interlock_wire::{ErrorReason, refusal, v1, with_reason_trailer};
 use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::{Instant, timeout_at};
 use tonic::{Code, Status};
@@ -235,7 +235,8 @@ impl Counter {
                 .await
             {
                 Ok(Err(error)) if is_outage(&error) => describe(&error),
-                Ok(answer) => return answer,
+                // A result in a batch has no trailers, and an older counter sends no reason there.
+                Ok(answer) => return answer.map_err(with_reason_trailer),
                 Err(_) => "no answer in time".to_owned(),
             };
 

@@ -9,6 +9,7 @@ use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::curl::at_socket;
 use crate::support::doctor::{doctor, doctor_output, found};
+use crate::support::hostile::reason_trailer;
 use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::tokens::{create, with_token};
@@ -81,6 +82,11 @@ async fn a_forwarded_call_keeps_its_caller() {
         overriding(&create(leader, "risk", &["--role", "review"])),
         Some(0)
     );
+    let mut at_standby = cluster.nodes[standby].platform().await;
+    let refused = at_standby.withdraw(v1::WithdrawRequest::default()).await;
+    let refused = refused.expect_err("the leader finds no flag in it");
+    assert_eq!(reason_trailer(&refused), "BAD_REQUEST");
+
     let exempt = "exempt --device dev-2 --greatest NONE --until 1d --by wang --why test";
     cluster.nodes[standby]
         .online(&exempt.split(' ').collect::<Vec<_>>())

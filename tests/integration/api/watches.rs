@@ -2,11 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use interlock_client::view::ErrorReason;
+use interlock_client::{Client, Followed, Options};
 use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity, WatchDecisionsRequest};
 
+use crate::soon;
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::{Consortium, run};
+use crate::support::curl::{JSON, at_socket};
 
 fn state_of(decisions: &[v1::SubjectDecision]) -> BTreeMap<SubjectTag, Measure> {
     let of = |decision: &v1::SubjectDecision| {
@@ -91,6 +95,57 @@ async fn a_watch_gives_the_state_and_then_what_happens() {
         said(&watch.event().await),
         (tag(4), DecisionChange::Announced, Measure::Review)
     );
+}
+
+#[tokio::test]
+async fn a_filter_needs_one_known_kind() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    let address = acme.api().parse().expect("an address");
+    let client = Client::connect(&address, Options::default()).await;
+    let client = client.expect("it listens");
+    let watch = |changes: &[i32]| WatchDecisionsRequest {
+        changes: changes.to_vec(),
+        ..Default::default()
+    };
+    let journal = |kinds: &[&str]| v1::WatchJournalRequest {
+        kinds: kinds.iter().map(ToString::to_string).collect(),
+        ..Default::default()
+    };
+
+    for (error, field) in [
+        (client.follow(watch(&[0])).await.err(), "changes"),
+        (client.follow(watch(&[99, 0])).await.err(), "changes"),
+        (client.follow(journal(&["flag", ""])).await.err(), "kinds"),
+    ] {
+        let error = error.expect("it is refused");
+        assert_eq!(error.reason(), Some(&ErrorReason::BadRequest));
+        let expected = format!("{field}: expected at least one known kind");
+        assert!(error.to_string().contains(&expected), "{error}");
+    }
+
+    for (method, body) in [
+        (
+            "Platform/WatchDecisions",
+            r#"{"changes": ["DECISION_CHANGE_UNSPECIFIED"]}"#,
+        ),
+        ("Platform/WatchDecisions", r#"{"changes": [99]}"#),
+        ("Operator/WatchJournal", r#"{"kinds": ["flag"]}"#),
+    ] {
+        let path = format!("/interlock.v1.{method}");
+        let (status, _, reason) = at_socket(acme, &path, &["-H", JSON, "-d", body]).refusal();
+        assert_eq!((status, reason.as_str()), (400, "BAD_REQUEST"), "{body}");
+    }
+
+    let (mut decisions, _) = acme
+        .watch(watch(&[0, 99, DecisionChange::Applied.into()]))
+        .await;
+    let entries = client.follow(journal(&["flag", "FLAG_ACCEPTED"])).await;
+    let mut entries = entries.expect("one kind is known");
+    acme.raise(flag(tag(1), Severity::High)).await;
+    assert_eq!(decisions.event().await.change(), DecisionChange::Applied);
+    let entry = soon("an entry", entries.next()).await;
+    assert!(matches!(entry, Ok(Followed::Message(it)) if it.kind == "FLAG_ACCEPTED"));
 }
 
 #[tokio::test]

@@ -23,7 +23,7 @@ use super::super::read_for_stream;
 /// The messages for a client.
 ///
 /// # Errors
-/// For a cursor that the client cannot go on from.
+/// For a cursor that the client cannot go on from, or a wrong field.
 pub(super) async fn watch_journal(
     context: &ReadContext,
     request: v1::WatchJournalRequest,
@@ -31,6 +31,10 @@ pub(super) async fn watch_journal(
     let end = *context.writer.watch_journal().borrow();
     let mut violations = Violations::default();
     let since = requests::optional_time("since", request.since.as_ref(), &mut violations);
+    let has_known_kind = JournalEvent::names().any(|name| request.kinds.contains(&name));
+    if !request.kinds.is_empty() && !has_known_kind {
+        violations.add("kinds", "expected at least one known kind of entry, such as DECISION_EFFECTIVE, or an empty list for all");
+    }
     let since = violations.finish(since)?;
     let after = match (request.cursor.as_str(), since) {
         ("", None) => 0,
@@ -66,8 +70,19 @@ pub(super) async fn watch_journal(
         through: request.until_now.then_some(end),
     };
 
+    let has_heartbeats = request.heartbeats;
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
+        let heartbeat_after = |number| {
+            has_heartbeats.then(|| v1::WatchJournalResponse {
+                cursor: Cursor::new(&context.store, number).to_string(),
+                ..Default::default()
+            })
+        };
+        if let Some(first) = heartbeat_after(after) {
+            sender.send(Ok(first)).await.ok()?;
+        }
+
         let messages = |page: Arc<JournalPage>| {
             let context = context.clone();
             let kinds = kinds.clone();
@@ -86,7 +101,7 @@ pub(super) async fn watch_journal(
         let heartbeat = Heartbeat {
             verdict,
             early_warnings: false,
-            message: |_, _, _| None,
+            message: |number, _, _| heartbeat_after(number),
         };
         send_journal_pages(&context, range, &sender, messages, heartbeat).await
     }))

@@ -72,6 +72,13 @@ pub(super) async fn watch_decisions(
     let at_least = requests::measure("at_least", request.at_least, &mut violations);
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
     let begin = violations.check("start", begin);
+    // Getters skip the values that this release does not know.
+    let has_known_change = request
+        .changes()
+        .any(|change| change != v1::DecisionChange::Unspecified);
+    if !request.changes.is_empty() && !has_known_change {
+        violations.add("changes", "expected at least one known kind of change, such as DECISION_CHANGE_APPLIED, or an empty list for all");
+    }
     let (at_least, begin) = violations.finish(at_least.zip(begin))?;
 
     let changes = request.changes.clone();

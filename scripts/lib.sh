@@ -151,6 +151,12 @@ conda_install() {
 # The programs of the newest PostgreSQL, which Debian keeps out of PATH.
 postgres_bin() { compgen -G '/usr/lib/postgresql/*/bin' | sort -V | tail -n 1; }
 
+# Makes sure that nginx is there. Debian puts it outside an ordinary user's PATH.
+need_nginx() {
+    PATH=$PATH:/usr/sbin
+    need_packages nginx=nginx
+}
+
 # Makes sure that PostgreSQL and HAProxy are there.
 need_cluster_servers() {
     local missing=()

@@ -9,15 +9,17 @@ use interlock_rules::charter::Charters;
 use interlock_wire::{WARNING_HEADER, v1};
 use tokio::runtime::Handle;
 use tonic::metadata::BinaryMetadataValue;
-use tonic::transport::{self, Endpoint};
+use tonic::transport::Endpoint;
 use tonic::{Response, Status, Streaming};
 
 use crate::borrower::misses_subject;
 use crate::erased::{AnyRequest, AnyResponse, BoxFuture, downcast, erase};
 use crate::error::root_cause;
 use crate::failover::Answer;
+use crate::follow::MAX_SILENCE;
 use crate::lookup_stream::LookupStream;
-use crate::nodes::Nodes;
+use crate::nodes::{Connection, Nodes};
+use crate::proxy::checked;
 use crate::token::{Bearer, Channel, Headers};
 use crate::view::ErrorReason;
 use crate::{Error, NodeAddress, Rpc};
@@ -86,7 +88,10 @@ impl Client {
         let token = Bearer::new(address, options.token.as_deref())?;
         let (node, endpoint) = endpoints.remove(0);
         match endpoint.connect().await {
-            Ok(connection) => Ok(Self::new(address, vec![(node, connection)], token, options)),
+            Ok(channel) => {
+                let connection = Connection::new(node, channel, move || endpoint.connect_lazy());
+                Ok(Self::new(address, vec![connection], token, options))
+            }
             Err(error) => Err(Error::Connect {
                 address: node,
                 cause: root_cause(&error),
@@ -238,13 +243,18 @@ impl Client {
         }
     }
 
-    /// Opens a follower's stream without retries. With a single node, it has no timeout.
+    /// Opens a follower's stream without retries. A single node has as long as a stream may be silent.
     pub(crate) fn open_stream<'a>(&'a self, request: &'a dyn AnyRequest) -> BoxFuture<'a, Answer> {
         if self.has_several_nodes() {
-            Box::pin(self.fail_over(request))
-        } else {
-            Box::pin(async move { Ok((0, self.send(0, request).await?)) })
+            return Box::pin(self.fail_over(request));
         }
+        Box::pin(async move {
+            let Ok(opened) = tokio::time::timeout(MAX_SILENCE, self.send(0, request)).await else {
+                self.replace_connection(0);
+                return Err(self.with_timeout(MAX_SILENCE).timed_out());
+            };
+            Ok((0, opened?))
+        })
     }
 
     /// Makes one attempt at one node, without a timeout.
@@ -276,9 +286,15 @@ impl Client {
         result.map(Response::into_inner).map_err(error)
     }
 
+    /// Stops using a connection that may be dead although nobody has closed it.
+    pub(crate) fn replace_connection(&self, node: usize) {
+        let _runtime = self.runtime.enter();
+        self.nodes.replace_connection(node);
+    }
+
     fn channel(&self, node: usize) -> Channel {
         Channel::new(
-            self.nodes.connection(node),
+            checked(self.nodes.connection(node)),
             Headers(self.token.clone(), self.reason.clone()),
         )
     }
@@ -334,13 +350,13 @@ impl Client {
         let token = Bearer::new(address, options.token.as_deref())?;
         let connections = endpoints
             .into_iter()
-            .map(|(node, it)| (node, it.connect_lazy()));
+            .map(|(node, it)| Connection::new(node, it.connect_lazy(), move || it.connect_lazy()));
         Ok(Self::new(address, connections.collect(), token, options))
     }
 
     pub(crate) fn new(
         address: &NodeAddress,
-        connections: Vec<(NodeAddress, transport::Channel)>,
+        connections: Vec<Connection>,
         token: Bearer,
         Options {
             timeout,

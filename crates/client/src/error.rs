@@ -55,7 +55,7 @@ pub enum Error {
         /// How long the client waited.
         timeout: Duration,
     },
-    /// The node cannot serve the request now. Try again later.
+    /// The node cannot serve the request now, or a proxy has lost its answer. Try again later.
     #[error("the node at {address} {}: {refusal}", refusal.unavailability())]
     Unavailable {
         /// The node's address.

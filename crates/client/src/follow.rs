@@ -19,8 +19,10 @@ use crate::{Client, Error, NodeAddress, Rpc};
 const FIRST_BACK_OFF: Duration = Duration::from_millis(250);
 /// The longest wait between two attempts.
 const MAX_BACK_OFF: Duration = Duration::from_secs(5);
-/// With several nodes, how long a stream may be silent: three of the node's heartbeats.
-const MAX_SILENCE: Duration = Duration::from_secs(15);
+/// How long a stream with heartbeats may be silent: three of them.
+pub(crate) const MAX_SILENCE: Duration = Duration::from_secs(15);
+/// How long a node may send nothing while it reads a snapshot or a backlog, which have no heartbeats.
+const MAX_SCAN_SILENCE: Duration = Duration::from_secs(600);
 
 /// Where a watch of decisions begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,6 +42,22 @@ pub trait Watch: Rpc<Response = Streaming<<Self as Watch>::Message>> {
 
     /// From now on the stream begins after this message.
     fn resume_after(&mut self, message: &Self::Message);
+
+    /// Prepares the request for a follower.
+    #[doc(hidden)]
+    fn ask_for_heartbeats(&mut self) {}
+
+    /// How long the node may take for each message before its heartbeats start. `None`: any time.
+    #[doc(hidden)]
+    fn max_initial_silence(&self) -> Option<Duration> {
+        None
+    }
+
+    /// Whether the message is only there for the follower, which does not pass it on.
+    #[doc(hidden)]
+    fn is_hidden(_message: &Self::Message) -> bool {
+        false
+    }
 
     /// Whether the node sends heartbeats from this message on.
     fn starts_heartbeats(_message: &Self::Message) -> bool {
@@ -67,6 +85,14 @@ impl Watch for WatchDecisionsRequest {
         }
     }
 
+    fn max_initial_silence(&self) -> Option<Duration> {
+        if self.cursor.is_empty() && self.start() != WatchStart::Tail {
+            Some(MAX_SCAN_SILENCE)
+        } else {
+            Some(MAX_SILENCE)
+        }
+    }
+
     fn starts_heartbeats(message: &WatchDecisionsResponse) -> bool {
         !message.cursor.is_empty()
     }
@@ -86,6 +112,19 @@ impl Watch for WatchJournalRequest {
     fn resume_after(&mut self, message: &WatchJournalResponse) {
         self.cursor.clone_from(&message.cursor);
         self.latest = 0;
+    }
+
+    fn ask_for_heartbeats(&mut self) {
+        self.heartbeats = true;
+    }
+
+    fn is_hidden(message: &WatchJournalResponse) -> bool {
+        message.kind.is_empty()
+    }
+
+    /// An older node sends none.
+    fn starts_heartbeats(message: &WatchJournalResponse) -> bool {
+        message.kind.is_empty()
     }
 }
 
@@ -111,12 +150,31 @@ pub struct Follower<W: Watch> {
     stream: Option<Box<Streaming<W::Message>>>,
     /// The node that serves the stream, or served it last.
     node: usize,
-    heartbeat_due: Option<Instant>,
+    liveness: Liveness,
     /// Whether the next read leaves a degraded node for a better one.
     is_moving: bool,
     /// Whether this connection has sent its first `caught_up`, which precedes the missed events.
     has_greeted: bool,
     is_caught_up: bool,
+}
+
+/// Decides when a silent stream is given up.
+#[derive(Debug)]
+struct Liveness {
+    phase: Phase,
+    /// The limit in [`Phase::Backlog`].
+    max_backlog_silence: Duration,
+    /// When the reader began to wait for the next message. The time that it spends on one does not count.
+    waiting_since: Option<Instant>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    /// Heartbeats have not started.
+    Initial,
+    /// Nothing has come since the first heartbeat. The node may be skipping entries that the filter excludes.
+    Backlog,
+    Following,
 }
 
 /// What happened next on a followed stream.
@@ -132,7 +190,7 @@ pub enum Followed<T> {
 
 impl Client {
     /// Opens a stream of decisions or journal entries that resumes after its last cursor.
-    /// With several addresses it resumes on another node, also if its own node freezes.
+    /// It also reconnects if heartbeats stop for 15 seconds: to another node, if there are several.
     ///
     /// It passes on every message, and stores no measures. If you enforce them, ease none while the last
     /// `caught_up` says that the node is degraded, and read a snapshot once it is ready: a restored node
@@ -141,13 +199,18 @@ impl Client {
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn follow<W: Watch>(&self, request: W) -> Result<Follower<W>, Error> {
+    pub async fn follow<W: Watch>(&self, mut request: W) -> Result<Follower<W>, Error> {
+        request.ask_for_heartbeats();
         let mut follower = Follower {
             client: self.clone(),
             request,
             stream: None,
             node: 0,
-            heartbeat_due: None,
+            liveness: Liveness {
+                phase: Phase::Initial,
+                max_backlog_silence: MAX_SILENCE,
+                waiting_since: None,
+            },
             is_moving: false,
             has_greeted: false,
             is_caught_up: false,
@@ -177,9 +240,17 @@ impl<W: Watch> Follower<W> {
     /// When the node refuses to continue, for example because the cursor is too old.
     pub async fn next(&mut self) -> Result<Followed<W::Message>, Error> {
         self.is_caught_up = false;
+        loop {
+            match self.next_with_hidden().await? {
+                Followed::Message(message) if W::is_hidden(&message) => {}
+                followed => return Ok(followed),
+            }
+        }
+    }
+
+    async fn next_with_hidden(&mut self) -> Result<Followed<W::Message>, Error> {
         if std::mem::take(&mut self.is_moving) {
             self.stream = None;
-            self.heartbeat_due = None;
             return Ok(Followed::Disconnected);
         }
         let Some(stream) = &mut self.stream else {
@@ -187,15 +258,19 @@ impl<W: Watch> Follower<W> {
             return Ok(Followed::Reconnected);
         };
 
-        let next = match self.heartbeat_due {
-            Some(due) => timeout_at(due, stream.message()).await.unwrap_or(Ok(None)),
-            None => stream.message().await,
+        let next = match self.liveness.deadline(self.request.max_initial_silence()) {
+            Some(deadline) => timeout_at(deadline, stream.message()).await,
+            None => Ok(stream.message().await),
         };
+        let Ok(next) = next else {
+            self.liveness.on_silence();
+            self.client.replace_connection(self.node);
+            return Ok(self.disconnect());
+        };
+
         match next.map_err(|status| Error::from_status(self.address(), &status)) {
             Ok(Some(message)) => {
-                if self.client.has_several_nodes() && W::starts_heartbeats(&message) {
-                    self.heartbeat_due = Some(Instant::now() + MAX_SILENCE);
-                }
+                self.liveness.on_message::<W>(&message);
                 self.is_moving = W::reports_degraded(&message)
                     && self
                         .client
@@ -207,13 +282,14 @@ impl<W: Watch> Follower<W> {
                 Ok(Followed::Message(message))
             }
             Err(error) if !is_resumable(&error) => Err(error),
-            Ok(None) | Err(_) => {
-                self.client.nodes.demote(self.node);
-                self.stream = None;
-                self.heartbeat_due = None;
-                Ok(Followed::Disconnected)
-            }
+            Ok(None) | Err(_) => Ok(self.disconnect()),
         }
+    }
+
+    fn disconnect(&mut self) -> Followed<W::Message> {
+        self.client.nodes.demote(self.node);
+        self.stream = None;
+        Followed::Disconnected
     }
 
     async fn connect(&mut self) -> Result<(), Error> {
@@ -221,6 +297,7 @@ impl<W: Watch> Follower<W> {
         self.node = node;
         self.stream = Some(Box::new(downcast::<W>(stream)));
         self.has_greeted = false;
+        self.liveness.on_connect();
         Ok(())
     }
 
@@ -236,9 +313,41 @@ impl<W: Watch> Follower<W> {
     }
 }
 
+impl Liveness {
+    /// When to stop waiting for the next message. A read that was cancelled does not postpone it.
+    fn deadline(&mut self, max_initial_silence: Option<Duration>) -> Option<Instant> {
+        let limit = match self.phase {
+            Phase::Initial => max_initial_silence?,
+            Phase::Backlog => self.max_backlog_silence,
+            Phase::Following => MAX_SILENCE,
+        };
+        Some(*self.waiting_since.get_or_insert_with(Instant::now) + limit)
+    }
+
+    const fn on_connect(&mut self) {
+        self.phase = Phase::Initial;
+        self.waiting_since = None;
+    }
+
+    fn on_message<W: Watch>(&mut self, message: &W::Message) {
+        self.waiting_since = None;
+        if self.phase != Phase::Initial {
+            self.phase = Phase::Following;
+            self.max_backlog_silence = MAX_SILENCE;
+        } else if W::starts_heartbeats(message) {
+            self.phase = Phase::Backlog;
+        }
+    }
+
+    /// The next connection has the same backlog, so with the same limit it might never get through.
+    fn on_silence(&mut self) {
+        if self.phase == Phase::Backlog {
+            self.max_backlog_silence = (self.max_backlog_silence * 2).min(MAX_SCAN_SILENCE);
+        }
+    }
+}
+
 /// Whether the stream ended because the node is unavailable or shutting down.
 fn is_resumable(error: &Error) -> bool {
-    error.is_transient()
-        || matches!(error, Error::TimedOut { .. })
-        || matches!(error.code(), Some(Code::Cancelled | Code::Aborted))
+    error.is_unavailable() || matches!(error.code(), Some(Code::Cancelled | Code::Aborted))
 }

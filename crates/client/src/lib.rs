@@ -32,6 +32,7 @@ mod lookup_stream;
 mod methods;
 mod nodes;
 mod paging;
+mod proxy;
 mod rpc;
 mod token;
 mod unary;

@@ -1,6 +1,7 @@
 //! The connections to a member's nodes, and the order in which to try them.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::fmt;
+use std::sync::{Mutex, MutexGuard, PoisonError, RwLock};
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -18,9 +19,17 @@ pub(crate) const AVOID_DEGRADED_STREAM: Duration = Duration::from_secs(30);
 /// Shared by all clones of a client. A node is named by its position in the address list.
 #[derive(Debug)]
 pub(crate) struct Nodes {
-    connections: Vec<(NodeAddress, Channel)>,
+    connections: Vec<Connection>,
     /// The preferred node first, the latest to fail last.
     order: Mutex<Vec<Rank>>,
+}
+
+/// The connection to one node.
+pub(crate) struct Connection {
+    address: NodeAddress,
+    /// Makes a channel that connects with its first call.
+    connect: Box<dyn Fn() -> Channel + Send + Sync>,
+    channel: RwLock<Channel>,
 }
 
 #[derive(Debug)]
@@ -29,8 +38,28 @@ struct Rank {
     avoid_until: Instant,
 }
 
+impl Connection {
+    pub(crate) fn new(
+        address: NodeAddress,
+        channel: Channel,
+        connect: impl Fn() -> Channel + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            address,
+            connect: Box::new(connect),
+            channel: RwLock::new(channel),
+        }
+    }
+}
+
+impl fmt::Debug for Connection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.address.fmt(f)
+    }
+}
+
 impl Nodes {
-    pub(crate) fn new(connections: Vec<(NodeAddress, Channel)>) -> Self {
+    pub(crate) fn new(connections: Vec<Connection>) -> Self {
         let avoid_until = Instant::now();
         let order = (0..connections.len())
             .map(|node| Rank { node, avoid_until })
@@ -46,11 +75,25 @@ impl Nodes {
     }
 
     pub(crate) fn address(&self, node: usize) -> &NodeAddress {
-        &self.connections[node].0
+        &self.connections[node].address
     }
 
     pub(crate) fn connection(&self, node: usize) -> Channel {
-        self.connections[node].1.clone()
+        let channel = &self.connections[node].channel;
+        channel
+            .read()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
+    }
+
+    /// Gives later calls a new connection. Those that are running keep theirs.
+    pub(crate) fn replace_connection(&self, node: usize) {
+        let connection = &self.connections[node];
+        let channel = (connection.connect)();
+        *connection
+            .channel
+            .write()
+            .unwrap_or_else(PoisonError::into_inner) = channel;
     }
 
     pub(crate) fn preferred(&self) -> usize {

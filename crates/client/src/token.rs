@@ -7,10 +7,11 @@ use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
 use tonic::{Request, Status};
 
+use crate::proxy::CheckedChannel;
 use crate::{Error, NodeAddress};
 
 /// A connection whose calls have the token.
-pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Headers>;
+pub(crate) type Channel = InterceptedService<CheckedChannel, Headers>;
 
 /// Adds the token and the caller's reason to each call.
 #[derive(Debug, Clone)]

@@ -1,20 +1,13 @@
 //! Reads the node: its decision stream, and a snapshot of all customers with their measures.
 
 use std::collections::HashMap;
-use std::time::Duration;
 
 use interlock_client::v1::watch_decisions_response::Kind;
 use interlock_client::view::{DegradedReason, ReadinessView};
 use interlock_client::{Client, Error, Followed, Follower, Measure, Start, decisions_from, v1};
-use tokio::time::timeout;
 
 use crate::event::Change;
 
-/// An idle stream has a heartbeat every five seconds. After this long, the node is considered unreachable.
-const MAX_SILENCE: Duration = Duration::from_secs(20);
-/// The same for a snapshot, which has no heartbeats. The node may wait a minute for its peers, and sends
-/// nothing while it scans unrestricted customers.
-const MAX_SNAPSHOT_SILENCE: Duration = Duration::from_secs(600);
 const CUSTOMERS_PER_PAGE: u32 = 5_000;
 
 /// Every customer's measure.
@@ -37,10 +30,8 @@ pub(crate) struct Health {
 }
 
 /// One connection to the decision stream. It never reconnects, so a snapshot cannot be spliced from two.
-pub(crate) struct Stream<'a> {
-    client: &'a Client,
+pub(crate) struct Stream {
     follower: Follower<v1::WatchDecisionsRequest>,
-    max_silence: Duration,
 }
 
 impl Snapshot {
@@ -125,20 +116,10 @@ impl Health {
     }
 }
 
-impl<'a> Stream<'a> {
-    pub(crate) async fn open(client: &'a Client, start: Start) -> Result<Self, Error> {
-        let max_silence = if start == Start::State {
-            MAX_SNAPSHOT_SILENCE
-        } else {
-            MAX_SILENCE
-        };
-        let opening = Box::pin(client.follow(watch_request(start)));
-        let follower = within(client, MAX_SILENCE, opening).await?;
-        Ok(Self {
-            client,
-            follower,
-            max_silence,
-        })
+impl Stream {
+    pub(crate) async fn open(client: &Client, start: Start) -> Result<Self, Error> {
+        let follower = Box::pin(client.follow(watch_request(start))).await?;
+        Ok(Self { follower })
     }
 
     /// Whether the last message ended the backlog.
@@ -149,16 +130,11 @@ impl<'a> Stream<'a> {
     /// The next message and its cursor.
     pub(crate) async fn next(&mut self) -> Result<(Kind, String), Error> {
         loop {
-            let next = within(
-                self.client,
-                self.max_silence,
-                Box::pin(self.follower.next()),
-            );
-            let Followed::Message(message) = next.await? else {
+            let Followed::Message(message) = Box::pin(self.follower.next()).await? else {
                 let address = self.follower.address().clone();
                 return Err(Error::Disconnected {
                     address,
-                    cause: "the stream ended".to_owned(),
+                    cause: "the stream ended or fell silent".to_owned(),
                 });
             };
             // Kinds that a newer node adds are skipped.
@@ -177,18 +153,6 @@ fn watch_request(start: Start) -> v1::WatchDecisionsRequest {
         ..Default::default()
     };
     decisions_from(start, request)
-}
-
-async fn within<T>(
-    client: &Client,
-    limit: Duration,
-    call: impl Future<Output = Result<T, Error>>,
-) -> Result<T, Error> {
-    let timed_out = |_| Error::TimedOut {
-        address: client.address().clone(),
-        timeout: limit,
-    };
-    timeout(limit, call).await.map_err(timed_out)?
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ mod skipping;
 pub mod wait;
 
 pub mod haproxy;
+pub mod nginx;
 pub mod postgres;
 pub mod program;
 pub mod relay;

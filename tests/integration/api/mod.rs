@@ -11,6 +11,8 @@ mod nginx;
 mod oversized;
 mod paging;
 mod path_authority;
+mod proxy_outages;
+mod reason_trailer;
 mod reflection;
 mod shared_stream;
 mod streaming_lookup;

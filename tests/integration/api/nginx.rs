@@ -4,6 +4,7 @@ mod ci {
     use std::fs::File;
     use std::process::{Command, Stdio};
 
+    use interlock_test_support::nginx;
     use interlock_test_support::process::run;
     use interlock_wire::v1::platform_client::PlatformClient;
     use interlock_wire::v1::{self, Severity};
@@ -14,29 +15,6 @@ mod ci {
     use crate::support::node::{Node, program};
     use crate::support::process::{Process, reserve_address};
     use crate::support::tokens::{create, guarded, with_token};
-
-    /// Starts nginx as a single process that writes only to the node's directory.
-    async fn nginx(node: &Node, servers: &str, address: &str) -> Process {
-        let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
-        let paths = paths
-            .map(|name| format!("{name}_temp_path {name};"))
-            .concat();
-        let config = format!(
-            "daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; {paths} {servers} }}"
-        );
-        std::fs::write(node.path("nginx.conf"), config).expect("directory is writable");
-        let mut command = Command::new("nginx");
-        command
-            .args(["-e", "stderr", "-c", "nginx.conf", "-p"])
-            .arg(&node.home);
-        let nginx = Process::spawn(&mut command, node.path("nginx.log"));
-        nginx
-            .wait_for("nginx listens", || {
-                std::net::TcpStream::connect(address).ok()
-            })
-            .await;
-        nginx
-    }
 
     async fn assert_json_watch_delivers(node: &Node, address: &str, token: &str) {
         let lines = node.path("watch.jsonl");
@@ -71,7 +49,7 @@ mod ci {
         let (consortium, api) = guarded().await;
         let (acme, address) = (&consortium.nodes[0], reserve_address());
         let server = format!("server {{ listen {address}; location / {{ proxy_pass {api}; }} }}");
-        let _nginx = nginx(acme, &server, &address).await;
+        let _nginx = nginx::start(&acme.home, &server, &address).await;
         assert_json_watch_delivers(acme, &address, &create(acme, "w", &["--role", "watch"])).await;
     }
 
@@ -89,7 +67,7 @@ mod ci {
             .replace("127.0.0.1:7200", api.trim_start_matches("http://"))
             .replace("127.0.0.1:8080", &json)
             .replace("127.0.0.1:8081", &grpc);
-        let _nginx = nginx(acme, &servers, &grpc).await;
+        let _nginx = nginx::start(&acme.home, &servers, &grpc).await;
         let token = create(acme, "w", &["--role", "watch"]);
         assert_json_watch_delivers(acme, &json, &token).await;
         let mut client = PlatformClient::connect(format!("http://{grpc}"))
@@ -139,7 +117,7 @@ mod ci {
         let server = server
             .replace("127.0.0.1:7300", &listen)
             .replace("127.0.0.1:8082", &proxy);
-        let _nginx = nginx(acme, &server, &proxy).await;
+        let _nginx = nginx::start(&acme.home, &server, &proxy).await;
         // If nginx buffers a request on disk now, it answers with status 500.
         std::fs::remove_dir(acme.path("client_body")).expect("nginx has created it");
 

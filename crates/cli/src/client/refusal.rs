@@ -54,7 +54,10 @@ impl From<Error> for Failure {
                 Self::new(exit, text)
             }
             // Only commands that take --idempotency-key mention the key; see `write_failure`.
-            Error::Unconfirmed { cause, .. } => Self::from(*cause.clone()),
+            Error::Unconfirmed { cause, .. } => {
+                let cause = Self::from(*cause.clone());
+                Self::new(exit, format!("{cause}; it may be written"))
+            }
         }
     }
 }
@@ -122,7 +125,10 @@ mod tests {
         };
         let lost = "lost the node at unix:a.sock (reset): is it running?";
         let advised = with_advice(anyhow::Error::from(error.clone()).context("b").context("a"));
-        assert_eq!(format!("{advised:#}"), format!("a: b: {lost}"));
+        assert_eq!(
+            format!("{advised:#}"),
+            format!("a: b: {lost}; it may be written")
+        );
         assert!(advised.root_cause().is::<Failure>());
         assert_eq!(
             write_failure(error).to_string(),

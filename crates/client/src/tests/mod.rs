@@ -2,6 +2,8 @@
 
 mod failover;
 mod node;
+mod proxy;
+mod silence;
 
 use std::time::Duration;
 

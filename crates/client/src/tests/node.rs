@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
+use std::pin::Pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::{future, io};
 
@@ -9,7 +11,7 @@ use hyper_util::rt::TokioIo;
 use prost::Message;
 use prost::bytes::{Buf as _, BufMut as _};
 use tokio::time::Instant;
-use tokio_stream::StreamExt as _;
+use tokio_stream::{Stream, StreamExt as _};
 use tonic::body::Body;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http;
@@ -20,6 +22,7 @@ use tonic_health::pb::HealthCheckResponse;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tower::service_fn;
 
+use crate::nodes::Connection;
 use crate::token::Bearer;
 use crate::{Client, NodeAddress, Options};
 
@@ -29,6 +32,10 @@ pub(super) enum Reply {
     Error(Status),
     /// While this is next, health checks get no answer either.
     Silence,
+    /// These messages, and then nothing on a stream that stays open.
+    Stalled(Vec<Vec<u8>>),
+    /// A proxy's own response. The call is not recorded.
+    Http(http::Response<String>),
 }
 
 pub(super) fn reply(message: &impl Message) -> Reply {
@@ -54,7 +61,10 @@ impl Call {
 pub(super) struct Node {
     script: Arc<Mutex<VecDeque<Reply>>>,
     calls: Arc<Mutex<Vec<Call>>>,
+    connections: Arc<AtomicUsize>,
 }
+
+type Messages = Pin<Box<dyn Stream<Item = Result<Vec<u8>, Status>> + Send>>;
 
 impl Node {
     pub(super) fn start(script: impl IntoIterator<Item = Reply>) -> (Self, Client) {
@@ -65,53 +75,71 @@ impl Node {
     /// One server for each script, and a client with all their addresses.
     pub(super) fn cluster<const N: usize>(scripts: [Vec<Reply>; N]) -> ([Self; N], Client) {
         let address: NodeAddress = ["unix:test"; N].join(",").parse().expect("an address");
-        let served = scripts.map(Self::serve);
+        let nodes = scripts.map(|script| Self {
+            script: Arc::new(Mutex::new(script.into())),
+            calls: Arc::default(),
+            connections: Arc::default(),
+        });
         let connections = address
             .nodes()
-            .zip(served.iter().map(|it| it.1.clone()))
+            .zip(nodes.clone())
+            .map(|(address, node)| Connection::new(address, node.serve(), move || node.serve()))
             .collect();
         let token = Bearer::new(&address, None).expect("no token is always valid");
-        (
-            served.map(|it| it.0),
-            Client::new(&address, connections, token, Options::default()),
-        )
+        let client = Client::new(&address, connections, token, Options::default());
+        (nodes, client)
     }
 
     /// Starts a server that accepts one connection.
-    fn serve(script: Vec<Reply>) -> (Self, Channel) {
-        let script = Arc::new(Mutex::new(script.into()));
-        let node = Self {
-            script,
-            calls: Arc::default(),
-        };
+    fn serve(&self) -> Channel {
+        self.connections.fetch_add(1, Ordering::Relaxed);
         let (near, far) = tokio::io::duplex(1 << 20);
-        let served = node.clone();
-        let service = service_fn(move |request: http::Request<Body>| {
-            let (node, path) = (served.clone(), request.uri().path().to_owned());
-            let method = service_fn(move |request| {
-                let answer = node.clone().answer(path.clone(), request);
-                async move {
-                    let messages = answer.await?.into_iter().map(Ok::<_, Status>);
-                    Ok::<_, Status>(Response::new(tokio_stream::iter(messages)))
-                }
-            });
-            async move { Ok::<_, Infallible>(Grpc::new(Raw).server_streaming(method, request).await) }
-        });
+        let node = self.clone();
+        let service = service_fn(move |request| node.clone().respond(request));
         let incoming = tokio_stream::once(io::Result::Ok(far)).chain(tokio_stream::pending());
         tokio::spawn(Server::builder().serve_with_incoming(service, incoming));
         let mut near = Some(TokioIo::new(near));
         let connector =
             service_fn(move |_| future::ready(near.take().ok_or("a second connection")));
-        let channel =
-            Endpoint::from_static("http://localhost").connect_with_connector_lazy(connector);
-        (node, channel)
+        Endpoint::from_static("http://localhost").connect_with_connector_lazy(connector)
+    }
+
+    pub(super) fn connections(&self) -> usize {
+        self.connections.load(Ordering::Relaxed)
     }
 
     pub(super) fn calls(&self) -> Vec<Call> {
         self.calls.lock().expect("not poisoned").clone()
     }
 
-    async fn answer(self, path: String, request: Request<Vec<u8>>) -> Result<Vec<Vec<u8>>, Status> {
+    async fn respond(
+        self,
+        request: http::Request<Body>,
+    ) -> Result<http::Response<Body>, Infallible> {
+        if let Some(response) = self.next_http_reply() {
+            return Ok(response.map(Body::new));
+        }
+
+        let path = request.uri().path().to_owned();
+        let method = service_fn(move |request| {
+            let answer = self.clone().answer(path.clone(), request);
+            async move { answer.await.map(Response::new) }
+        });
+        Ok(Grpc::new(Raw).server_streaming(method, request).await)
+    }
+
+    fn next_http_reply(&self) -> Option<http::Response<String>> {
+        let mut script = self.script.lock().expect("not poisoned");
+        let Reply::Http(response) = script.front()? else {
+            return None;
+        };
+        let response = response.clone();
+        script.pop_front();
+        Some(response)
+    }
+
+    async fn answer(self, path: String, request: Request<Vec<u8>>) -> Result<Messages, Status> {
+        let sent = |messages: Vec<Vec<u8>>| tokio_stream::iter(messages).map(Ok);
         if path.starts_with("/grpc.health") {
             if matches!(
                 self.script.lock().expect("not poisoned").front(),
@@ -120,7 +148,8 @@ impl Node {
                 future::pending::<()>().await;
             }
             let status = ServingStatus::Serving.into();
-            return Ok(vec![HealthCheckResponse { status }.encode_to_vec()]);
+            let health = HealthCheckResponse { status }.encode_to_vec();
+            return Ok(Box::pin(sent(vec![health])));
         }
         let header = request.metadata().get("authorization");
         let authorization = header.map(|value| value.to_str().expect("ASCII").to_owned());
@@ -133,10 +162,13 @@ impl Node {
         self.calls.lock().expect("not poisoned").push(call);
         let reply = self.script.lock().expect("not poisoned").pop_front();
         match reply {
-            Some(Reply::Messages(messages)) => Ok(messages),
+            Some(Reply::Messages(messages)) => Ok(Box::pin(sent(messages))),
+            Some(Reply::Stalled(messages)) => {
+                Ok(Box::pin(sent(messages).chain(tokio_stream::pending())))
+            }
             Some(Reply::Error(status)) => Err(status),
             Some(Reply::Silence) => future::pending().await,
-            None => Err(Status::unimplemented("the script has ended")),
+            Some(Reply::Http(_)) | None => Err(Status::unimplemented("the script has ended")),
         }
     }
 }

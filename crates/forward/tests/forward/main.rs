@@ -6,6 +6,7 @@ mod certificates;
 mod forwarder;
 mod kafka;
 mod kills;
+mod nginx;
 mod node;
 mod process;
 mod proxy;

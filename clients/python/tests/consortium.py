@@ -73,6 +73,10 @@ class Consortium:
         node.send_signal(signal.SIGKILL)
         node.wait()
 
+    def signal(self, member: str, number: int) -> None:
+        """Sends a signal to a member's node."""
+        self._nodes[member].send_signal(number)
+
     def stop(self) -> None:
         """Ends all nodes."""
         for client in self.clients.values():

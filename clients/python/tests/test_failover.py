@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -138,3 +139,32 @@ def test_a_follower_leaves_a_degraded_node_and_a_silent_one(
         done.set()
     assert cursors == ["1.0"]
     assert [(change.reference, change.from_snapshot) for change in changes] == [("K-1", False)]
+
+
+def test_a_follower_with_one_address_waits_for_snapshots_backlogs_and_its_handler(
+    node: FakeNode, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr(watch, "MAX_SILENCE", 0.5)
+    done = threading.Event()
+    cursors: list[str] = []
+
+    def stall(request: platform_pb2.WatchDecisionsRequest, _: Any) -> Iterator[Any]:
+        cursors.append(request.cursor)
+        if not request.cursor:
+            done.wait(0.7)
+        yield platform_pb2.WatchDecisionsResponse(cursor="1.0", caught_up={"readiness": {"ready": True}})
+        if len(cursors) == 3:
+            event = {"change": "DECISION_CHANGE_APPLIED", "customers": [{"reference": "K-1", "apply": Measure.LOCK}]}
+            yield platform_pb2.WatchDecisionsResponse(cursor="1.1", event=event)
+            yield platform_pb2.WatchDecisionsResponse(cursor="1.2", caught_up={})
+        done.wait()
+
+    node.answers[PLATFORM + "WatchDecisions"] = stall
+    node.answers[CUSTOMERS + "ListCustomers"] = Decisions().list_customers
+    try:
+        with Client(node.target) as client, Follower(client, connector("sqlite", tmp_path), lambda *_: done.wait(0.7)):
+            until(lambda: len(cursors) >= 4, "it reconnects three times")
+    finally:
+        done.set()
+    assert cursors[:4] == ["", "1.0", "1.0", "1.2"]
+    assert re.findall(r"sent nothing for (\S+) s", caplog.text)[:3] == ["0.5", "1", "0.5"]

@@ -20,6 +20,7 @@ from poll import until
 from interlock_client import Client, CustomerRef, Follower, InterlockError, Measure, Mirror, StaleMirror, State, Tables
 from interlock_client.follower_store import FollowerStore, Overtaken
 from interlock_client.mirror import MirrorRow
+from interlock_client.watch import Liveness
 
 APPLIED = (Measure.NONE, Measure.REVIEW, Measure.FREEZE, Measure.LOCK)
 
@@ -128,7 +129,7 @@ def test_a_stream_that_opens_while_the_node_stops_ends(node: FakeNode) -> None:
     def read_streams(client: Client, has_read: threading.Event) -> None:
         while not is_stopped.is_set():
             with suppress(InterlockError):
-                client._watch(platform_pb2.WatchDecisionsRequest()).next()
+                client._watch(platform_pb2.WatchDecisionsRequest(), Liveness()).next()
             has_read.set()
 
     for _ in range(50):

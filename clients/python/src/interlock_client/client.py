@@ -30,7 +30,7 @@ from .subjects import Customer
 from .terms import Measure
 from .tokens import TokenSource
 from .v1 import customers_pb2, operator_pb2, platform_pb2
-from .watch import Watch
+from .watch import Liveness, Watch
 from .writing import Written
 
 Answer = TypeVar("Answer")
@@ -124,10 +124,11 @@ class Client(
         """For followers of older nodes, whose heartbeats carry no verdict."""
         return self._try(methods.GET_STATUS, operator_pb2.GetStatusRequest(), Retry(5.0))
 
-    def _watch(self, request: platform_pb2.WatchDecisionsRequest) -> Watch:
+    def _watch(self, request: platform_pb2.WatchDecisionsRequest, liveness: Liveness) -> Watch:
         """For followers."""
         node = self._ranking.best()
-        return Watch(self._links[node].open_stream(methods.WATCH_DECISIONS, request), self._ranking, node)
+        liveness.on_connect(request)
+        return Watch(self._links[node].open_stream(methods.WATCH_DECISIONS, request), self._ranking, node, liveness)
 
     def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""

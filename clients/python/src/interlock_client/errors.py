@@ -23,8 +23,14 @@ _LOST = frozenset(
         grpc.StatusCode.CANCELLED,
     }
 )
-# What gRPC says with other codes when a connection breaks at a bad moment.
-_BROKEN = ("RST_STREAM", "Stream removed", "Internal error from Core")
+# What gRPC says with other codes when a connection breaks at a bad moment, or a proxy cuts or replaces the response.
+_BROKEN = (
+    "RST_STREAM",
+    "Stream removed",
+    "Internal error from Core",
+    "No status received",
+    "Received http2 header with status: 5",
+)
 CODES = {code.value[0]: code for code in grpc.StatusCode}
 
 

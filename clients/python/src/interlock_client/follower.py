@@ -29,7 +29,7 @@ from .retry import Backoff
 from .terms import DegradedReason, Measure
 from .times import from_micros, to_micros
 from .v1 import platform_pb2
-from .watch import Watch
+from .watch import Liveness, Watch
 
 LOG = logging.getLogger("interlock_client")
 
@@ -99,6 +99,7 @@ class Follower:
         self._take_over = take_over
         self._stopping = threading.Event()
         self._watch: Watch | None = None
+        self._liveness = Liveness()
         self._must_compare = False
         self._outdated = 0
         self._may_ask_status = True
@@ -320,7 +321,7 @@ class Follower:
         request = platform_pb2.WatchDecisionsRequest(cursor=cursor, customers=True, early_warnings=True)
         request.changes.append(_APPLIED)  # type: ignore[arg-type]
         self._client.check_customers()
-        watch = self._watch = self._client._watch(request)  # noqa: SLF001
+        watch = self._watch = self._client._watch(request, self._liveness)  # noqa: SLF001
         arrived = from_micros(0)
         try:
             while not (self._stopping.is_set() or watch.should_move):

@@ -51,6 +51,7 @@ public final class Follower implements AutoCloseable {
   private final HealthMonitor monitor;
   private final Thread thread;
   private final Duration takeOver;
+  private final Duration silence;
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile DecisionWatch watch;
@@ -81,6 +82,7 @@ public final class Follower implements AutoCloseable {
     this.forgetsUnknown = builder.forgetsUnknown;
     this.changes = new Changes(store, builder.handler, client.customers(), monitor);
     this.takeOver = builder.takeOver;
+    this.silence = builder.silence;
     this.status = new FollowerStatus(State.STARTING, null, Instant.now(), 0);
     this.thread = Threads.daemons("interlock-follower-" + builder.name).newThread(this::run);
   }
@@ -153,7 +155,7 @@ public final class Follower implements AutoCloseable {
       monitor.onConnect();
       changes.onConnect();
       while (!isClosing() && !shouldMove && !changes.shouldReplay()) {
-        DecisionWatch.Arrival arrival = opened.next(snapshot == null ? SILENCE : SILENCE_IN_STATE);
+        DecisionWatch.Arrival arrival = opened.next(snapshot == null ? silence : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
         shouldMove = opened.shouldMove(message);
         String next = changes.nextPlace(place, message.getCursor());
@@ -299,6 +301,7 @@ public final class Follower implements AutoCloseable {
     private String name = "default";
     private Tables tables = Tables.DEFAULT;
     private Duration takeOver = Duration.ofSeconds(15);
+    private Duration silence = SILENCE;
 
     private Builder(InterlockClient client, DataSource database, ChangeHandler handler) {
       this.client = client;
@@ -347,6 +350,12 @@ public final class Follower implements AutoCloseable {
      */
     Builder takeOver(Duration silence) {
       this.takeOver = silence;
+      return this;
+    }
+
+    /** After which silence of the node it reconnects; more than the time between heartbeats. */
+    Builder silence(Duration silence) {
+      this.silence = silence;
       return this;
     }
 

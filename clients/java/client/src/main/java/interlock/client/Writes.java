@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -38,7 +39,16 @@ final class Writes {
     String key =
         options.idempotencyKey.isEmpty() ? UUID.randomUUID().toString() : options.idempotencyKey;
     return call(method, request.apply(key), options.deadline)
-        .thenApply(response -> read.apply(response, key));
+        .handle(
+            (response, error) -> {
+              if (error instanceof UnavailableException) {
+                throw new UnavailableException((UnavailableException) error, key);
+              }
+              if (error != null) {
+                throw new CompletionException(error);
+              }
+              return read.apply(response, key);
+            });
   }
 
   /**

@@ -101,6 +101,11 @@ public final class Consortium implements AutoCloseable {
     nodes.get(number - 1).destroyForcibly().waitFor();
   }
 
+  /** Sends a node a signal, such as STOP. */
+  void signal(int number, String signal) throws Exception {
+    output(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + nodes.get(number - 1).pid()));
+  }
+
   static void openssl(Path directory, String arguments) throws Exception {
     output(new ProcessBuilder(("openssl " + arguments).split(" ")).directory(directory.toFile()));
   }

@@ -213,9 +213,10 @@ impl Client {
         let deadline = self.deadline();
         let mut back_off = FIRST_RETRY;
         let mut attempt = 0;
+        let mut outage = None;
 
         loop {
-            let error = match self.attempt(request).await {
+            let error = match self.attempt(request, &mut outage).await {
                 Ok(response) => return Ok(response),
                 Err(error) if request.names_borrower() && misses_subject(&error) => {
                     return Err(self.borrowers_unsupported());
@@ -235,7 +236,14 @@ impl Client {
                 && error.reason() == Some(&ErrorReason::NoLeader)
                 && tokio::time::Instant::now() + delay < deadline;
             if delay > MAX_RETRY || (attempt >= attempts && !awaits_leader) {
-                return Err(error);
+                // A busy node has not looked at the key, so it cannot tell that nothing was written.
+                return match outage {
+                    Some(outage) if !error.is_unavailable() => Err(outage),
+                    _ => Err(error),
+                };
+            }
+            if error.is_transient() {
+                outage = Some(error);
             }
 
             tokio::time::sleep(delay).await;
@@ -246,7 +254,7 @@ impl Client {
     /// Opens a follower's stream without retries. A single node has as long as a stream may be silent.
     pub(crate) fn open_stream<'a>(&'a self, request: &'a dyn AnyRequest) -> BoxFuture<'a, Answer> {
         if self.has_several_nodes() {
-            return Box::pin(self.fail_over(request));
+            return Box::pin(async move { self.fail_over(request, &mut None).await });
         }
         Box::pin(async move {
             let Ok(opened) = tokio::time::timeout(MAX_SILENCE, self.send(0, request)).await else {
@@ -334,9 +342,13 @@ impl Client {
         self.nodes.count() > 1
     }
 
-    async fn attempt(&self, request: &dyn AnyRequest) -> Result<AnyResponse, Error> {
+    async fn attempt(
+        &self,
+        request: &dyn AnyRequest,
+        outage: &mut Option<Error>,
+    ) -> Result<AnyResponse, Error> {
         if self.has_several_nodes() {
-            return Ok(Box::pin(self.fail_over(request)).await?.1);
+            return Ok(Box::pin(self.fail_over(request, outage)).await?.1);
         }
         let sent = tokio::time::timeout(self.timeout, self.send(0, request));
         sent.await.map_err(|_| self.timed_out())?

@@ -43,8 +43,13 @@ enum GiveUp {
 struct Probe;
 
 impl Client {
-    /// Tries the nodes until one answers or the timeout has passed.
-    pub(crate) async fn fail_over(&self, request: &dyn AnyRequest) -> Answer {
+    /// Tries the nodes until one answers or the timeout has passed. `outage` gets the last failure
+    /// after which a call that is not hedged was repeated.
+    pub(crate) async fn fail_over(
+        &self,
+        request: &dyn AnyRequest,
+        outage: &mut Option<Error>,
+    ) -> Answer {
         let deadline = self.deadline();
         if request.is_hedged() {
             return self.hedge(request, deadline, GiveUp::Never).await;
@@ -79,6 +84,7 @@ impl Client {
                 Ok(next) => node = next,
                 Err(_) => return Err(error),
             }
+            *outage = Some(error.clone());
             refusal = error.refusal().is_some().then_some(error).or(refusal);
         }
     }

@@ -2,6 +2,7 @@
 
 use tonic::codegen::http;
 
+use super::busy;
 use super::node::{Node, Reply, reply};
 use crate::{Error, Followed, v1};
 
@@ -48,6 +49,21 @@ async fn a_write_is_retried_and_then_unconfirmed() {
 
         let second = client.raise_flags(v1::RaiseFlagsRequest::default()).await;
         assert!(second.is_ok(), "{outage:?}: {second:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_stays_unconfirmed_if_its_retry_finds_the_node_busy() {
+    let lost = || from_proxy(OUTAGES[0]);
+    for client in [
+        Node::start([lost(), busy(60)]).1,
+        Node::cluster([vec![lost()], vec![busy(60)]]).1,
+    ] {
+        let result = client.raise_flags(v1::RaiseFlagsRequest::default()).await;
+        assert!(
+            matches!(result, Err(Error::Unconfirmed { .. })),
+            "{result:?}"
+        );
     }
 }
 

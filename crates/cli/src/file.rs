@@ -8,7 +8,7 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 use interlock_engine::limits::MAX_POLICY_BYTES;
-use interlock_engine::text::FileError;
+use interlock_engine::text::{FileError, check_toml_limits};
 pub(crate) use interlock_files::directory_of;
 use interlock_files::{TextFormat, read_checked};
 use interlock_tables::{MAX_BYTES, decode, decode_start};
@@ -36,7 +36,13 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
 
 /// As [`read_text`], for a file that can only be TOML.
 pub(crate) fn read_toml_text(path: &Path) -> anyhow::Result<String> {
-    read_text_as(path, TextFormat::TOML)
+    within_toml_limits(path, read_text_as(path, TextFormat::TOML)?)
+}
+
+/// Returns the text of a file, if it is safe to give to a TOML parser.
+pub(crate) fn within_toml_limits(path: &Path, text: String) -> anyhow::Result<String> {
+    check_toml_limits(&path.display().to_string(), &text)?;
+    Ok(text)
 }
 
 /// The text of a policy.

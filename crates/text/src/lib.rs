@@ -5,10 +5,12 @@
     clippy::disallowed_types
 )]
 
+mod toml_limits;
 mod toml_walk;
 
 use std::fmt;
 
+pub use toml_limits::check_toml_limits;
 pub use toml_walk::{Item, Table, parse_toml};
 
 /// A mistake in a file that a person wrote.

@@ -9,17 +9,17 @@ use std::str::FromStr;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::{FileError, SettingFault, quoted};
+use super::{FileError, SettingFault, check_toml_limits, quoted};
 
 /// The document being read: its name and text.
 #[derive(Debug, Clone, Copy)]
-struct Source<'a> {
-    file: &'a str,
-    text: &'a str,
+pub(crate) struct Source<'a> {
+    pub file: &'a str,
+    pub text: &'a str,
 }
 
 impl Source<'_> {
-    fn line(&self, offset: usize) -> u32 {
+    pub(crate) fn line(&self, offset: usize) -> u32 {
         let end = offset.min(self.text.len());
         let before = String::from_utf8_lossy(&self.text.as_bytes()[..end]);
         let breaks = before.matches('\n').count();
@@ -44,6 +44,8 @@ pub fn parse_toml<T>(
     text: &str,
     read: impl FnOnce(&mut Table<'_>) -> Result<T, FileError>,
 ) -> Result<T, FileError> {
+    check_toml_limits(file, text)?;
+
     let source = Source { file, text };
     let document = DeTable::parse(text).map_err(|error| {
         let offset = error.span().map_or(0, |span| span.start);

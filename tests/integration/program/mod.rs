@@ -16,6 +16,7 @@ mod replay;
 mod sharing;
 mod sim;
 pub(crate) mod terminal;
+mod toml_limits;
 
 use std::process::{Command, Output, Stdio};
 

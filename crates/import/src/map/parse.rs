@@ -62,6 +62,8 @@ impl Map {
     /// # Errors
     /// [`Error::File`].
     pub fn parse(file: &str, text: &str) -> Result<Self, Error> {
+        check_limits(file, text)?;
+
         let version = text
             .parse::<toml::Table>()
             .ok()
@@ -90,6 +92,12 @@ impl Map {
             )
         })
     }
+}
+
+/// Refuses a text that would take too much memory to parse.
+pub(super) fn check_limits(file: &str, text: &str) -> Result<(), Error> {
+    interlock_text::check_toml_limits(file, text)
+        .map_err(|error| Error::in_map(file, error.line.into(), error.message))
 }
 
 impl Document {

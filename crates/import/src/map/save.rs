@@ -288,6 +288,8 @@ fn own_lines(text: &str) -> impl Iterator<Item = &str> {
 }
 
 fn document(file: &str, text: &str) -> Result<DocumentMut, Error> {
+    super::parse::check_limits(file, text)?;
+
     let kept: String = own_lines(text).flat_map(|line| [line, "\n"]).collect();
     kept.parse()
         .map_err(|error: toml_edit::TomlError| Error::in_map(file, 1, error.message()))

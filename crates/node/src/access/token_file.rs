@@ -4,6 +4,7 @@
 //! stored in comment lines, so that after a rollback a token merely loses them.
 
 use anyhow::ensure;
+use interlock_engine::text::check_toml_limits;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u32 = 1;
@@ -97,6 +98,9 @@ impl TokenRow {
 }
 
 pub(super) fn parse(text: &str) -> anyhow::Result<Vec<TokenRow>> {
+    check_toml_limits("", text)
+        .map_err(|error| anyhow::anyhow!("line {}: {}", error.line, error.message))?;
+
     let TokenFile { version, mut token } = toml::from_str(text)?;
     ensure!(
         version == VERSION,

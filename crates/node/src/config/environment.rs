@@ -9,6 +9,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use anyhow::{Context as _, bail, ensure};
+use interlock_engine::text::check_toml_limits;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
 
@@ -114,6 +115,8 @@ impl Environment {
     fn read<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<Table> {
         let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
             .with_context(|| format!("cannot read the configuration {}", path.display()))?;
+        check_toml_limits(&path.display().to_string(), &text)?;
+
         // Line numbers are lost once the variables are merged in.
         match toml::from_str::<T>(&text) {
             Err(error) if self.is_empty() || !is_incomplete(&error) => {

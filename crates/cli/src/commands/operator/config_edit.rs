@@ -10,7 +10,7 @@ use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
 
-use crate::file::{directory_of, read_text};
+use crate::file::{directory_of, read_toml_text};
 use crate::secret::write_public;
 
 /// A path as the configuration file `config` spells it.
@@ -30,7 +30,7 @@ pub(super) fn set_peppers(
     for (epoch, file) in files {
         names.insert(epoch.to_string(), relative_to(config, file).into());
     }
-    let mut document: DocumentMut = read_text(config)?.parse()?;
+    let mut document: DocumentMut = read_toml_text(config)?.parse()?;
     set(&mut document, "pepper", names);
     replace(config, config, |new| {
         write_public(new, &document.to_string())

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use interlock_engine::text::FileError;
+use interlock_engine::text::{FileError, check_toml_limits};
 use toml_edit::{DocumentMut, Item, Value};
 
 /// A value that takes the place of another.
@@ -52,6 +52,8 @@ pub(super) fn apply(file: &str, text: &str, settings: &[Setting]) -> Result<Stri
     if settings.is_empty() {
         return Ok(text.to_owned());
     }
+
+    check_toml_limits(file, text)?;
     let Ok(mut document) = text.parse::<DocumentMut>() else {
         // Whoever reads the text finds the mistake, and its line.
         return Ok(text.to_owned());

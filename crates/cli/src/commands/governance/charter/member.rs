@@ -8,7 +8,7 @@ use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
 
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::{read_text, within_toml_limits};
 
 const FIRST_FEED: u32 = 1;
 const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
@@ -72,7 +72,7 @@ impl MemberLine {
 
     /// Reads the file that `interlock init` writes for the founder.
     pub(super) fn read(file: &Path) -> anyhow::Result<Self> {
-        let text = read_text(file)?;
+        let text = within_toml_limits(file, read_text(file)?)?;
         toml::from_str(&text).map_err(|error| {
             // The whole error would quote a line, and the file may be a secret key.
             let before = error

@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::commands::governance::charter::MemberLine;
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::{read_text, within_toml_limits};
 
 /// A file that a new member gives to the others.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,7 +30,8 @@ impl JoinRequest {
         consortium: Option<ConsortiumId>,
     ) -> anyhow::Result<Self> {
         let name = file.display();
-        let request: Self = toml::from_str(&read_text(file)?).map_err(|error| {
+        let text = within_toml_limits(file, read_text(file)?)?;
+        let request: Self = toml::from_str(&text).map_err(|error| {
             Failure::bad_input(format!(
                 "{name}: expected what `interlock join` wrote: {error}"
             ))

@@ -15,7 +15,7 @@ use toml_edit::DocumentMut;
 use crate::chain::{Chain, CharterFile, write_charters};
 use crate::commands::operator::config_edit::{relative_to, replace, set};
 use crate::exit::Failure;
-use crate::file::read_text;
+use crate::file::read_toml_text;
 use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
 
 /// The rotation in progress.
@@ -53,7 +53,7 @@ impl Files {
         if !self.plan().try_exists()? {
             return Ok(None);
         }
-        let plan = toml::from_str(&read_text(&self.plan())?);
+        let plan = toml::from_str(&read_toml_text(&self.plan())?);
         plan.map(Some)
             .map_err(|error| self.conflict(error.message()))
     }
@@ -125,7 +125,7 @@ impl Files {
         feed: FeedId,
         key_file: Option<&str>,
     ) -> anyhow::Result<()> {
-        let mut document: DocumentMut = read_text(&self.path)?.parse()?;
+        let mut document: DocumentMut = read_toml_text(&self.path)?.parse()?;
         set(
             &mut document,
             "charter",

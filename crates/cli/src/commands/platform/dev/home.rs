@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use interlock_node::system::clock::Clock;
@@ -16,6 +16,7 @@ use super::identifiers::{COUNTER_IDENTIFIERS, Cause, DEFAULTER, IDENTIFIERS, Ide
 use crate::commands::operator::production;
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::{Exit, Failure};
+use crate::file::within_toml_limits;
 use crate::founding::{configure, found};
 use crate::secret::{new_secret, write_secret};
 
@@ -149,7 +150,7 @@ impl Home {
         let settings: DocumentMut = counter.settings.parse()?;
         for member in LENDERS.into_iter().chain([OWN_MEMBER]) {
             let path = self.config(member);
-            let mut config: DocumentMut = interlock_files::read_to_string(&path)?.parse()?;
+            let mut config: DocumentMut = read_toml(&path)?.parse()?;
             // Only the address changes after a restart, and the developer's own settings stay.
             let table = config
                 .entry("counter")
@@ -235,7 +236,7 @@ impl Home {
     }
 
     fn charter(&self) -> anyhow::Result<toml::Table> {
-        Ok(interlock_files::read_to_string(&self.path("charter.toml"))?.parse()?)
+        Ok(read_toml(&self.path("charter.toml"))?.parse()?)
     }
 
     /// Makes keys, pepper, charter and configurations. That of the developer's node is the last file.
@@ -314,6 +315,10 @@ fn placeholders(country: Country) -> String {
         .flat_map(|row| row.in_country(country).each())
         .map(|(id_type, text)| format!("{id_type} {text}"));
     lines.collect::<Vec<_>>().join("\n")
+}
+
+fn read_toml(path: &Path) -> anyhow::Result<String> {
+    within_toml_limits(path, interlock_files::read_to_string(path)?)
 }
 
 #[cfg(test)]

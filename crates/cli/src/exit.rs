@@ -8,6 +8,7 @@ use clap::error::ErrorKind;
 use interlock_engine::text::FileError;
 use interlock_tables::FileErrors;
 
+use crate::logging;
 use crate::output::printable;
 
 /// What the exit code tells a script. [`HELP`] is the same for people.
@@ -95,6 +96,10 @@ pub(crate) fn report(error: &anyhow::Error) -> Exit {
     if exit == Exit::Done {
         return exit;
     }
+    if logging::is_json() {
+        logging::unfiltered(|| tracing::error!(exit_code = exit as u8, "{error:#}"));
+        return exit;
+    }
     if let Some(errors) = error
         .chain()
         .find_map(|cause| cause.downcast_ref::<FileErrors>())
@@ -165,6 +170,12 @@ fn usage_line(text: &str) -> String {
 
 /// One line on stderr, whatever `text` contains.
 pub(crate) fn say(text: &str) {
+    if logging::is_json() {
+        let message = text.strip_prefix("interlock: ").unwrap_or(text);
+        logging::unfiltered(|| tracing::warn!("{message}"));
+        return;
+    }
+
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Nobody can be told that stderr is closed.
     let _ = writeln!(io::stderr(), "{}", printable(&line));

@@ -5,6 +5,7 @@ mod cli;
 mod draft_file;
 mod exit;
 mod language;
+mod logging;
 mod output;
 
 mod client;

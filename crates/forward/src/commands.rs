@@ -28,7 +28,7 @@ const MAX_REOPEN_BACKOFF: Duration = Duration::from_secs(10);
     name = "interlock-forward",
     version,
     after_help = "Exit codes: 0 success, 1 failure, 2 invalid arguments, 3 invalid configuration or topic.\n\
-                  RUST_LOG sets the log level."
+                  RUST_LOG sets the log level, and INTERLOCK_LOG_FORMAT=json the format."
 )]
 pub(crate) enum Command {
     /// Forward until stopped.

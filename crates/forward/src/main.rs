@@ -25,19 +25,49 @@ use std::process::ExitCode;
 use clap::Parser as _;
 use tracing_subscriber::EnvFilter;
 
+const LOG_FORMAT: &str = "INTERLOCK_LOG_FORMAT";
+
 fn main() -> ExitCode {
     let command = commands::Command::parse();
+    let is_json = match std::env::var(LOG_FORMAT)
+        .unwrap_or_default()
+        .to_lowercase()
+        .as_str()
+    {
+        "" | "text" => false,
+        "json" => true,
+        other => {
+            eprintln!("interlock-forward: {LOG_FORMAT}: expected text or json, got {other:?}");
+            return ExitCode::from(2);
+        }
+    };
+
+    let log = || {
+        tracing_subscriber::fmt()
+            .with_target(false)
+            .with_writer(stderr)
+    };
+    let json_log = || log().json().flatten_event(true);
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("info"));
-    tracing_subscriber::fmt()
-        .with_env_filter(filter)
-        .with_target(false)
-        .with_ansi(stderr().is_terminal())
-        .with_writer(stderr)
-        .init();
+    if is_json {
+        json_log().with_env_filter(filter).init();
+    } else {
+        log()
+            .with_env_filter(filter)
+            .with_ansi(stderr().is_terminal())
+            .init();
+    }
+
     match command.execute() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("interlock-forward: {error:#}");
+            if is_json {
+                // `RUST_LOG` must not hide why the program ends.
+                let unfiltered = json_log().finish();
+                tracing::subscriber::with_default(unfiltered, || tracing::error!("{error:#}"));
+            } else {
+                eprintln!("interlock-forward: {error:#}");
+            }
             ExitCode::from(if error.is::<config::Misconfigured>() {
                 3
             } else {

@@ -7,6 +7,7 @@ mod fake;
 mod formats;
 mod founding;
 mod issuers;
+mod logs;
 mod manual;
 mod names;
 mod offline;

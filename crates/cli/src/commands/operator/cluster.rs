@@ -10,11 +10,12 @@ use interlock_record::Time;
 use serde::Serialize;
 
 use super::config_args::ConfigArgs;
-use super::node::{self, bad_input, log_to_stderr, materials, serve, warn_of_misspelled_variables};
+use super::node::{self, bad_input, materials, serve, warn_of_misspelled_variables};
 use crate::cli::block_on;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
+use crate::logging::{LogArgs, log_to_stderr};
 use crate::manual;
 use crate::output::{Output, counted, printable, quoted};
 use crate::times::LocalTime;
@@ -89,6 +90,8 @@ Example:
 pub(crate) struct Start {
     #[command(flatten)]
     config: ConfigArgs,
+    #[command(flatten)]
+    log: LogArgs,
 }
 
 /// Remove a node that will not return from the cluster's list.
@@ -212,6 +215,7 @@ impl ClusterCommand {
             Self::Init(command) => block_on(command.run(load(&command.config)?, output)),
             Self::Join(command) => block_on(command.run(load(&command.config)?, output)),
             Self::Start(command) => {
+                command.log.select_format()?;
                 warn_of_misspelled_variables::<Config>();
                 serve(configuration(&command.config)?, node::Start::EnterCluster)
             }

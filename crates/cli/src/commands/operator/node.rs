@@ -12,9 +12,6 @@ use interlock_node::transport::Tcp;
 use interlock_node::{Config, FirstSignature, LoadedConfig, StartFailureKind};
 use serde::de::DeserializeOwned;
 use tokio::signal::unix::{SignalKind, signal};
-use tracing_subscriber::EnvFilter;
-use tracing_subscriber::filter::{FilterExt as _, filter_fn};
-use tracing_subscriber::prelude::*;
 
 use super::doctor::check_files;
 use super::{clock, doctor, forks, journal, peers, status, support_bundle};
@@ -22,8 +19,8 @@ use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
+use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
-use crate::screen;
 
 /// What can be done with a node.
 #[derive(Debug, Subcommand)]
@@ -63,6 +60,8 @@ pub(crate) struct Run {
     check: bool,
     #[command(flatten)]
     consent: Consent,
+    #[command(flatten)]
+    log: LogArgs,
 }
 
 /// What follows from `--force-sign`.
@@ -100,6 +99,7 @@ impl NodeCommand {
 
 impl Run {
     fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        self.log.select_format()?;
         warn_of_misspelled_variables::<Config>();
         if self.check {
             return check_files(self.config.path(), output);
@@ -221,23 +221,6 @@ pub(in crate::commands) fn harden(allow_core_dumps: bool) -> anyhow::Result<()> 
         );
     }
     Ok(())
-}
-
-/// Logs go to stderr, one line each; `RUST_LOG` says how much of what may be logged at all, and `level` what is
-/// logged without it.
-pub(in crate::commands) fn log_to_stderr(level: &str) {
-    let asked = std::env::var(EnvFilter::DEFAULT_ENV)
-        .ok()
-        .filter(|asked| !asked.trim().is_empty());
-    let filter = asked.and_then(|asked| EnvFilter::try_new(asked).ok());
-    let filter = filter.unwrap_or_else(|| EnvFilter::new(level));
-    let lines = tracing_subscriber::fmt::layer()
-        .with_ansi(screen::has_colours(&std::io::stderr()))
-        .with_writer(std::io::stderr);
-    let harmless = filter_fn(|line| hardening::may_be_logged(line.target(), *line.level()));
-    tracing_subscriber::registry()
-        .with(lines.with_filter(filter.and(harmless)))
-        .init();
 }
 
 /// Done once the process is asked to end. SIGHUP does not ask for that: it comes from a terminal

@@ -12,8 +12,9 @@ use interlock_node::custody::last_signed::{LastSigned, LastSignedError};
 use interlock_node::custody::serve;
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, SigningKey};
 
-use super::node::{ignore_hangups, log_to_stderr};
+use super::node::ignore_hangups;
 use crate::exit::{Exit, Failure};
+use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 use crate::secret::{PassphraseArgs, read_seed};
 
@@ -57,6 +58,8 @@ pub(crate) struct Signer {
     /// you are certain that no member has it.
     #[arg(long, value_name = "NUMBER")]
     sign_again: Option<u64>,
+    #[command(flatten)]
+    log: LogArgs,
 }
 
 fn feed(text: &str) -> Result<FeedId, String> {
@@ -74,6 +77,7 @@ fn feed(text: &str) -> Result<FeedId, String> {
 
 impl Signer {
     pub(crate) fn run(self, _: &mut Output) -> anyhow::Result<Exit> {
+        self.log.select_format()?;
         log_to_stderr("info");
         // A node goes on after SIGHUP, and it needs its signer then.
         ignore_hangups().context("cannot wait for signals")?;

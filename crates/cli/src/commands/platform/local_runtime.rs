@@ -4,8 +4,8 @@ use anyhow::Context as _;
 use interlock_node::system::{hardening, open_files};
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::commands::operator::node::log_to_stderr;
 use crate::exit::Exit;
+use crate::logging::log_to_stderr;
 
 /// Prepares the process for running nodes, and runs the command to its end.
 pub(super) fn block_on(

@@ -16,10 +16,11 @@ use interlock_record::Span;
 use serde::Serialize;
 
 use crate::client::{NODE_OPTION, connect_anonymously, duration};
-use crate::commands::operator::node::{harden, log_to_stderr, stop_signal};
+use crate::commands::operator::node::{harden, stop_signal};
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::language;
+use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 
 /// Serve the web console for staff, until SIGTERM or Ctrl-C.
@@ -62,6 +63,8 @@ pub(crate) struct Console {
     lang: Option<Language>,
     #[command(flatten)]
     sso: Sso,
+    #[command(flatten)]
+    log: LogArgs,
 }
 
 #[derive(Debug, Args)]
@@ -116,6 +119,7 @@ struct Listening {
 
 impl Console {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        self.log.select_format()?;
         log_to_stderr("info");
         harden(false)?;
         let runtime = tokio::runtime::Builder::new_multi_thread()

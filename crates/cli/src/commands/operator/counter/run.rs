@@ -8,8 +8,9 @@ use interlock_node::StartFailureKind;
 use interlock_node::runtime::service_manager;
 
 use super::CounterArgs;
-use crate::commands::operator::node::{bad_input, harden, log_to_stderr, stop_signal};
+use crate::commands::operator::node::{bad_input, harden, stop_signal};
 use crate::exit::Exit;
+use crate::logging::{LogArgs, log_to_stderr};
 
 /// Run an instance of the counter until SIGTERM or Ctrl-C.
 ///
@@ -23,10 +24,13 @@ Example:
 pub(crate) struct Run {
     #[command(flatten)]
     counter: CounterArgs,
+    #[command(flatten)]
+    log: LogArgs,
 }
 
 impl Run {
     pub(super) fn run(self) -> anyhow::Result<Exit> {
+        self.log.select_format()?;
         log_to_stderr("info");
         harden(false)?;
         let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;

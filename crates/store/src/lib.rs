@@ -23,6 +23,7 @@ mod snapshot;
 mod tag_filter;
 
 use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, RwLock};
 
 use interlock_engine::ledger::{
@@ -40,6 +41,7 @@ use tag_filter::TagFilter;
 pub use backup::{BackupError, BackupMade, RestoreError, Restored, restore};
 pub use content_keys::ContentKeys;
 pub use error::StoreError;
+pub use interlock_engine::ledger::STORE_ID_BYTES;
 pub use loss::LastCommit;
 pub use measure::{ColumnSizes, count_reads, measure_columns};
 pub use options::DEFAULT_CACHE_BYTES;
@@ -73,7 +75,8 @@ static FROM_MEMORY: LazyLock<ReadOptions> = LazyLock::new(|| {
 #[derive(Clone)]
 pub struct Store {
     db: Arc<DB>,
-    id: [u8; STORE_ID_BYTES],
+    /// See [`Self::id`]. A commit can replace it.
+    id: Arc<AtomicU64>,
     /// Locked for reading by backups, which read old versions of rows, and for writing by whatever
     /// destroys them.
     snapshots: Arc<RwLock<()>>,
@@ -85,9 +88,6 @@ pub struct Store {
     /// See [`Self::with_changes`].
     preview: Option<Arc<Layers<Self>>>,
 }
-
-/// The length of a store's random id.
-pub const STORE_ID_BYTES: usize = 8;
 
 impl Store {
     /// Opens the store at `path`, or creates one with the id `fresh_id`.
@@ -123,9 +123,9 @@ impl Store {
         options.set_max_file_opening_threads(open_files::opening_threads(path));
         let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
         let (snapshots, brief_snapshots, cancellation, filter, counts) = Default::default();
-        let mut store = Self {
+        let store = Self {
             db: Arc::new(db),
-            id: fresh_id,
+            id: Arc::new(u64::from_be_bytes(fresh_id).into()),
             snapshots,
             brief_snapshots,
             cancellation,
@@ -139,7 +139,7 @@ impl Store {
     }
 
     /// Reads the format and the id, or writes them into a new store.
-    fn check_format(&mut self, path: &Path) -> Result<(), StoreError> {
+    fn check_format(&self, path: &Path) -> Result<(), StoreError> {
         let damaged = |what| StoreError::Damaged {
             path: path.to_owned(),
             what,
@@ -157,16 +157,17 @@ impl Store {
                 let mut batch = WriteBatch::default();
                 let meta = self.handle(Column::Meta);
                 batch.put_cf(meta, MetaKey::Format.bytes(), BASE_FORMAT.to_be_bytes());
-                batch.put_cf(meta, MetaKey::StoreId.bytes(), self.id);
+                batch.put_cf(meta, MetaKey::StoreId.bytes(), self.id());
                 self.write(batch)
             }
             (Some(format), Some(id)) => {
                 let format = format.try_into().map(u32::from_be_bytes);
                 let found = format.map_err(|_| damaged("its format version is malformed"))?;
                 known_format(path, found)?;
-                self.id = id
+                let id = id
                     .try_into()
                     .map_err(|_| damaged("its name has the wrong length"))?;
+                self.set_id(id);
                 Ok(())
             }
             _ => Err(damaged(
@@ -205,7 +206,11 @@ impl Store {
 
     /// The store's random id. Cursors contain it, so that a cursor of another store is detected.
     pub fn id(&self) -> [u8; STORE_ID_BYTES] {
-        self.id
+        self.id.load(Ordering::Acquire).to_be_bytes()
+    }
+
+    fn set_id(&self, id: [u8; STORE_ID_BYTES]) {
+        self.id.store(u64::from_be_bytes(id), Ordering::Release);
     }
 
     /// The store's directory.
@@ -244,7 +249,11 @@ impl Store {
         let mut batch = WriteBatch::with_capacity_bytes(sizes.sum());
         let filter = self.filter.begin_commit();
         let mut last = None;
+        let mut new_id = None;
         for &(column, key, value) in rows {
+            if column == Column::Meta && key == MetaKey::StoreId.bytes() {
+                new_id = value.and_then(|id| id.try_into().ok());
+            }
             filter.add(column, key);
             last.take_if(|(other, _)| *other != column);
             let (_, handle) = *last.get_or_insert_with(|| (column, self.handle(column)));
@@ -253,7 +262,12 @@ impl Store {
                 None => batch.delete_cf(handle, key),
             }
         }
-        self.write(batch)
+        self.write(batch)?;
+
+        if let Some(id) = new_id {
+            self.set_id(id);
+        }
+        Ok(())
     }
 
     fn write(&self, batch: WriteBatch) -> Result<(), StoreError> {

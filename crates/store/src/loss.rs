@@ -45,7 +45,7 @@ impl Store {
         let entries = counters.journal;
         let records = counters.arrivals;
         Ok(LastCommit {
-            store: self.id,
+            store: self.id(),
             row,
             entries,
             records,
@@ -68,7 +68,7 @@ impl Store {
         fresh_id: [u8; STORE_ID_BYTES],
         now: Time,
     ) -> Result<(), StoreError> {
-        let has_lost = if last.store == self.id {
+        let has_lost = if last.store == self.id() {
             self.last_row() < last.row
         } else {
             let bound = self.get(Column::Meta, MetaKey::Consortium.bytes());
@@ -105,7 +105,7 @@ impl Store {
         batch.put_cf(meta, MetaKey::StoreId.bytes(), fresh_id);
         batch.put_cf(meta, MetaKey::Loss.bytes(), StoredRow::encode(&loss));
         self.write(batch)?;
-        self.id = fresh_id;
+        self.set_id(fresh_id);
         Ok(())
     }
 
@@ -119,7 +119,8 @@ impl Store {
         let Some(mut restore) = restore.filter(|row| !row.loss_noted) else {
             return Ok(());
         };
-        let last = last.filter(|last| last.store != self.id && last.at.micros() >= restore.made_at);
+        let last =
+            last.filter(|last| last.store != self.id() && last.at.micros() >= restore.made_at);
         let mut loss = self.total_loss(
             LossRow::of_restore(restore.made_at, now.micros()),
             last,

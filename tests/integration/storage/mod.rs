@@ -9,3 +9,4 @@ mod losses;
 mod recovery;
 mod restarts;
 mod retention;
+mod snapshots;

@@ -6,6 +6,9 @@ use interlock_record::{
 use prost::encoding::{decode_varint, encode_varint};
 use sha2::{Digest as _, Sha256};
 
+/// The length of a store's random id.
+pub const STORE_ID_BYTES: usize = 8;
+
 /// The keys of the column `meta`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MetaKey {

@@ -25,11 +25,12 @@ pub use format::{BASE_FORMAT, Feature, NEWEST_FORMAT, format_of_backup};
 pub use keys::{
     APPLICANT_ROWS, APPROVALS, BRAKE_WINDOW, BRAKED, CHECKS, CUSTOMER_CHANGES, CUSTOMERS,
     DisputeOf, EXPIRIES, LOAN_CHECKS, LOANS, MetaKey, PENDING_ERASURES, PURGES, RECALL_TASKS,
-    approval_key, brake_window_key, braked_key, branch_key, charter_key, customer_key, dispute_day,
-    dispute_day_key, dispute_key, expiry_key, feed_key, feed_of_key, fork_key, hole_key,
-    hole_of_key, index_key, loan_key, number_key, number_of_key, place_of_target, recall_key,
-    recall_of_task, recall_task_key, record_of_expiry, reference_of_key, release_key, seen_key,
-    sequence_of_key, target_key, target_prefix, timer_key, timer_of_key, timers_through,
+    STORE_ID_BYTES, approval_key, brake_window_key, braked_key, branch_key, charter_key,
+    customer_key, dispute_day, dispute_day_key, dispute_key, expiry_key, feed_key, feed_of_key,
+    fork_key, hole_key, hole_of_key, index_key, loan_key, number_key, number_of_key,
+    place_of_target, recall_key, recall_of_task, recall_task_key, record_of_expiry,
+    reference_of_key, release_key, seen_key, sequence_of_key, target_key, target_prefix, timer_key,
+    timer_of_key, timers_through,
 };
 pub(crate) use keys::{place_of_retained, retained_key, retained_prefix};
 pub use layers::Layers;

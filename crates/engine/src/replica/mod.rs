@@ -252,6 +252,7 @@ impl Replica {
         work: &mut Work<'_>,
     ) -> Result<Requests, LedgerError> {
         let own_before = self.feeds.heads.sequence(self.feeds.own);
+        let signed_before = self.feeds.heads.time(self.feeds.own);
         let mut requests = Requests::default();
         for input in inputs {
             self.handle_input(input, &mut requests, work)?;
@@ -268,9 +269,10 @@ impl Replica {
             ..
         } = self;
         returned.note(own_before, feeds, work);
-        let has_first_records = own_before == 0 && feeds.heads.sequence(feeds.own) > 0;
-        if has_first_records && !publisher.gate.is_head_confirmed() {
-            loss.note_reinstallation(work);
+        if feeds.heads.sequence(feeds.own) > own_before
+            && let Some(signed) = feeds.heads.time(feeds.own)
+        {
+            loss.note_returned(signed_before, signed, publisher.seed.as_mut(), work)?;
         }
         publisher.check_awaited(feeds, work)?;
         publisher.key_use.check(feeds, &work.draft)?;
@@ -468,7 +470,7 @@ impl Replica {
         // Decide as of the step's last record. Otherwise its later records would each need a timer and
         // a second decision.
         if work.signed.is_some()
-            && let Some(last) = feeds.heads.get(feeds.own).and_then(|head| head.time)
+            && let Some(last) = feeds.heads.time(feeds.own)
             && is_just_ahead(last, now)
         {
             work.now = last;

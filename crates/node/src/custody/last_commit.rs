@@ -129,8 +129,8 @@ impl LastCommitFile {
         Ok(())
     }
 
-    /// Notes a commit of these changes, after which the last row has the number `row`.
-    pub fn note(&mut self, row: u64, changes: &Changes) {
+    /// Notes a commit of these changes to the store.
+    pub fn note(&mut self, store: &Store, changes: &Changes) {
         let Some(mut last) = self.last else { return };
         let counters = changes
             .get(Column::Meta, MetaKey::Counters.bytes())
@@ -139,7 +139,8 @@ impl LastCommitFile {
             last.entries = counters.journal;
             last.records = counters.arrivals;
         }
-        last.row = row;
+        last.store = store.id();
+        last.row = store.last_row();
         last.at = self.clock.now();
         self.remember(last);
     }

@@ -1,6 +1,6 @@
 //! Logs the results of a step that need an operator's attention.
 
-use interlock_engine::ledger::rows::CountersRow;
+use interlock_engine::ledger::rows::{CountersRow, LossRow};
 use interlock_engine::replica::{MissingHead, Replica};
 
 /// Operators filter logs by this target.
@@ -33,6 +33,17 @@ pub(super) fn log_shared_key(replica: &Replica) {
             sequence = head.sequence,
             record = %head.id,
             "another process signs with this node's key: this one signs nothing any more. Stop one of the two, then restart the other"
+        );
+    }
+}
+
+/// Logs a loss that a step has found.
+pub(super) fn log_new_loss(before: Option<LossRow>, after: Option<LossRow>) {
+    let degrades = |loss: Option<LossRow>| loss.is_some_and(|it| it.degrades);
+    if degrades(after) && !degrades(before) {
+        tracing::error!(
+            target: TARGET,
+            "members have returned records of this node's feed, so the store has lost commits: `interlock node status` names the period and the data"
         );
     }
 }

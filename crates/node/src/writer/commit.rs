@@ -98,7 +98,7 @@ impl<T: Sync> Disk<T> for StoreDisk {
             let begun = Instant::now();
             self.commit_when_there_is_room(changes)?;
             self.meters.committed(begun.elapsed());
-            self.last_commit.note(self.store.last_row(), changes);
+            self.last_commit.note(&self.store, changes);
         }
         if let Some(signed) = signed {
             // Before the signature leaves the node: it shows later whether the store is an older

@@ -42,7 +42,7 @@ use crate::system::threads;
 
 pub use after_commit::AfterCommit;
 use after_commit::{Action, EffectRunner};
-use alarms::{log_alarms, log_missing_head, log_shared_key};
+use alarms::{log_alarms, log_missing_head, log_new_loss, log_shared_key};
 use backlog::{Backlog, Fill};
 pub use backlog::{MAX_WAIT, Overloaded};
 use commit::{CommitPipeline, Disk};
@@ -381,6 +381,7 @@ impl Writer {
         }
 
         let before = self.replica.counters();
+        let loss_before = self.replica.loss();
         let was_braked = self.replica.brake().engaged_at;
         let key_was_shared = self.replica.signed_elsewhere().is_some();
         let begun = Instant::now();
@@ -396,6 +397,7 @@ impl Writer {
         self.meters.stepped(begun.elapsed());
 
         log_alarms(before, self.replica.counters());
+        log_new_loss(loss_before, self.replica.loss());
         if was_braked.is_none() && self.replica.brake().engaged_at.is_some() {
             tracing::warn!(
                 "the brake makes further measures wait for a person: see `interlock review brake --help`"

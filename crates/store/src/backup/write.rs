@@ -78,7 +78,7 @@ impl Store {
             .and_then(|bytes| bytes.try_into().ok());
         let begin = Begin {
             consortium: consortium.map_err(crate::fault)?.unwrap_or_default(),
-            store: self.id.to_vec(),
+            store: self.id().to_vec(),
             store_format: format_of_backup(format.map_or(BASE_FORMAT, u32::from_be_bytes)),
             content_keys: keys.name().to_vec(),
             made_at: made_at.micros(),

@@ -1,15 +1,16 @@
-//! Commits that the ledger has lost: the store's owner notices it and leaves a [`LossRow`]. The loss
-//! is journaled once, and shown until an operator acknowledges it. Records that a charter version
-//! voids raise the same alarm.
+//! Commits that the ledger has lost: the store's owner notices it and leaves a [`LossRow`], or peers
+//! return records of this node's own feed. The loss is journaled once, and shown until an operator
+//! acknowledges it. Records that a charter version voids raise the same alarm.
 
 use interlock_record::{MemberId, Time};
 
 use crate::charter::Charter;
 use crate::ledger::rows::{LossRow, PendingChangeRow};
-use crate::ledger::{Column, Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Column, Ledger, LedgerError, MetaKey, STORE_ID_BYTES, row};
 use crate::local::DISPUTE_TIMEOUT;
 use crate::replica::evidence::voided::voided_records;
 use crate::replica::step::heads::Heads;
+use crate::replica::step::interface::Seed;
 use crate::replica::step::journal::JournalEvent;
 use crate::replica::step::work::Work;
 
@@ -46,25 +47,57 @@ impl Loss {
         work.events.push(JournalEvent::CommitsLost {
             entries: loss.entries,
             records: loss.records,
+            since: loss.since.and_then(Time::from_micros),
             committed_at: loss.committed_at.and_then(Time::from_micros),
         });
         loss.journaled = true;
         work.draft.put(MetaKey::Loss.bytes().to_vec(), loss);
     }
 
-    /// Peers have returned this node's first records, so an earlier store was lost without a trace.
-    pub(crate) fn note_reinstallation(&mut self, work: &mut Work<'_>) {
-        let found_at = work.now.micros();
-        let loss = self.0.get_or_insert(LossRow {
-            found_at,
+    /// Peers have returned own records that the ledger lacked, so it is an old copy or replaces a lost one.
+    /// `kept` is the time of the last own record that it had, and `returned` that of the last one now.
+    pub(crate) fn note_returned(
+        &mut self,
+        kept: Option<Time>,
+        returned: Time,
+        seed: Option<&mut Seed>,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
+        // The records of a loss may arrive after its acknowledgement. One that is dated in the future
+        // was given by a wrong clock, and covers nothing.
+        let is_acknowledged = work
+            .counters
+            .loss_acknowledged_at
+            .is_some_and(|at| returned.micros() < at && at <= work.now.micros());
+        if is_acknowledged || self.0.is_some_and(|loss| loss.degrades) {
+            return Ok(());
+        }
+
+        let since = kept.map(Time::micros);
+        let earlier = self.0.unwrap_or(LossRow {
+            since,
             ..LossRow::default()
         });
-        if !loss.degrades {
-            loss.degrades = true;
-            loss.is_store_intact = false;
-            loss.journaled = false;
+        self.0 = Some(LossRow {
+            found_at: work.now.micros(),
+            // An unknown start sorts first, and so stays unknown.
+            since: earlier.since.min(since),
+            committed_at: None,
+            degrades: true,
+            is_store_intact: false,
+            journaled: false,
+            ..earlier
+        });
+
+        // The journal's numbers are being reused, so cursors from before the loss would skip entries.
+        if let Some(seed) = seed {
+            let id = seed.bytes::<STORE_ID_BYTES>().to_vec();
+            work.draft
+                .put_bytes(Column::Meta, MetaKey::StoreId.bytes().to_vec(), id);
         }
+        self.restart_timeouts(work)?;
         self.journal(work);
+        Ok(())
     }
 
     /// Adds the records of `member` that `next` voids and `previous` did not.
@@ -85,7 +118,7 @@ impl Loss {
             };
 
             let since = Some(first.time.micros());
-            let until = heads.get(feed).and_then(|head| head.time).map(Time::micros);
+            let until = heads.time(feed).map(Time::micros);
             let intact = LossRow {
                 since,
                 committed_at: until,

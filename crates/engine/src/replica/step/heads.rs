@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use interlock_record::{Digest, FeedHead, FeedId, RecordId};
+use interlock_record::{Digest, FeedHead, FeedId, RecordId, Time};
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{HeadRow, IndexRow, LogRow, StoredRow as _};
@@ -68,6 +68,11 @@ impl Heads {
     /// The sequence number of a feed's last record; 0: it has none.
     pub(crate) fn sequence(&self, feed: FeedId) -> u64 {
         self.feeds.get(&feed).map_or(0, |head| head.sequence)
+    }
+
+    /// When a feed's last record was signed, if it has one.
+    pub(crate) fn time(&self, feed: FeedId) -> Option<Time> {
+        self.feeds.get(&feed)?.time
     }
 
     pub(crate) fn set(&mut self, feed: FeedId, head: FeedHead) {

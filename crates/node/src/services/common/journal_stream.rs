@@ -98,6 +98,8 @@ pub(in crate::services) struct JournalRange {
     pub entries: EntryFilter,
     /// The last one; none: whatever comes.
     pub through: Option<u64>,
+    /// The client's cursor, if it gave one. The stream ends once the store has another id.
+    pub resumed: Option<Cursor>,
 }
 
 impl JournalRange {
@@ -107,7 +109,15 @@ impl JournalRange {
             after,
             entries,
             through: None,
+            resumed: None,
         }
+    }
+
+    /// The cursor of an entry. A resumed stream keeps the id that it was resumed with: the client may
+    /// have skipped entries of a store that only later turns out to be an old copy.
+    pub(in crate::services) fn cursor(&self, store: &Store, number: u64) -> Cursor {
+        let cursor = self.resumed.unwrap_or_else(|| Cursor::new(store, number));
+        Cursor { number, ..cursor }
     }
 }
 
@@ -145,6 +155,7 @@ pub(in crate::services) async fn send_journal_pages<M: Send + 'static, F>(
         after,
         entries,
         through: last,
+        resumed,
     }: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
@@ -169,6 +180,10 @@ where
         }
 
         let end = *journal.borrow_and_update();
+        if resumed.is_some_and(|cursor| cursor.store != context.store.id()) {
+            return Some(BadCursor::OtherStore.into());
+        }
+
         while sent < end {
             let page = match next_page(context, sent + 1, entries).await {
                 Ok(page) => page,
@@ -420,11 +435,15 @@ impl Cursor {
         }
     }
 
-    /// Reads a client's cursor; `end` is the last entry of the journal.
+    /// Reads a client's cursor, unless it is empty; `end` is the last entry of the journal.
     ///
     /// # Errors
     /// [`BadCursor`].
-    pub(crate) fn read(text: &str, store: &Store, end: u64) -> Result<Self, BadCursor> {
+    pub(crate) fn read(text: &str, store: &Store, end: u64) -> Result<Option<Self>, BadCursor> {
+        if text.is_empty() {
+            return Ok(None);
+        }
+
         // The text is not quoted in the error: it may be anything.
         let malformed = || BadCursor::Malformed;
         let (id, number) = text.split_once('.').ok_or_else(malformed)?;
@@ -439,7 +458,7 @@ impl Cursor {
         if number > end {
             return Err(BadCursor::InFuture { number, end });
         }
-        Ok(cursor)
+        Ok(Some(cursor))
     }
 }
 

@@ -36,10 +36,11 @@ pub(super) async fn watch_journal(
         violations.add("kinds", "expected at least one known kind of entry, such as DECISION_EFFECTIVE, or an empty list for all");
     }
     let since = violations.finish(since)?;
-    let after = match (request.cursor.as_str(), since) {
-        ("", None) => 0,
-        ("", Some(since)) => last_before(context, since).await?,
-        (cursor, _) => Cursor::read(cursor, &context.store, end)?.number,
+    let resumed = Cursor::read(&request.cursor, &context.store, end)?;
+    let after = match (resumed, since) {
+        (None, None) => 0,
+        (None, Some(since)) => last_before(context, since).await?,
+        (Some(cursor), _) => cursor.number,
     };
 
     let skipped = if request.latest == 0 {
@@ -49,9 +50,9 @@ pub(super) async fn watch_journal(
     };
     let floor = floor(context).await?;
     if skipped < floor.through {
-        match (request.cursor.as_str(), since) {
-            ("", None) => {}
-            ("", Some(since)) => check_retained(floor, since)?,
+        match (resumed, since) {
+            (None, None) => {}
+            (None, Some(since)) => check_retained(floor, since)?,
             _ => check_resumable(floor, after)?,
         }
     }
@@ -68,6 +69,7 @@ pub(super) async fn watch_journal(
         after,
         entries,
         through: request.until_now.then_some(end),
+        resumed,
     };
 
     let has_heartbeats = request.heartbeats;
@@ -75,7 +77,7 @@ pub(super) async fn watch_journal(
     Ok(stream(MAX_WAITING, async move |sender| {
         let heartbeat_after = |number| {
             has_heartbeats.then(|| v1::WatchJournalResponse {
-                cursor: Cursor::new(&context.store, number).to_string(),
+                cursor: range.cursor(&context.store, number).to_string(),
                 ..Default::default()
             })
         };
@@ -92,7 +94,7 @@ pub(super) async fn watch_journal(
                 page.entries
                     .iter()
                     .filter(is_wanted)
-                    .map(|entry| message(&context, entry))
+                    .map(|entry| message(&context, range, entry))
                     .collect()
             })
         };
@@ -110,6 +112,7 @@ pub(super) async fn watch_journal(
 /// An entry without the names of other lenders where someone applied. Blocks.
 fn message(
     context: &ReadContext,
+    range: JournalRange,
     entry: &JournalEntry,
 ) -> Result<v1::WatchJournalResponse, LedgerError> {
     let mut detail = detail(&entry.event);
@@ -121,7 +124,7 @@ fn message(
         detail["sequence"] = json!(0);
     }
     Ok(v1::WatchJournalResponse {
-        cursor: Cursor::new(&context.store, entry.number).to_string(),
+        cursor: range.cursor(&context.store, entry.number).to_string(),
         number: entry.number,
         recorded_at: Some(timestamp(entry.recorded_at)),
         kind: entry.event.name(),
@@ -190,6 +193,7 @@ fn detail(event: &JournalEvent) -> Value {
             entries,
             records,
             committed_at,
+            ..
         } => {
             json!({ "entries": entries, "records": records, "committed_at": committed_at })
         }

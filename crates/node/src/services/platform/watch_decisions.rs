@@ -102,18 +102,18 @@ pub(super) async fn watch_decisions(
     };
 
     let end = *context.writer.watch_journal().borrow();
-    let (start, with_state) = if request.cursor.is_empty() {
-        (end, begin != v1::WatchStart::Tail)
-    } else {
-        let after = Cursor::read(&request.cursor, &context.store, end)?.number;
-        check_resumable(floor(context).await?, after)?;
-        (after, false)
-    };
+    let mut range = JournalRange::after(end, EntryFilter::Changes);
+    range.resumed = Cursor::read(&request.cursor, &context.store, end)?;
+    if let Some(cursor) = range.resumed {
+        check_resumable(floor(context).await?, cursor.number)?;
+        range.after = cursor.number;
+    }
+    let with_state = range.resumed.is_none() && begin != v1::WatchStart::Tail;
 
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let _open = customers.then(|| context.customer_streams.subscribe());
-        send_decisions(&context, Arc::new(filter), start, with_state, &sender).await
+        send_decisions(&context, Arc::new(filter), range, with_state, &sender).await
     }))
 }
 
@@ -121,23 +121,22 @@ pub(super) async fn watch_decisions(
 async fn send_decisions(
     context: &ReadContext,
     filter: Arc<Filter>,
-    start: u64,
+    mut range: JournalRange,
     with_state: bool,
     sender: &MessageSender<Message>,
 ) -> Option<Status> {
-    let mut start = start;
     let mut subjects = 0;
     if with_state && filter.customers {
         if let Err(ended) = wait_for_records(context, sender).await {
             return ended;
         }
         // Read again, because the state will include the records that arrived during the wait.
-        start = *context.writer.watch_journal().borrow();
+        range.after = *context.writer.watch_journal().borrow();
     }
 
     let mut verdict = context.readiness.verdict();
     if with_state {
-        // The state may include changes after `start`. The client gets them once more as events.
+        // The state may include changes after `range.after`. The client gets them once more as events.
         match send_state(context, &filter, sender).await {
             Ok(sent) => subjects = sent,
             Err(status) => return Some(status),
@@ -149,7 +148,7 @@ async fn send_decisions(
         }
     }
 
-    let cursor = |number| Cursor::new(&context.store, number).to_string();
+    let cursor = |number| range.cursor(&context.store, number).to_string();
     let caught_up = |number, subjects, verdict, is_early| {
         let end = state_end(context, &filter, subjects, verdict, is_early);
         let kind = Some(v1::watch_decisions_response::Kind::CaughtUp(end));
@@ -159,7 +158,7 @@ async fn send_decisions(
         }
     };
     if sender
-        .send(Ok(caught_up(start, subjects, verdict.clone(), false)))
+        .send(Ok(caught_up(range.after, subjects, verdict.clone(), false)))
         .await
         .is_err()
     {
@@ -179,7 +178,6 @@ async fn send_decisions(
         message: |number, verdict, is_early| Some(caught_up(number, 0, verdict, is_early)),
     };
 
-    let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
             let this = context.clone();
@@ -190,12 +188,12 @@ async fn send_decisions(
             });
             async move { Ok(events.await?.into_iter().map(message).collect()) }
         };
-        return send_journal_pages(context, changes, sender, messages, heartbeat).await;
+        return send_journal_pages(context, range, sender, messages, heartbeat).await;
     }
     let event = |entry: &JournalEntry| {
         decision_event(entry, &filter).map(|event| message((entry.number, event)))
     };
-    send_journal(context, changes, sender, event, heartbeat).await
+    send_journal(context, range, sender, event, heartbeat).await
 }
 
 /// The end of a snapshot of so many subjects, or a heartbeat.

@@ -82,12 +82,13 @@ impl PeriodLosses {
             JournalEvent::CommitsLost {
                 entries,
                 records,
+                since,
                 committed_at,
             } if !self.is_in_backup => {
                 let overlaps = match committed_at {
                     // An entry from before the last lost commit has survived, and so has all before it.
                     Some(end) => period.from <= end && self.next_entry.is_none_or(|at| end < at),
-                    None => self.is_new_store || period.contains(recorded_at),
+                    None => self.is_new_store || since.unwrap_or(recorded_at) < period.to,
                 };
                 // A charter version that voids records leaves the journal complete.
                 self.is_affected |= overlaps && (entries > 0 || records == 0);
@@ -196,6 +197,27 @@ mod tests {
     }
 
     #[test]
+    fn a_loss_without_a_known_end_affects_every_period_since_its_start() {
+        let at = |micros| Time::from_micros(micros).expect("a valid time");
+        let lost = JournalEvent::CommitsLost {
+            entries: 0,
+            records: 0,
+            since: Some(at(15)),
+            committed_at: None,
+        };
+        let affected = [1, 11, 21].map(|from| {
+            let period = Period {
+                from: at(from),
+                to: at(from + 10),
+            };
+            let mut losses = PeriodLosses::new(period, 2);
+            losses.note(at(25), &lost);
+            losses.is_affected
+        });
+        assert_eq!(affected, [false, true, true]);
+    }
+
+    #[test]
     fn a_loss_affects_every_period_since_the_last_surviving_entry() {
         let at = |micros| Time::from_micros(micros).expect("a valid time");
         let other = JournalEvent::LossAcknowledged {
@@ -205,6 +227,7 @@ mod tests {
             let lost = JournalEvent::CommitsLost {
                 entries,
                 records: 1,
+                since: None,
                 committed_at: Some(at(35)),
             };
             let journal = [(15, &other), (44, &other), (45, &lost)];

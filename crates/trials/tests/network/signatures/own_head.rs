@@ -321,6 +321,31 @@ fn a_replica_stops_when_another_process_signs_with_its_key() {
     );
 }
 
+#[test]
+fn returned_records_are_a_new_loss_only_if_they_were_signed_after_the_last_acknowledgement() {
+    let mut lone = lone();
+    let statements = drafts(vec![flag(1, at(1))]);
+    lone.step(at(1), vec![Input::publish(1, statements, None)]);
+    let mut lost = RawSigner::new(&lone.consortium, feed(0, 1));
+    lost.head = lone.replica.heads()[&feed(0, 1)].clone();
+    let mut returns = |lone: &mut Lone, signed_ms: i64, now_ms: i64| {
+        let records = vec![lost.sign(at(signed_ms), &[flag(2, at(signed_ms))])];
+        let from = member(1);
+        lone.step(at(now_ms), vec![Input::Records { from, records }]);
+        lone.replica.loss()
+    };
+
+    let loss = returns(&mut lone, 2, 10).expect("the step that stores the record marks the loss");
+    assert!(loss.degrades);
+    assert_eq!(loss.since, Some(at(1).micros()));
+    assert_eq!(returns(&mut lone, 3, 11), Some(loss));
+
+    lone.step(at(12), vec![Input::AcknowledgeLoss("early".to_owned())]);
+    lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
+    assert_eq!(returns(&mut lone, 4, 13), None);
+    assert!(returns(&mut lone, 14, 20).is_some());
+}
+
 /// To whom a step announces the first member's feed, and whether with its signed header.
 fn announced(step: &Step, of: FeedId) -> Vec<(Option<MemberId>, bool)> {
     let effects = step.effects.iter().filter_map(|effect| match effect {

@@ -137,6 +137,8 @@ pub enum JournalEvent {
         entries: u64,
         /// How many records the log has lost, as far as known.
         records: u64,
+        /// When the affected period begins, if that is known.
+        since: Option<Time>,
         /// When the last of the commits was made, if that is known.
         committed_at: Option<Time>,
     },

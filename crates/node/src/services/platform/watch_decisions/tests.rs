@@ -221,7 +221,10 @@ async fn a_snapshot_is_degraded_if_the_node_was_at_its_start_or_its_end() {
     for (at_start, at_end) in [(false, false), (false, true), (true, false)] {
         set_loss(at_start);
         let (context, (sender, mut messages)) = (context.clone(), mpsc::channel(1));
-        tokio::spawn(async move { send_decisions(&context, everything(), 1, true, &sender).await });
+        tokio::spawn(async move {
+            let range = JournalRange::after(1, EntryFilter::Changes);
+            send_decisions(&context, everything(), range, true, &sender).await
+        });
         let end = loop {
             match messages
                 .recv()

@@ -156,11 +156,13 @@ impl JournalEvent {
             Self::CommitsLost {
                 entries,
                 records,
+                since,
                 committed_at,
             } => {
                 row.kind = COMMITS_LOST;
                 row.count = *entries;
                 row.arrivals = *records;
+                row.at = since.map_or(0, Time::micros);
                 row.until = committed_at.map(Time::micros);
             }
             Self::LossAcknowledged { reason } => {
@@ -369,6 +371,7 @@ fn read(row: &JournalRow) -> Option<JournalEvent> {
         COMMITS_LOST => JournalEvent::CommitsLost {
             entries: row.count,
             records: row.arrivals,
+            since: Time::from_micros(row.at).filter(|_| row.at != 0),
             committed_at: row.until.and_then(Time::from_micros),
         },
         LOSS_ACKNOWLEDGED => JournalEvent::LossAcknowledged {

@@ -3,6 +3,7 @@
 use interlock_wire::v1::{self, DegradedReason, Severity};
 
 use crate::replication::reinstallation::{roll_back, take_snapshot};
+use crate::soon;
 use crate::support::calls::{flag, instant, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::hostile::reason;
@@ -58,9 +59,9 @@ async fn returned_records_reveal_a_rollback_until_it_is_acknowledged() {
     let (mut watch, _) = acme.watch(from_cursor(&cursor)).await;
 
     bolt.start();
-    let ended = watch.ended().await.expect("the stream fails");
-    assert_eq!(reason(&ended), "CURSOR_OF_OTHER_STORE");
     acme.degraded(&[DegradedReason::DataLoss]).await;
+    let ended = soon("the resumed stream ends", watch.ended()).await;
+    assert_eq!(reason(&ended.expect("it fails")), "CURSOR_OF_OTHER_STORE");
     let loss = acme.status().await.loss.expect("the alarm is raised");
     assert!(
         loss.kinds.contains(&"MANUAL_ACTIONS".to_owned()),

@@ -47,6 +47,8 @@ pub(crate) struct Pages {
     pub(crate) withdrawn: BTreeSet<Id>,
     /// How often a write was found to be on disk though its acknowledgement was lost.
     pub(crate) found_again: usize,
+    /// Whether the node was reinstalled, and its store will get another id once its records return.
+    pub(crate) expects_new_store_id: bool,
     /// The journal as it was told.
     pub(crate) journal: Vec<v1::WatchJournalResponse>,
     /// How the node said it is.
@@ -87,6 +89,7 @@ impl Book {
             flags: BTreeMap::new(),
             withdrawn: BTreeSet::new(),
             found_again: 0,
+            expects_new_store_id: false,
             journal: Vec::new(),
             status: None,
             asked: None,
@@ -266,6 +269,18 @@ async fn write(book: &Book, channel: &Channel) -> turmoil::Result {
 }
 
 async fn follow(book: &Book, channel: &Channel) -> turmoil::Result {
+    loop {
+        follow_store(book, channel).await?;
+        let mut pages = book.open();
+        if !std::mem::take(&mut pages.expects_new_store_id) {
+            return Err(format!("{}'s store has another id", pages.name).into());
+        }
+        pages.journal.clear();
+    }
+}
+
+/// Follows the journal until the store has another id.
+async fn follow_store(book: &Book, channel: &Channel) -> turmoil::Result {
     let mut operator = OperatorClient::new(channel.clone());
     let mut known = book.open().resume();
     let cursor = known
@@ -275,12 +290,35 @@ async fn follow(book: &Book, channel: &Channel) -> turmoil::Result {
         cursor: cursor.unwrap_or_default(),
         ..Default::default()
     };
-    let mut entries = operator.watch_journal(request).await?.into_inner();
-    while let Some(entry) = entries.message().await? {
-        book.open().told(known, entry)?;
+    let mut entries = match operator.watch_journal(request).await {
+        Err(status) if is_other_store(&status) => return Ok(()),
+        response => response?.into_inner(),
+    };
+
+    loop {
+        let entry = match entries.message().await {
+            Err(status) if is_other_store(&status) => return Ok(()),
+            message => message?.ok_or("the journal has ended")?,
+        };
+        let mut pages = book.open();
+        if pages
+            .journal
+            .first()
+            .is_some_and(|first| store_of(first) != store_of(&entry))
+        {
+            return Ok(());
+        }
+        pages.told(known, entry)?;
         known += 1;
     }
-    Err("the journal has ended".into())
+}
+
+fn is_other_store(status: &Status) -> bool {
+    status.message().contains("belongs to another store")
+}
+
+fn store_of(entry: &v1::WatchJournalResponse) -> Option<&str> {
+    entry.cursor.split('.').next()
 }
 
 async fn ask(book: &Book, channel: &Channel) -> turmoil::Result {

@@ -72,6 +72,7 @@ impl Member {
         std::fs::remove_dir_all(&self.directory).expect("the directory exists");
         std::fs::create_dir(&self.directory).expect("the directory was removed");
         self.book.open().journal.clear();
+        self.book.open().expects_new_store_id = true;
     }
 
     /// Opens the store of its node, which is down.

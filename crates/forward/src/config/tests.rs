@@ -25,6 +25,15 @@ fn parse(text: &str) -> Result<(), String> {
         .map_err(|it| format!("{it:#}"))
 }
 
+#[test]
+fn deep_keys_are_refused() {
+    let error = parse(&format!("{NODE}{}b = 1", "a.".repeat(20))).expect_err("it is too deep");
+    assert!(
+        error.contains("line 4") && error.contains("16 deep"),
+        "{error}"
+    );
+}
+
 #[tokio::test]
 async fn the_samples_are_valid() {
     assert_eq!(

@@ -61,6 +61,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Platform/PreviewRecall",
             "Platform/Protect",
             "Platform/RaiseCure",
+            "Imports/NoteRefusedRows",
             "Platform/ReportReceipt",
             "Platform/ListFlags",
             "Platform/GetFlags",

@@ -257,6 +257,19 @@ test("an outage is attributed to the counter, and shows no counts", async (t) =>
   await checkAllWidths(page);
 });
 
+test("Today says what is at risk, in both languages", async (t) => {
+  const page = await signIn(t, await acme.startConsole(), await acme.createToken("zhao"));
+  assert.match(await text(page, "#unprotected"), /The counter cannot be used.* since .* COUNTER$/m);
+  await checkAllWidths(page);
+  await chooseLanguage(page, "zh");
+  assert.match(await text(page, "#unprotected"), /计数服务不可用.* COUNTER$/m);
+
+  // The demo's only fault is a member that has exceeded its quota.
+  const healthy = await enter(t, "li.na");
+  await healthy.goto("/");
+  assert.deepEqual(await healthy.locator("#unprotected code").allInnerTexts(), ["HELD_RECORDS"]);
+});
+
 test("a complaint is answered in part, and its answers are approved, by selecting rows", async (t) => {
   const sandbox = new Server(["dev", "--production", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
   const { socket, people } = await sandbox.report();

@@ -57,7 +57,7 @@ pub(crate) async fn expect_everywhere(
     console: &ConsoleSession,
     expected: &[(&str, u64)],
 ) -> String {
-    let counts = BTreeMap::from_iter(expected.iter().copied());
+    let counts: BTreeMap<_, _> = expected.iter().copied().collect();
     let expected: BTreeSet<_> = counts.keys().copied().collect();
     eventually(&format!("{counts:?} is shown everywhere"), async || {
         let in_doctor = warned_checks(node);

@@ -405,7 +405,7 @@ impl Replica {
                     .put(LastBackupRow::KEY.to_vec(), &LastBackupRow { made_at });
             }
             Input::RefusedReports(refused) => {
-                RefusalsRow::add(&refused, work.now, &mut work.draft)?
+                RefusalsRow::add(&refused, work.now, &mut work.draft)?;
             }
             Input::AcknowledgeLoss(reason) => self.loss.acknowledge(reason, work),
             Input::Tick | Input::ConfirmClock => {

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use interlock_client::diagnostic;
 use interlock_client::view::DiagnosticView;
 use interlock_i18n::{Language, Message, msg};
+use interlock_node::protection;
 use interlock_wire::v1;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
@@ -189,6 +190,10 @@ impl Finding {
         ];
 
         let mut text = padded(&state.text(language), STATE_WIDTH) + &printable(&what);
+        // The console, the alerts and the troubleshooting guide name these conditions by their codes.
+        if self.state != State::Good && protection::codes().any(|code| code == self.check) {
+            let _ = write!(text, " [{}]", self.check);
+        }
         for (label, value) in parts {
             let Some(value) = value else { continue };
             // What follows the first line stands under it, without the label.

@@ -17,6 +17,7 @@ use std::time::Duration;
 use interlock_i18n::{Language, msg};
 use interlock_node::system::clock::{Clock, SteppedClock};
 use interlock_record::Time;
+use interlock_wire::v1;
 
 use self::history::History;
 use self::report::Report;
@@ -76,6 +77,7 @@ pub(super) async fn run(
 
     let present = async |members: &Members| {
         history.play_today(members, &staff).await?;
+        back_up(members).await?;
         serve(members, &staff, &history, language, output).await
     };
     let settings = settings(&counter.settings);
@@ -90,6 +92,15 @@ async fn follow_system_clock(clock: &SteppedClock) -> Infallible {
         clock.move_to(now());
         tokio::time::sleep(COUNTER_TICK).await;
     }
+}
+
+/// Makes and discards the backups that Today would otherwise ask for.
+async fn back_up(members: &Members) -> anyhow::Result<()> {
+    for lender in &members.clients[..2] {
+        let mut pieces = lender.stream(&v1::MakeBackupRequest {}).await?;
+        while pieces.next().await?.is_some() {}
+    }
+    Ok(())
 }
 
 /// Serves the consoles of the first two lenders.

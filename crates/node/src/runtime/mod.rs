@@ -6,3 +6,4 @@ pub mod service_manager;
 pub(crate) mod start_fault;
 pub(crate) mod startup;
 pub(crate) mod store_files;
+mod stores;

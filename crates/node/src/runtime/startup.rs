@@ -3,9 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::Context as _;
 use interlock_engine::charter::{Charter, SignedCharter};
-use interlock_engine::ledger::MetaKey;
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
     MissingHead, Replica, ReplicaConfig, SigningPrecondition, head_of,
@@ -20,7 +19,7 @@ use crate::charter_watch::CharterWatch;
 use crate::checks::{CheckLog, write_checks};
 use crate::cluster::Cluster;
 use crate::config::sandbox::Sandbox;
-use crate::config::{ClusterConfig, Config, LoadedConfig, NeedsOperator};
+use crate::config::{ClusterConfig, Config, LoadedConfig};
 use crate::counter::monitor::watch_counter;
 use crate::counter::{Counter, CounterState, forward_copies, keep_connected};
 use crate::custody::TransportKeys;
@@ -40,12 +39,13 @@ use crate::readiness::cluster::ClusterNode;
 use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
+use crate::runtime::stores::open_stores;
 use crate::services::{ArrearsMonitor, ProtectionMonitor, ReadContext, ReadState};
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
 use crate::storage::tag_filter::maintain_tag_filter;
-use crate::system::clock::{Clock, random};
+use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
 use crate::writer::commit::Disk;
@@ -557,71 +557,4 @@ pub(crate) fn start_of(
         last_signed => SigningPrecondition::Careful { last_signed },
     };
     Ok((start, marker))
-}
-
-/// Opens the store and the content keys, two databases, at the same time. New content keys are made
-/// only after the store has been opened and checked.
-fn open_stores(
-    config: &Config,
-    consortium: ConsortiumId,
-    clock: &Clock,
-) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
-    let path = config.content_keys();
-    let open = || ContentKeys::open_with(&path, config.secret_access());
-    std::thread::scope(|scope| {
-        let content_keys = path.exists().then(|| scope.spawn(open));
-        let store = open_store(config, consortium, clock);
-        let content_keys = content_keys.map(std::thread::ScopedJoinHandle::join);
-        let (store, last_commit) = store?;
-        let content_keys = match content_keys {
-            Some(opened) => opened.map_err(|_| anyhow!("a thread panicked"))?,
-            None => open(),
-        };
-        Ok((store, last_commit, content_keys?))
-    })
-}
-
-/// Opens the consortium's store, or creates one. Finds out whether it has lost commits.
-fn open_store(
-    config: &Config,
-    consortium: ConsortiumId,
-    clock: &Clock,
-) -> anyhow::Result<(Store, LastCommitFile)> {
-    let mut store = config.open_store()?;
-    config.keep_counter(&store)?;
-    config.keep_country(&store, clock.now())?;
-
-    let mut last_commit = LastCommitFile::open(&config.last_commit(), clock.clone())?;
-    if store.is_replicated()? {
-        ensure!(
-            config.cluster.is_some(),
-            NeedsOperator(format!(
-                "the store at {} belongs to a cluster: restore [cluster] in the configuration, and run `interlock cluster detach` if this node is to run alone",
-                config.data.display()
-            ))
-        );
-        // What it has lost comes back from the log.
-        let secret = store
-            .meta(MetaKey::SaltSecret)?
-            .and_then(|row| row.try_into().ok());
-        last_commit.set_salts(secret.map_or_else(|| last_commit.salts(), Salts::new));
-    } else if let Some(last) = last_commit.last() {
-        store.compare(&last, random()?, clock.now())?;
-    }
-
-    store.bind(consortium)?;
-    store.note_restore(last_commit.last().as_ref(), clock.now())?;
-    last_commit.follow(&store)?;
-
-    if let Some(loss) = store.loss()? {
-        tracing::error!(
-            entries = loss.entries,
-            records = loss.records,
-            "the store has lost commits: `interlock node status` names the period and the data"
-        );
-    }
-    if let Err(error) = interlock_store::protect(&config.data) {
-        tracing::warn!(%error, "other system users can read the store");
-    }
-    Ok((store, last_commit))
 }

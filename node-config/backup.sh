@@ -49,10 +49,9 @@ done
 exec 9<"$enabled"
 flock 9
 
-# An old copy of the node's state must not replace newer keys. A node signs only once its peers have reported its last record.
+# An old copy of the node's state must not replace newer keys.
 status=$(interlock node status -o json)
 echo "$status" | grep -q '"loss":null' || die "the node has lost data: see interlock node status"
-echo "$status" | grep -q '"not_signing":null' || die "the node does not sign, and may have lost data: see interlock node status"
 
 store=$(echo "$status" | sed -n 's/.*"cursor":"\([0-9a-f]*\)\..*/\1/p')
 last_store='' last_stamp=0
@@ -75,6 +74,9 @@ if [ -d "$STATE_DIR/lookups" ]; then
     [ $is_continued = yes ] || set -- --backup --backup-dir="../lookups-$now"
     copy "$@" "$STATE_DIR/lookups/" "$LOG_DIR/lookups/" || failed=1
 fi
+
+# Until its peers have reported its last record, a node cannot know that it has lost data. It does not sign before that.
+echo "$status" | grep -q '"not_signing":null' || die "the node does not sign, so only the logs were copied: see interlock node status"
 [ ! -e "$STATE_DIR/tokens.toml" ] || copy "$STATE_DIR/tokens.toml" "$KEY_DIR/" || failed=1
 
 # After a loss, the node's keys may not fit the earlier backups, so they are copied only after a new one.

@@ -180,7 +180,7 @@ mod ci {
         };
         acme.start();
         acme.answers().await;
-        job_fails(acme, "does not sign");
+        job_fails(acme, "is older than the last copy");
 
         bolt.start();
         acme.degraded(&[DegradedReason::DataLoss]).await;
@@ -191,6 +191,17 @@ mod ci {
         acme.signs().await;
         job_succeeds(acme);
         assert_eq!(backups(acme).len(), 3, "one that fits the node's keys");
+
+        // A node that waits for its peers may have lost data too, but still logs look-ups.
+        bolt.kill();
+        acme.kill();
+        acme.start();
+        acme.answers().await;
+        let logs = off_site(acme, "logs");
+        let copies = || fs::read_dir(&logs).expect("the directory exists").count();
+        let before = copies();
+        job_fails(acme, "does not sign");
+        assert_eq!((copies(), backups(acme).len()), (before + 1, 3));
         restore_latest(acme);
     }
 

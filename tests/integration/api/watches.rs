@@ -136,6 +136,13 @@ async fn a_filter_needs_one_known_kind() {
         let (status, _, reason) = at_socket(acme, &path, &["-H", JSON, "-d", body]).refusal();
         assert_eq!((status, reason.as_str()), (400, "BAD_REQUEST"), "{body}");
     }
+    let query = r#"{"kinds": ["NEWER_KIND"], "untilNow": true}"#;
+    let answer = at_socket(
+        acme,
+        "/interlock.v1.Operator/WatchJournal",
+        &["-H", JSON, "-d", query],
+    );
+    assert_eq!(answer.status, 200);
 
     let (mut decisions, _) = acme
         .watch(watch(&[0, 99, DecisionChange::Applied.into()]))

@@ -32,7 +32,8 @@ pub(super) async fn watch_journal(
     let mut violations = Violations::default();
     let since = requests::optional_time("since", request.since.as_ref(), &mut violations);
     let has_known_kind = JournalEvent::names().any(|name| request.kinds.contains(&name));
-    if !request.kinds.is_empty() && !has_known_kind {
+    // An empty list is the right answer to a query, but a stream would look healthy and drop every entry.
+    if !request.until_now && !request.kinds.is_empty() && !has_known_kind {
         violations.add("kinds", "expected at least one known kind of entry, such as DECISION_EFFECTIVE, or an empty list for all");
     }
     let since = violations.finish(since)?;

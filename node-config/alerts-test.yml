@@ -630,8 +630,8 @@ tests:
   - name: loans that are missing because they were refused raise one alert
     interval: 1m
     input_series:
-      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="REFUSED_REPORTS"}', values: '20x30' }
-      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '20x30' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="REFUSED_REPORTS"}', values: '1000x30' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="MISSING_REPORTS"}', values: '5000x30' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -727,3 +727,18 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 125m
         exp_samples: [{ labels: '{alertname="InterlockCallsFailing"}', value: 1 }]
+
+  - name: a low budget explains failing calls only while checks are refused for it
+    interval: 1m
+    input_series:
+      - { series: 'interlock_counter_budget{job="interlock", instance="a"}', values: '100x70' }
+      - { series: 'interlock_counter_budget_used{job="interlock", instance="a"}', values: '85x70' }
+      - { series: 'interlock_api_calls_total{job="interlock", instance="a", method="CheckDrawdown", code="RESOURCE_EXHAUSTED"}', values: '0+9x30 270x40' }
+      - { series: 'interlock_unprotected{job="interlock", instance="a", condition="FAILING_CALLS"}', values: '1x70' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{ labels: '{alertname="InterlockCounterBudgetLow"}', value: 1 }]
+      - expr: count(ALERTS{alertname="InterlockCallsFailing", alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{}', value: 1 }]

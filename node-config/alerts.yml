@@ -508,7 +508,8 @@ groups:
 
       - alert: InterlockUnprotected
         # One cause raises one alert. The first part skips the conditions that have their own. The others skip those
-        # that another alert explains: for now, or because a stopped job has also made the loans stale.
+        # that another alert explains: for now, or because a stopped job has also made the loans stale. The node counts
+        # refused loans only up to 1,000.
         expr: >-
           interlock_unprotected{condition!~"COUNTER|FAILING_CALLS|BRAKE|STALE_LOANS|MEMBER_SILENT|TOKEN|API_CERTIFICATE|BACKUP"} > 0
           unless interlock_unprotected{condition="COUNTER_BUDGET"} >= 80
@@ -516,7 +517,7 @@ groups:
             interlock_unprotected{condition="HELD_RECORDS"}
             and ignoring (condition) increase(interlock_held_records_total[1d]) > 0)
           unless (
-            interlock_unprotected{condition="MISSING_REPORTS"}
+            clamp_max(interlock_unprotected{condition="MISSING_REPORTS"}, 1000)
             <= ignoring (condition) group_left interlock_unprotected{condition="REFUSED_REPORTS"})
           unless (
             min_over_time(interlock_unprotected{condition=~"MISSING_REPORTS|REFUSED_REPORTS"}[7d]) > 0
@@ -531,12 +532,15 @@ groups:
           runbook: docs/guides/troubleshooting.md#you-are-not-fully-protected
 
       - alert: InterlockCallsFailing
-        # The listed alerts are faults of the node that make calls fail. A failure is remembered for ten minutes.
+        # The listed alerts are faults of the node that make calls fail. Such a failure is remembered for ten minutes.
         expr: >-
           avg_over_time((interlock_unprotected{condition="FAILING_CALLS"} > bool 0)[5m:1m]) > 0.5
           unless on (job, instance) max_over_time(ALERTS{alertstate="firing", alertname=~
-            "Interlock(NotSigning|ClockWrong|DiskFull|WritesRefused|LookupLogFails|Cluster(Diverged|DatabaseDown|NoLeader)|Counter(Unusable|BudgetLow))"
+            "Interlock(NotSigning|ClockWrong|DiskFull|WritesRefused|LookupLogFails|Cluster(Diverged|DatabaseDown|NoLeader)|CounterUnusable)"
           }[15m])
+          unless on (job) (
+            max_over_time(ALERTS{alertstate="firing", alertname="InterlockCounterBudgetLow"}[15m])
+            and on (job) increase(interlock_api_calls_total{method=~"Check.*", code="RESOURCE_EXHAUSTED"}[15m]) > 0)
         for: 8m
         labels: { severity: warning }
         annotations:

@@ -9,15 +9,15 @@ unprotected =
         [MISSING_REPORTS] { $count } 笔未结清贷款近期没有上报，其他机构无法得知新的逾期和还款。
         [REFUSED_REPORTS] 至少 { $count } 笔贷款的上报被拒绝，其他机构无法得知其逾期和还款。
         [COUNTER_BUDGET] 今日的计数服务额度已用 { $count }%；达到 80% 时提款核查停止，达到 100% 时申请核查停止。
-        [STALE_LOANS] { $count } 笔未还清的贷款需要重新上报，否则其借款人将看似已还清。
-        [UNSHARED_LOANS] { $count } 笔未结清贷款未共享给计数服务，任何申请核查都不会计入它们。
+        [STALE_LOANS] { $count } 笔未还清的贷款需要重新上报，否则其借款人会被误认为已还清。
+        [UNSHARED_LOANS] { $count } 笔未结清贷款未共享给计数服务，申请核查不会计入这些贷款。
         [HELD_RECORDS] { $count } 条标记超出了上报机构的配额，在其他机构接受之前不起作用。
         [COUNTER_GAPS] 计数服务丢失了部分条目，核查统计到的申请和贷款可能偏少。
-        [MEMBER_SILENT] { $count } 家机构不再上报逾期，其违约借款人将看似已还清。
+        [MEMBER_SILENT] { $count } 家机构不再上报逾期，其违约借款人会被误认为已还清。
         [NO_TRUSTEE] 已退出机构的 { $count } 条标记没有受托机构，借款人还款后可能仍受限制。
         [STACKING] 本联盟没有能达到 REVIEW 的多头借贷规则，借款人可以向每家机构借款而不被要求补充证明。
-        [TOKEN] { $count } 个令牌已失效或即将失效，届时使用它的调用方会被拒绝。
-        [API_CERTIFICATE] API 证书已过期或将在 30 天内过期，届时本机构的系统将无法连接。
+        [TOKEN] { $count } 个令牌已失效或即将失效，失效后，使用这些令牌的调用方会被拒绝。
+        [API_CERTIFICATE] API 证书已过期或将在 30 天内过期，过期后，本机构的系统将无法连接。
         [BACKUP] 最近两天没有备份，一旦磁盘故障，贷款上报、客户和人工操作都可能丢失。
        *[OTHER] 节点报告了 { $code }（数量：{ $count }），需要更新版本的程序才能说明。
     }

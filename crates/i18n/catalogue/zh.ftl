@@ -1311,7 +1311,7 @@ doctor_no_borrower_contact_fix =
        *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
 doctor_arrears_skipped = 未检查未再报送的逾期：节点运行的是旧版本
-doctor_backup_skipped = 未检查备份和被拒绝的上报：正在运行的节点比本程序旧
+doctor_backup_skipped = 未检查备份和被拒绝的上报：正在运行的节点版本低于本程序
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上

@@ -95,6 +95,8 @@ async fn a_program_whose_calls_fail_is_named_until_they_succeed_or_stop() {
     }
     lender.expect(&[("FAILING_CALLS", 1)]).await;
     assert_eq!(lender.finding("FAILING_CALLS")["detail"], "loans");
+    lender.wait(3).await;
+    lender.expect(&[("FAILING_CALLS", 1)]).await;
     let list = clerk
         .call(&v1::GetProtectionRequest {})
         .await
@@ -112,7 +114,14 @@ async fn a_program_whose_calls_fail_is_named_until_they_succeed_or_stop() {
     let series = "interlock_api_call_seconds_count{method=\"CheckApplication\"}";
     assert_eq!(metric(&lender.metrics, series).await.as_deref(), Some("18"));
 
+    for _ in 0..10 {
+        let answer = lender.backend.call(&without_consent()).await;
+        answer.expect_err("consent is required");
+    }
+    lender.expect(&[("FAILING_CALLS", 1)]).await;
     node.ask("token revoke loans").success();
+    lender.expect(&[]).await;
+
     for _ in 0..5 {
         let answer = lender.backend.call(&application(1)).await;
         answer.expect_err("the token is revoked");

@@ -3,6 +3,8 @@
 use std::ops::Range;
 
 use interlock_client::PreviewLoans;
+use interlock_engine::ledger::loan_key;
+use interlock_engine::ledger::rows::RefusalKey;
 use interlock_record::Span;
 use interlock_wire::{timestamp, v1};
 
@@ -112,9 +114,24 @@ async fn the_refused_loans_are_bounded_and_reveal_no_identifier() {
     request.loans[0].loan = person(1);
     assert_eq!(lender.send(&request).await, 1);
     lender.expect(&[("REFUSED_REPORTS", 1)]).await;
-    let plain_hash = interlock_engine::ledger::rows::RefusalsRow::hash(&person(1)).to_le_bytes();
+
+    // A shifted row has a passport in place of the loan's number. Neither may be found by its plain hash.
+    assert_eq!(
+        lender.import(&[("EJ4829001", 2, "many", "")], "--yes"),
+        Some(5)
+    );
+    lender.expect(&[("REFUSED_REPORTS", 2)]).await;
     let stored = files(&lender.node().home);
-    assert!(!stored.iter().any(|(_, it)| contains(it, &plain_hash)));
+    for number in [&person(1), "EJ4829001"] {
+        let of_loan_key: Vec<_> = loan_key(number)[2..10].iter().rev().copied().collect();
+        let without_key = RefusalKey::default().hash(number).to_le_bytes().to_vec();
+        for hash in [of_loan_key, without_key] {
+            assert!(
+                !stored.iter().any(|(_, it)| contains(it, &hash)),
+                "{number}"
+            );
+        }
+    }
 
     for first in [0, 600] {
         assert_eq!(

@@ -59,7 +59,7 @@ pub use outbox::{
 pub use queued::{QueuedItem, QueuedLoan, QueuedUpdate, QueuedWrite};
 pub(crate) use records::EncodedLogRow;
 pub use records::{BranchRow, ForkRow, HeadRow, IndexRow, LogRow};
-pub use refusals::{MAX_REFUSED_LOANS, RefusalsRow, RefusedReports};
+pub use refusals::{MAX_REFUSED_LOANS, RefusalKey, RefusalsRow, RefusedReports};
 pub use retention::{FeedPlaceRow, JournalFloorRow, JournaledStateRow, SweepRow};
 pub use trust::{
     CharterRow, CharterSignatureRow, MailboxRow, MissingContentRow, SeenMark, SeenRow, VoteRow,

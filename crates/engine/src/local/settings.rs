@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::Overlay;
 use crate::charter::Charters;
-use crate::ledger::rows::MembershipRow;
+use crate::ledger::rows::{MembershipRow, RefusalKey};
 use crate::policy::{Policy, Schedule};
 
 /// A member's own settings.
@@ -73,6 +73,8 @@ pub struct LoanSettings {
     pub confirm_reinstatement: bool,
     /// The zone in which a correction is matched by its date; `None`: UTC.
     pub time_zone: Option<TimeZone>,
+    /// Hashes the numbers of refused loans.
+    pub refusal_key: RefusalKey,
 }
 
 impl LoanSettings {

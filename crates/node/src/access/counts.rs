@@ -12,7 +12,7 @@ use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use tokio::time::Instant;
 use tonic::Code;
 
-use super::failures::RecentCalls;
+use super::failures::{Outcome, RecentCalls};
 
 /// The name under which calls are listed whose token was missing or not valid. No token can have it.
 const NO_VALID_TOKEN: &str = "(no valid token)";
@@ -111,7 +111,20 @@ impl CountedCall {
     pub(super) fn note_response(&mut self) {
         if self.timer.is_none() && std::mem::take(&mut self.is_watched) {
             let recent = &mut self.counts.lock().recent;
-            recent.add(self.caller(), self.began, false);
+            recent.add(self.caller(), self.began, Outcome::Success);
+        }
+    }
+
+    fn outcome(&self) -> Outcome {
+        match self.code {
+            Code::Ok => Outcome::Success,
+            // A program that gets a valid token calls under that name from then on.
+            _ if self.token.is_empty() => Outcome::Failure,
+            Code::Unavailable
+            | Code::ResourceExhausted
+            | Code::Cancelled
+            | Code::DeadlineExceeded => Outcome::Failure,
+            _ => Outcome::LastingFailure,
         }
     }
 
@@ -132,8 +145,7 @@ impl Drop for CountedCall {
 
         let mut ended = self.counts.lock();
         if self.is_watched {
-            let has_failed = self.code != Code::Ok;
-            ended.recent.add(self.caller(), self.began, has_failed);
+            ended.recent.add(self.caller(), self.began, self.outcome());
         }
 
         let token = std::mem::take(&mut self.token);

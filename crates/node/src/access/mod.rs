@@ -193,13 +193,13 @@ impl Access {
             call.is_watched = false;
             sso.verify(text, now)?
         } else {
-            let token = tokens
-                .find(text)
-                .filter(|it| it.expires_at.is_none_or(|end| now < end));
-            let token = token.ok_or_else(bad_token)?;
-            call.token.clone_from(&token.shown.name);
+            let token = tokens.find(text).ok_or_else(bad_token)?;
             // People see their errors, and a request for approval is one.
             call.is_watched &= token.shown.person.is_empty();
+            if token.expires_at.is_some_and(|end| end <= now) {
+                return Err(bad_token());
+            }
+            call.token.clone_from(&token.shown.name);
             token
         };
 

@@ -4,12 +4,14 @@ use std::fmt;
 use std::str::FromStr;
 
 use anyhow::ensure;
+use interlock_engine::ledger::rows::RefusalKey;
 use interlock_engine::local::LoanSettings;
 use interlock_record::Span;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer, de};
 
 use crate::access::Access;
+use crate::custody::peppers::Peppers;
 
 /// The most digits before the decimal point, and after it.
 const DIGITS: (usize, usize) = (15, 4);
@@ -42,12 +44,16 @@ impl LoansConfig {
         Ok(())
     }
 
-    pub(super) const fn settings(self, time_zone: TimeZone) -> LoanSettings {
+    pub(super) fn settings(self, time_zone: TimeZone, peppers: &Peppers) -> LoanSettings {
+        // The oldest pepper, so that the hashes stay valid when a new one arrives.
+        let oldest = peppers.all().next();
+        let key = oldest.map(|(_, pepper)| RefusalKey(pepper.key_digest("\0refusals").0));
         LoanSettings {
             renew_every: self.renew_every,
             is_strict: self.strict,
             confirm_reinstatement: self.confirm_reinstatement,
             time_zone: Some(time_zone),
+            refusal_key: key.unwrap_or_default(),
         }
     }
 }

@@ -69,7 +69,7 @@ impl Config {
             brake,
             retention,
             counter_use: self.counter_use(),
-            loans: self.loans.settings(self.time_zone()?),
+            loans: self.loans.settings(self.time_zone()?, &peppers),
             ..self.local.settings()?
         };
 

@@ -101,6 +101,11 @@ pub fn stacking_gap(charters: &Charters, now: Time) -> Option<ProtectionGap> {
     charter.stacking_gap()
 }
 
+/// Whether more than a tenth of the loans lack a report. A few always leave a list without a last one.
+pub(crate) const fn are_too_many_unreported(reporting: &v1::ReportingStatus) -> bool {
+    reporting.unreported_loans > reporting.open_loans / 10
+}
+
 /// From when on a certificate that ends at this time is listed.
 pub const fn expiry_notice(end: Time) -> Time {
     end.minus(EXPIRY_NOTICE)
@@ -189,7 +194,7 @@ fn brake(facts: &Facts) -> Extent {
 
 fn missing_reports(facts: &Facts) -> Extent {
     let reporting = &facts.reporting;
-    if reporting.unreported_loans <= reporting.open_loans / 10 {
+    if !are_too_many_unreported(reporting) {
         return Extent::default();
     }
     Extent::new(reporting.unreported_loans, time(reporting.unreported_since))

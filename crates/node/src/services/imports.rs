@@ -56,7 +56,7 @@ impl Imports for ImportsService {
         let import = self.submit(&origin, Write::StartImport(file)).await?;
         // Importers up to 0.5.0 give only this number.
         if is_current_list {
-            self.0.note_refused_rows(refused, &[]).await?;
+            self.0.note_refusals(&[], Some(refused)).await?;
         }
         Ok(import)
     }
@@ -67,7 +67,8 @@ impl Imports for ImportsService {
     ) -> Reply<v1::NoteRefusedRowsResponse> {
         Caller::require()?;
         let v1::NoteRefusedRowsRequest { rows, loans } = call.into_inner();
-        self.0.note_refused_rows(rows, &loans).await?;
+        let loans: Vec<_> = loans.iter().map(String::as_str).collect();
+        self.0.note_refusals(&loans, Some(rows)).await?;
         Ok(Response::new(v1::NoteRefusedRowsResponse {}))
     }
 

@@ -1,11 +1,13 @@
 //! The loans whose last report was refused, so that the node can warn of them. Older programs ignore this row.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use interlock_record::Time;
 use prost::Message;
+use sha2::{Digest as _, Sha256};
 
-use crate::ledger::{Column, Draft, LOANS, Ledger, LedgerError, loan_key, row};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, row};
 
 const KEY: &[u8] = b"refused-loans";
 
@@ -15,7 +17,7 @@ pub const MAX_REFUSED_LOANS: usize = 1_000;
 /// Refused loan reports.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct RefusalsRow {
-    /// By the [hash](Self::hash) of the loan's number.
+    /// By the [hash](RefusalKey::hash) of the loan's number.
     #[prost(btree_map = "fixed64, message", tag = "1")]
     loans: BTreeMap<u64, Refusal>,
     /// The refused rows of the last import that are not in `loans`.
@@ -37,7 +39,7 @@ struct Refusal {
 /// The refusals of one call or one import.
 #[derive(Debug, Clone)]
 pub struct RefusedReports {
-    /// The [hashes](RefusalsRow::hash) of the loans' numbers.
+    /// The [hashes](RefusalKey::hash) of the loans' numbers.
     pub loans: Vec<u64>,
     /// For an import, the number of all its refused rows. It replaces that of the previous import.
     pub rows: Option<u64>,
@@ -45,12 +47,27 @@ pub struct RefusedReports {
     pub expires_at: Time,
 }
 
-impl RefusalsRow {
-    /// The hash of a loan's number.
-    pub fn hash(number: &str) -> u64 {
-        hash_in_key(&loan_key(number))
-    }
+/// A secret that is not in the store. A refused loan number may be a misplaced identifier, which a plain
+/// hash would reveal.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub struct RefusalKey(pub [u8; 32]);
 
+impl fmt::Debug for RefusalKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("RefusalKey")
+    }
+}
+
+impl RefusalKey {
+    /// The hash of a loan's number. It ignores surrounding spaces, which the corrected report will lack.
+    pub fn hash(&self, number: &str) -> u64 {
+        let digest = Sha256::new_with_prefix(self.0).chain_update(number.trim());
+        let digest: [u8; 32] = digest.finalize().into();
+        u64::from_be_bytes(std::array::from_fn(|index| digest[index]))
+    }
+}
+
+impl RefusalsRow {
     /// The stored row, without the refusals that have expired.
     ///
     /// # Errors
@@ -106,9 +123,9 @@ impl RefusalsRow {
         Ok(())
     }
 
-    /// Forgets the refusals of the loans with these keys, and those that have expired.
-    pub(crate) fn clear<'a>(
-        accepted: impl Iterator<Item = &'a Vec<u8>>,
+    /// Forgets the refusals of the loans with these hashes, and those that have expired.
+    pub(crate) fn clear(
+        accepted: impl Iterator<Item = u64>,
         now: Time,
         draft: &mut Draft<'_>,
     ) -> Result<(), LedgerError> {
@@ -118,8 +135,8 @@ impl RefusalsRow {
 
         let before = refusals.count();
         refusals.expire(now);
-        for key in accepted {
-            refusals.loans.remove(&hash_in_key(key));
+        for hash in accepted {
+            refusals.loans.remove(&hash);
         }
         if refusals.count() != before {
             refusals.store(draft);
@@ -143,9 +160,4 @@ impl RefusalsRow {
             draft.put(KEY.to_vec(), self);
         }
     }
-}
-
-fn hash_in_key(key: &[u8]) -> u64 {
-    let digest = key[LOANS.len()..].first_chunk();
-    u64::from_be_bytes(*digest.expect("a loan's key has a digest"))
 }

@@ -66,9 +66,14 @@ impl ProtectionMonitor {
         })
         .await?;
 
+        let reporting = if has_recent_scan {
+            self.arrears.last_reporting_status()
+        } else {
+            None
+        };
         let facts = Facts {
             counter: context.counter_context.counter_status(),
-            reporting: self.arrears.last_reporting_status().unwrap_or_default(),
+            reporting: reporting.unwrap_or_default(),
             brake: v1::BrakeStatus {
                 waiting: report.brake.waiting,
                 engaged_at: report.brake.engaged_at.map(timestamp),
@@ -95,7 +100,12 @@ impl ProtectionMonitor {
         let this = self.clone();
         let certificate_end = read_for_stream(move || Ok(this.certificate_end())).await?;
         let counter = &context.counter_context;
-        let failing = self.access.counts().failing_callers(context.clock.now());
+        let mut failing = self.access.counts().failing_callers(context.clock.now());
+        // A revoked token makes no further call that could succeed. The other callers' names are in brackets.
+        let tokens = self.tokens();
+        failing
+            .retain(|(name, _)| name.starts_with('(') || tokens.iter().any(|it| it.name == *name));
+
         Ok(NodeFacts {
             lacks_counter: counter
                 .counter_status()

@@ -40,15 +40,19 @@ pub(super) async fn check(
 
     for condition in &list.conditions {
         let described = details.describe(condition);
-        if described.is_empty() && !details.is_reported(&condition.code, findings) {
+        // The checks of this node's own certificate and connection may have named the cause already.
+        let is_reported = findings
+            .iter()
+            .any(|it| it.check == condition.code && it.state != State::Good);
+        if described.is_empty() && !is_reported {
             findings.push(summary(condition));
         }
         findings.extend(described);
     }
 
-    let mut healthy = details.healthy(&list);
-    healthy.retain(|finding| list.conditions.iter().all(|it| it.code != finding.check));
-    findings.extend(healthy);
+    let mut unlisted = details.unlisted(&list);
+    unlisted.retain(|finding| list.conditions.iter().all(|it| it.code != finding.check));
+    findings.extend(unlisted);
 
     // A cluster without a standby has a finding of its own.
     if details.status.cluster.is_none() {
@@ -91,17 +95,6 @@ impl Details<'_> {
         }
     }
 
-    /// Whether the checks of this node's own files and connection have already named the cause.
-    fn is_reported(&self, code: &str, findings: &[Finding]) -> bool {
-        let counter = self.status.counter.as_ref();
-        if code == "COUNTER" && counter.is_some_and(|it| !it.problem.is_empty()) {
-            return true;
-        }
-        findings
-            .iter()
-            .any(|it| it.check == code && it.state != State::Good)
-    }
-
     /// The findings that name a condition's members, tokens or figures. Empty if there are no details.
     fn describe(&self, condition: &v1::UnprotectedCondition) -> Vec<Finding> {
         let Self {
@@ -137,7 +130,7 @@ impl Details<'_> {
     }
 
     /// What to say about the conditions that do not hold, or could not be checked.
-    fn healthy(&self, list: &v1::GetProtectionResponse) -> Vec<Finding> {
+    fn unlisted(&self, list: &v1::GetProtectionResponse) -> Vec<Finding> {
         let sharing = self.reporting.sharing.as_ref();
         let mut findings = vec![Finding::good("STACKING", msg!(protection_stacking))];
         if self.status.counter.is_some() && self.site.config.counter.is_some() {

@@ -262,11 +262,13 @@ pub(crate) fn report_loans(
     let answer = executor.answer;
 
     if batch.has_current_reports() {
-        let accepted = keys
+        let accepted = batch
+            .reports
             .iter()
             .zip(&answer.outcomes)
-            .filter(|(_, outcome)| outcome.result != LoanResult::Refused);
-        RefusalsRow::clear(accepted.map(|(key, _)| key), work.now, &mut work.draft)?;
+            .filter(|(_, outcome)| outcome.result != LoanResult::Refused)
+            .map(|(report, _)| settings.loans.refusal_key.hash(&report.loan));
+        RefusalsRow::clear(accepted, work.now, &mut work.draft)?;
     }
     if !work.disputes.is_empty() {
         publisher.copy_disputes(feeds, work)?;

@@ -8,6 +8,7 @@ use interlock_record::{Span, Time};
 use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
 
+use crate::protection::are_too_many_unreported;
 use crate::services::ReadContext;
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
@@ -80,7 +81,7 @@ impl BookCounts {
         status.open_loans = self.open;
         for (count, due) in self.unreported.into_values() {
             status.unreported_loans += count;
-            if status.unreported_loans > self.open / 10 {
+            if are_too_many_unreported(status) {
                 status.unreported_since.get_or_insert(timestamp(due));
             }
         }

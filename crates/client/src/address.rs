@@ -9,7 +9,7 @@ use std::time::Duration;
 use interlock_outbound::tls::Verifier;
 use tonic::transport::{ClientTlsConfig, Endpoint};
 
-use crate::Error;
+use crate::{Error, Options};
 
 /// How long connecting may take.
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
@@ -35,11 +35,17 @@ impl NodeAddress {
     }
 
     /// Each node's endpoint. Only a client that can turn to another node looks for frozen ones.
-    pub(crate) fn endpoints(&self, ca_pem: Option<&[u8]>) -> Result<Vec<(Self, Endpoint)>, Error> {
+    pub(crate) fn endpoints(&self, options: &Options) -> Result<Vec<(Self, Endpoint)>, Error> {
         let has_several = self.nodes().count() > 1;
+        // A frozen node's kernel accepts the connection, but nothing answers the TLS handshake.
+        let handshake = if has_several {
+            CONNECT_LIMIT
+        } else {
+            options.timeout
+        };
         let with_endpoint = |node: Self| {
             let mut endpoint = node
-                .endpoint(ca_pem, has_several.then_some(CONNECT_LIMIT))?
+                .endpoint(options.ca_pem.as_deref(), handshake)?
                 .connect_timeout(CONNECT_LIMIT);
             if has_several {
                 endpoint = endpoint
@@ -52,11 +58,7 @@ impl NodeAddress {
     }
 
     /// One node's endpoint, trusting `ca_pem` or else the system's certificate authorities.
-    fn endpoint(
-        &self,
-        ca_pem: Option<&[u8]>,
-        handshake: Option<Duration>,
-    ) -> Result<Endpoint, Error> {
+    fn endpoint(&self, ca_pem: Option<&[u8]>, handshake: Duration) -> Result<Endpoint, Error> {
         let invalid = |_| Error::InvalidAddress(self.0.clone());
         let endpoint = Endpoint::from_shared(self.0.clone()).map_err(invalid)?;
         if !self.is_tls() {
@@ -66,11 +68,7 @@ impl NodeAddress {
             interlock_outbound::Error::NoCertificates => Error::NoCertificates,
             other => Error::Tls(other.to_string()),
         })?;
-        let tls = ClientTlsConfig::new();
-        let tls = match handshake {
-            Some(limit) => tls.timeout(limit),
-            None => tls,
-        };
+        let tls = ClientTlsConfig::new().timeout(handshake);
         endpoint
             .tls_config_with_verifier(tls, Arc::new(verifier))
             .map_err(|error| Error::Tls(error.to_string()))
@@ -185,7 +183,7 @@ mod tests {
             "unix:/run/a.sock",
         ] {
             let address: NodeAddress = text.parse().expect(text);
-            assert!(address.endpoints(None).is_ok(), "{text}");
+            assert!(address.endpoints(&Options::default()).is_ok(), "{text}");
         }
         for text in [
             "",

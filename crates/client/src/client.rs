@@ -80,7 +80,7 @@ impl Client {
     /// # Errors
     /// When the token or the certificates are unusable, or the connection fails.
     pub async fn connect(address: &NodeAddress, options: Options) -> Result<Self, Error> {
-        let mut endpoints = address.endpoints(options.ca_pem.as_deref())?;
+        let mut endpoints = address.endpoints(&options)?;
         if endpoints.len() > 1 {
             let client = Self::lazy(address, endpoints, options)?;
             return client.reach_any().await.map(|()| client);
@@ -104,7 +104,7 @@ impl Client {
     /// # Errors
     /// When the token or the certificates are unusable.
     pub fn connect_lazy(address: &NodeAddress, options: Options) -> Result<Self, Error> {
-        let endpoints = address.endpoints(options.ca_pem.as_deref())?;
+        let endpoints = address.endpoints(&options)?;
         Self::lazy(address, endpoints, options)
     }
 

@@ -1,12 +1,13 @@
 //! The API over TLS: for backends on other machines, with a certificate that is renewed while the node runs.
 
 use std::path::Path;
-use std::process::Output;
+use std::process::{Command, Output};
 
 use interlock_test_support::ports::HOST;
 use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};
+use rustix::process::Signal;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
 use crate::support::consortium::Consortium;
@@ -97,6 +98,17 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
         let refused = look_up(address, trusted, &token);
         assert_eq!(refused.status.code(), Some(4), "{address}: {refused:?}");
     }
+
+    // A frozen node accepts the connection, and never answers the handshake.
+    acme.signal(Signal::STOP);
+    let frozen = Command::new("timeout")
+        .arg(crate::DEADLINE.as_secs().to_string())
+        .arg(program().get_program())
+        .args(["node", "status", "--timeout", "200ms", "--node", &address])
+        .env("INTERLOCK_CA", &first)
+        .output();
+    acme.signal(Signal::CONT);
+    assert_eq!(frozen.expect("it starts").status.code(), Some(4));
 
     let end = async || metric(&metrics, "interlock_api_certificate_end_timestamp_seconds").await;
     assert_eq!(end().await.as_deref(), Some("2208988800"), "2040");

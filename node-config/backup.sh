@@ -58,7 +58,7 @@ last_store='' last_stamp=0
 [ ! -s "$last_run" ] || read -r last_store last_stamp <"$last_run"
 # The node cannot detect a rollback that has lost no record. After a loss that it has detected, its store has another id.
 if [ "$store" = "$last_store" ] && [ "$(stamp)" -lt "$last_stamp" ]; then
-    die "$STATE_DIR is older than the last copy. Restore a backup, or accept the loss with: touch $enabled"
+    die "$STATE_DIR is older than the last copy. Put $KEY_DIR/tokens.toml back. Then restore a backup, or accept the loss with: touch $enabled"
 fi
 
 now=$(date -u +%Y%m%dT%H%M%S.%N)
@@ -77,7 +77,12 @@ fi
 
 # Until its peers have reported its last record, a node cannot know that it has lost data. It does not sign before that.
 echo "$status" | grep -q '"not_signing":null' || die "the node does not sign, so only the logs were copied: see interlock node status"
-[ ! -e "$STATE_DIR/tokens.toml" ] || copy "$STATE_DIR/tokens.toml" "$KEY_DIR/" || failed=1
+if [ -e "$STATE_DIR/tokens.toml" ]; then
+    # After a loss, only the copy may know that a token is revoked.
+    set --
+    [ $is_continued = yes ] || set -- --backup --suffix=".$now"
+    copy "$@" "$STATE_DIR/tokens.toml" "$KEY_DIR/" || failed=1
+fi
 
 # After a loss, the node's keys may not fit the earlier backups, so they are copied only after a new one.
 set -- "$BACKUP_DIR/interlock-${now%T*}"T*.backup

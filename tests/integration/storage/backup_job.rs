@@ -11,6 +11,7 @@ use crate::replication::reinstallation::{roll_back, take_snapshot};
 use crate::support::backups::restored;
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
+use crate::support::needles::files;
 use crate::support::node::{Node, PROGRAM, program_at};
 
 const JOB: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/backup.sh");
@@ -198,10 +199,9 @@ mod ci {
         acme.start();
         acme.answers().await;
         let logs = off_site(acme, "logs");
-        let copies = || fs::read_dir(&logs).expect("the directory exists").count();
-        let before = copies();
+        let before = count_files(&logs);
         job_fails(acme, "does not sign");
-        assert_eq!((copies(), backups(acme).len()), (before + 1, 3));
+        assert_eq!((count_files(&logs), backups(acme).len()), (before + 1, 3));
         restore_latest(acme);
     }
 
@@ -214,5 +214,20 @@ mod ci {
         assert_eq!(acme.status().await.loss, None);
         job_fails(acme, "is older than the last copy");
         restore_latest(acme);
+    }
+
+    #[tokio::test]
+    #[ignore = "needs rsync: runs in `scripts/test ci`"]
+    async fn accepting_a_rollback_keeps_the_copy_that_lacks_a_revoked_token() {
+        let mut consortium = rolled_back(&["acme"]).await;
+        let acme = &mut consortium.nodes[0];
+        start_signing(acme).await;
+        let keys = off_site(acme, "keys");
+        fs::write(keys.join("tokens.toml"), "# after").expect("the directory is writable");
+        fs::write(acme.path("tokens.toml"), "# before it").expect("the directory is writable");
+
+        enable(acme);
+        job_succeeds(acme);
+        assert!(files(&keys).iter().any(|(_, text)| text == b"# after"));
     }
 }

@@ -733,7 +733,7 @@ tests:
     input_series:
       - { series: 'interlock_counter_budget{job="interlock", instance="a"}', values: '100x70' }
       - { series: 'interlock_counter_budget_used{job="interlock", instance="a"}', values: '85x70' }
-      - { series: 'interlock_api_calls_total{job="interlock", instance="a", method="CheckDrawdown", code="RESOURCE_EXHAUSTED"}', values: '0+9x30 270x40' }
+      - { series: 'interlock_api_calls_total{job="interlock", instance="a", method="CheckDrawdown", code="UNAVAILABLE"}', values: '0+9x30 270x40' }
       - { series: 'interlock_unprotected{job="interlock", instance="a", condition="FAILING_CALLS"}', values: '1x70' }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})

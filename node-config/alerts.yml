@@ -540,7 +540,7 @@ groups:
           }[15m])
           unless on (job) (
             max_over_time(ALERTS{alertstate="firing", alertname="InterlockCounterBudgetLow"}[15m])
-            and on (job) increase(interlock_api_calls_total{method=~"Check.*", code="RESOURCE_EXHAUSTED"}[15m]) > 0)
+            and on (job) increase(interlock_api_calls_total{method=~"Check.*", code="UNAVAILABLE"}[15m]) > 0)
         for: 8m
         labels: { severity: warning }
         annotations:

@@ -83,6 +83,10 @@ async fn refused_reports_are_listed_until_they_are_accepted_or_old() {
     past.loans[0].record_activity = false;
     past.backfill = std::mem::take(&mut past.loans);
     assert_eq!(lender.send(&past).await, 0);
+    let mut superseded = lender.current([0]);
+    superseded.loans[0].as_of = Some(timestamp(refused_at.minus(Span::from_days(9))));
+    assert_eq!(lender.send(&superseded).await, 0);
+    lender.expect(&[("REFUSED_REPORTS", 12)]).await;
     lender.wait(24).await;
     assert_eq!(
         lender.send(&lender.current((0..90).chain(94..101))).await,
@@ -162,6 +166,13 @@ async fn an_import_adds_the_rows_that_it_does_not_send() {
     assert_eq!(lender.import(&[("C", 4, "0", "")], "--yes"), Some(0));
     lender.expect(&[("REFUSED_REPORTS", 2)]).await;
     let corrected = [("A", 1, "40", "N-1"), ("B", 2, "0", "")];
+    assert_eq!(lender.import(&corrected, "--yes"), Some(0));
+    lender.expect(&[]).await;
+
+    // A damaged copy is followed by the same list again, which changes nothing.
+    assert_eq!(lender.import(&[("A", 1, "forty", "N-1")], "--yes"), Some(5));
+    assert_eq!(lender.import(&corrected, "--dry-run"), Some(0));
+    lender.expect(&[("REFUSED_REPORTS", 1)]).await;
     assert_eq!(lender.import(&corrected, "--yes"), Some(0));
     lender.expect(&[]).await;
 

@@ -173,6 +173,7 @@ impl Plan {
         v1::NoteRefusedRowsRequest {
             rows: rows.counts().refused,
             loans: loans.take(MAX_BATCH).collect(),
+            unchanged_loans: self.no_longer_refused.clone(),
         }
     }
 

@@ -141,6 +141,8 @@ pub struct Plan {
     pub not_in_effect: u64,
     /// The loans that [`Self::withheld`] counts.
     withheld: BTreeSet<ItemId>,
+    /// The unchanged loans whose last report the node has refused.
+    no_longer_refused: Vec<String>,
     items: Items<Loan>,
     options: Options,
     /// The reports that are still to be sent, in order.

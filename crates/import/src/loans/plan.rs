@@ -85,6 +85,7 @@ impl LoanList {
             remaining: None,
             not_in_effect: 0,
             withheld: BTreeSet::new(),
+            no_longer_refused: Vec::new(),
             items,
             options,
             queue: Vec::new(),
@@ -387,6 +388,10 @@ impl Plan {
             {
                 return;
             }
+        }
+
+        if outcome.ends_refusal && outcome.result() == LoanResult::Unchanged {
+            self.no_longer_refused.push(self.items.key(id).to_owned());
         }
 
         let flags = || {

@@ -246,7 +246,9 @@ fn certificates(facts: &Facts, now: Time) -> Extent {
         .nodes
         .iter()
         .filter_map(|it| time(it.certificate_ends_at));
-    Extent::of_cases(ends.map(expiry_notice).filter(|it| *it <= now).map(Some))
+    let expiring = ends.filter(|end| expiry_notice(*end) <= now);
+    // The notice may have begun before the certificate was installed.
+    Extent::of_cases(expiring.map(|end| (end <= now).then_some(end)))
 }
 
 fn no_backup(facts: &Facts, now: Time) -> Extent {

@@ -94,7 +94,7 @@ fn the_facts_of_a_clusters_nodes_are_combined() {
         ..Facts::default()
     };
     assert_eq!(find("FAILING_CALLS", &facts), Some((1, Some(day(97)))));
-    assert_eq!(find("API_CERTIFICATE", &facts), Some((1, Some(day(99)))));
+    assert_eq!(find("API_CERTIFICATE", &facts), Some((1, None)));
 }
 
 #[test]

@@ -56,7 +56,7 @@ impl Imports for ImportsService {
         let import = self.submit(&origin, Write::StartImport(file)).await?;
         // Importers up to 0.5.0 give only this number.
         if is_current_list {
-            self.0.note_refusals(&[], Some(refused)).await?;
+            self.0.note_refusals(&[], &[], Some(refused)).await?;
         }
         Ok(import)
     }
@@ -66,9 +66,10 @@ impl Imports for ImportsService {
         call: Call<v1::NoteRefusedRowsRequest>,
     ) -> Reply<v1::NoteRefusedRowsResponse> {
         Caller::require()?;
-        let v1::NoteRefusedRowsRequest { rows, loans } = call.into_inner();
-        let loans: Vec<_> = loans.iter().map(String::as_str).collect();
-        self.0.note_refusals(&loans, Some(rows)).await?;
+        let request = call.into_inner();
+        self.0
+            .note_refusals(&request.loans, &request.unchanged_loans, Some(request.rows))
+            .await?;
         Ok(Response::new(v1::NoteRefusedRowsResponse {}))
     }
 

@@ -9,8 +9,6 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::{Column, Draft, Ledger, LedgerError, row};
 
-const KEY: &[u8] = b"refused-loans";
-
 /// The most loans that are remembered. Every batch of reports reads the row.
 pub const MAX_REFUSED_LOANS: usize = 1_000;
 
@@ -41,6 +39,8 @@ struct Refusal {
 pub struct RefusedReports {
     /// The [hashes](RefusalKey::hash) of the loans' numbers.
     pub loans: Vec<u64>,
+    /// Those of loans whose rows an import does not send, because the node has them already.
+    pub unchanged: Vec<u64>,
     /// For an import, the number of all its refused rows. It replaces that of the previous import.
     pub rows: Option<u64>,
     /// When they stop counting, unless they are repeated.
@@ -68,12 +68,14 @@ impl RefusalKey {
 }
 
 impl RefusalsRow {
+    pub(crate) const KEY: &[u8] = b"refused-loans";
+
     /// The stored row, without the refusals that have expired.
     ///
     /// # Errors
     /// [`LedgerError`].
     pub fn read(ledger: &dyn Ledger, now: Time) -> Result<Self, LedgerError> {
-        let mut refusals: Self = row(ledger, KEY)?.unwrap_or_default();
+        let mut refusals: Self = row(ledger, Self::KEY)?.unwrap_or_default();
         refusals.expire(now);
         Ok(refusals)
     }
@@ -105,6 +107,10 @@ impl RefusalsRow {
         };
 
         let mut refusals = Self::read(draft, now)?;
+        for hash in &refused.unchanged {
+            refusals.remove(*hash);
+        }
+
         let mut added = BTreeSet::new();
         for hash in &refused.loans {
             let earlier = refusals.loans.get(hash);
@@ -123,41 +129,25 @@ impl RefusalsRow {
         Ok(())
     }
 
-    /// Forgets the refusals of the loans with these hashes, and those that have expired.
-    pub(crate) fn clear(
-        accepted: impl Iterator<Item = u64>,
-        now: Time,
-        draft: &mut Draft<'_>,
-    ) -> Result<(), LedgerError> {
-        let Some(mut refusals) = draft.row::<Self>(KEY)? else {
-            return Ok(());
-        };
-
-        let before = refusals.count();
-        refusals.expire(now);
-        for hash in accepted {
-            refusals.loans.remove(&hash);
-        }
-        if refusals.count() != before {
-            refusals.store(draft);
-        }
-        Ok(())
+    /// Forgets the loan with this hash, and returns whether it was there.
+    pub(crate) fn remove(&mut self, hash: u64) -> bool {
+        self.loans.remove(&hash).is_some()
     }
 
     fn all(&self) -> impl Iterator<Item = &Refusal> {
         self.loans.values().chain(&self.other_rows)
     }
 
-    fn expire(&mut self, now: Time) {
+    pub(crate) fn expire(&mut self, now: Time) {
         self.loans.retain(|_, it| it.expires_at > now.micros());
         self.other_rows.take_if(|it| it.expires_at <= now.micros());
     }
 
-    fn store(&self, draft: &mut Draft<'_>) {
+    pub(crate) fn store(&self, draft: &mut Draft<'_>) {
         if self.count() == 0 {
-            draft.remove(Column::Meta, KEY.to_vec());
+            draft.remove(Column::Meta, Self::KEY.to_vec());
         } else {
-            draft.put(KEY.to_vec(), self);
+            draft.put(Self::KEY.to_vec(), self);
         }
     }
 }

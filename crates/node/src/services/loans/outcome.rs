@@ -81,6 +81,7 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
             .standing_flag
             .map(|id| id.0.to_vec())
             .unwrap_or_default(),
+        ends_refusal: outcome.ends_refusal,
         already_signed: outcome.is_already_signed,
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),

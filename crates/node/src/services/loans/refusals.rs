@@ -29,27 +29,36 @@ impl LoansService {
                     .next()
                     .is_some_and(|it| it.result == LoanResult::Refused);
             if is_refused {
-                loans.push(report.loan.as_str());
+                loans.push(report.loan.clone());
             }
         }
 
         if !loans.is_empty() {
             // The other reports are stored, so a node that is shutting down must still answer.
-            let _ = self.note_refusals(&loans, None).await;
+            let _ = self.note_refusals(&loans, &[], None).await;
         }
     }
 
-    /// Notes refused loans. An import also gives the number of all the rows that it does not send.
+    /// Notes refused loans. An import also gives the number of all the rows that it refuses, and
+    /// the loans whose refusal an `unchanged` row ends.
     pub(in crate::services) async fn note_refusals(
         &self,
-        loans: &[&str],
+        loans: &[String],
+        unchanged: &[String],
         rows: Option<u64>,
     ) -> Result<(), Status> {
         let key = self.settings.loans.refusal_key;
-        let hashes = loans.iter().take(MAX_REFUSED_LOANS).map(|it| key.hash(it));
+        let hashes = |numbers: &[String]| {
+            numbers
+                .iter()
+                .take(MAX_REFUSED_LOANS)
+                .map(|it| key.hash(it))
+                .collect()
+        };
         let interval = self.report_interval.unwrap_or(DEFAULT_INTERVAL);
         let refused = RefusedReports {
-            loans: hashes.collect(),
+            loans: hashes(loans),
+            unchanged: hashes(unchanged),
             rows,
             expires_at: self.now().plus(interval).plus(interval),
         };

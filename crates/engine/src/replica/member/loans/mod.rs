@@ -78,6 +78,7 @@ mod plan;
 mod read_history;
 mod recheck;
 mod recovery;
+mod refusals;
 mod reinstatement;
 mod renewal;
 mod repeats;
@@ -102,7 +103,7 @@ pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
-use crate::ledger::rows::{LoanIdentifierRow, LoanRow, RefusalsRow};
+use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
@@ -117,7 +118,7 @@ use crate::replica::publish::{
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
-    LoanBatch, LoanCaveat, LoanResult, LoansReported, PublishRefused, SaltedDraft, Seed,
+    LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
 use crate::replica::step::work::Work;
 
@@ -259,16 +260,10 @@ pub(crate) fn report_loans(
             return Ok(Err(refused));
         }
     }
-    let answer = executor.answer;
+    let mut answer = executor.answer;
 
     if batch.has_current_reports() {
-        let accepted = batch
-            .reports
-            .iter()
-            .zip(&answer.outcomes)
-            .filter(|(_, outcome)| outcome.result != LoanResult::Refused)
-            .map(|(report, _)| settings.loans.refusal_key.hash(&report.loan));
-        RefusalsRow::clear(accepted, work.now, &mut work.draft)?;
+        refusals::clear(batch, &mut answer.outcomes, &settings.loans, work)?;
     }
     if !work.disputes.is_empty() {
         publisher.copy_disputes(feeds, work)?;

@@ -80,6 +80,7 @@ pub(super) fn plan(
         before: Measure::None,
         after: Measure::None,
         borrower_corrected: false,
+        ends_refusal: false,
         is_change: false,
         is_correction: false,
         is_reinstatement: false,

@@ -129,6 +129,8 @@ pub struct LoanOutcome {
     pub is_change: bool,
     /// Whether it has replaced or voided an earlier report.
     pub is_correction: bool,
+    /// Whether the loan's last report had been refused.
+    pub ends_refusal: bool,
     /// Whether it has reversed a lost dispute.
     pub is_reinstatement: bool,
     /// In that case, the former borrower's measure before and after the report.

@@ -262,6 +262,7 @@ test("Today says what is at risk, in both languages", async (t) => {
   assert.match(await text(page, "#unprotected"), /The counter cannot be used.* since .* COUNTER$/m);
   await checkAllWidths(page);
   await chooseLanguage(page, "zh");
+  await page.reload();
   assert.match(await text(page, "#unprotected"), /计数服务不可用.* COUNTER$/m);
 
   // The demo's only fault is a member that has exceeded its quota.

@@ -9,6 +9,7 @@ import {
   Server,
   checkAllWidths,
   chooseLanguage,
+  eventually,
   follow,
   idNumber,
   interlock,
@@ -267,8 +268,12 @@ test("Today says what is at risk, in both languages", async (t) => {
 
   // The demo's only fault is a member that has exceeded its quota.
   const healthy = await enter(t, "li.na");
-  await healthy.goto("/");
-  assert.deepEqual(await healthy.locator("#unprotected code").allInnerTexts(), ["HELD_RECORDS"]);
+  const codes = healthy.locator("#unprotected code");
+  await eventually("the node has scanned its store", async () => {
+    await healthy.goto("/");
+    return (await codes.allInnerTexts()).includes("HELD_RECORDS");
+  });
+  assert.equal(await codes.count(), 1);
 });
 
 test("a complaint is answered in part, and its answers are approved, by selecting rows", async (t) => {

@@ -18,7 +18,7 @@ use crate::services::{ReadContext, SubjectScan, read_for_stream};
 /// How long a call waits for a scan.
 const MAX_WAIT: Duration = Duration::from_secs(3);
 /// How long the list of conditions waits for one, which is enough for a small store.
-const BRIEF_WAIT: Duration = Duration::from_millis(250);
+const BRIEF_WAIT: Duration = Duration::from_millis(100);
 /// A result is kept this many times as long as its scan took, so that scans use 1% of a core.
 const KEEP_FACTOR: u32 = 100;
 /// A scan that takes longer than this would be noticed by look-ups.
@@ -81,14 +81,17 @@ impl ArrearsMonitor {
         self.last_scan().map(|it| it.status)
     }
 
-    /// Starts a scan if one is due, and waits briefly for it. Returns whether there is a recent result.
+    /// Starts a scan if one is due, and waits for it if it is brief. Returns whether there is a recent result.
     pub(in crate::services) async fn update(self: &Arc<Self>, context: &ReadContext) -> bool {
         let last = self.last_scan();
+        let may_be_brief = last.as_ref().is_none_or(|it| it.took < BRIEF_WAIT);
         if last.is_none_or(|it| it.age(context.now()) >= it.kept_for())
             && let Ok(turn) = self.running.clone().try_lock_owned()
         {
             let scan = tokio::spawn(self.clone().refresh(context.clone(), turn));
-            let _ = tokio::time::timeout(BRIEF_WAIT, scan).await;
+            if may_be_brief {
+                let _ = tokio::time::timeout(BRIEF_WAIT, scan).await;
+            }
         }
         self.last_scan()
             .is_some_and(|it| it.is_recent(context.now()))

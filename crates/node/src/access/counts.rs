@@ -55,9 +55,13 @@ struct EndedCalls {
 }
 
 impl CallCounts {
-    /// A call to the method at `path` begins; `None`: there is no such method.
-    pub(super) fn begin(self: &Arc<Self>, path: Option<&'static str>, now: Time) -> CountedCall {
-        let method = path.and_then(Method::from_path);
+    /// A call to the method at `path` begins; `None`: there is no such method. Public ones have no `method`.
+    pub(super) fn begin(
+        self: &Arc<Self>,
+        method: Option<Method>,
+        path: Option<&'static str>,
+        now: Time,
+    ) -> CountedCall {
         CountedCall {
             counts: self.clone(),
             method: path

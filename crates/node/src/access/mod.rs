@@ -128,11 +128,13 @@ impl Access {
         headers: &HeaderMap,
         (at_socket, now): (bool, Time),
     ) -> Result<AdmittedCall, Status> {
-        let method = method(path);
-        let mut call = self.counts.begin(method.map(|(path, _)| path), now);
+        let method = Method::from_path(path);
+        let rule = access_rule(method, path);
+        let mut call = self.counts.begin(method, rule.map(|(path, _)| path), now);
         // A method without an access rule never reaches the router.
-        let method = method.ok_or_else(|| Status::unimplemented(""));
-        match method.and_then(|method| self.caller(method, headers, (at_socket, now), &mut call)) {
+        let rule = rule.ok_or_else(|| Status::unimplemented(""));
+        match rule.and_then(|rule| self.caller(method, rule, headers, (at_socket, now), &mut call))
+        {
             Ok((caller, stream)) => Ok(AdmittedCall {
                 caller,
                 stream,
@@ -148,6 +150,7 @@ impl Access {
     /// The caller of a call that may be answered, and the stream that it opens.
     fn caller(
         &self,
+        method: Option<Method>,
         (path, callers): (&str, Callers),
         headers: &HeaderMap,
         (at_socket, now): (bool, Time),
@@ -207,7 +210,6 @@ impl Access {
             return Err(lacks_role(path, roles, &token));
         }
 
-        let method = Method::from_path(path);
         let is_optional_stream = method == Some(Method::StreamLookup)
             && headers.contains_key(interlock_wire::OPTIONAL_STREAM_HEADER);
         // Each look-up on the stream is charged, so a client that chooses it pays nothing extra.
@@ -235,14 +237,14 @@ impl Access {
 }
 
 /// A method's path, and who may call it; `None` if it is not served.
-fn method(path: &str) -> Option<(&'static str, Callers)> {
+fn access_rule(method: Option<Method>, path: &str) -> Option<(&'static str, Callers)> {
     let public = || {
         Some((
             *PUBLIC_METHODS.iter().find(|it| **it == path)?,
             Callers::Anybody,
         ))
     };
-    Method::from_path(path)
+    method
         .map(|it| (it.path(), it.spec().callers))
         .or_else(public)
 }
@@ -274,7 +276,7 @@ pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
 
 /// Who may call the method at this path; `None`: there is no such method.
 pub(crate) fn callers(path: &str) -> Option<Callers> {
-    method(path).map(|(_, callers)| callers)
+    access_rule(Method::from_path(path), path).map(|(_, callers)| callers)
 }
 
 /// Refuses a caller who may not call this method.

@@ -50,7 +50,7 @@ impl ProtectionMonitor {
         context: &ReadContext,
         report: &Report,
     ) -> Result<v1::GetProtectionResponse, Status> {
-        let (has_recent_scan, mut nodes) =
+        let (reporting, mut nodes) =
             tokio::join!(self.arrears.update(context), sibling_facts(context));
         nodes.push(self.node_facts(context).await?);
 
@@ -66,11 +66,7 @@ impl ProtectionMonitor {
         })
         .await?;
 
-        let reporting = if has_recent_scan {
-            self.arrears.last_reporting_status()
-        } else {
-            None
-        };
+        let incomplete = reporting.is_none() || !self.last_backup.is_known();
         let facts = Facts {
             counter: context.counter_context.counter_status(),
             reporting: reporting.unwrap_or_default(),
@@ -87,7 +83,7 @@ impl ProtectionMonitor {
         };
         Ok(v1::GetProtectionResponse {
             conditions: conditions(&facts, &context.charters.now(), now),
-            incomplete: !has_recent_scan || !self.last_backup.is_known(),
+            incomplete,
             last_backup_at: last_backup.map(timestamp),
         })
     }

@@ -81,8 +81,11 @@ impl ArrearsMonitor {
         self.last_scan().map(|it| it.status)
     }
 
-    /// Starts a scan if one is due, and waits for it if it is brief. Returns whether there is a recent result.
-    pub(in crate::services) async fn update(self: &Arc<Self>, context: &ReadContext) -> bool {
+    /// Starts a scan if one is due, and waits for it if it is brief. Returns the last result, if that is recent.
+    pub(in crate::services) async fn update(
+        self: &Arc<Self>,
+        context: &ReadContext,
+    ) -> Option<v1::ReportingStatus> {
         let last = self.last_scan();
         let may_be_brief = last.as_ref().is_none_or(|it| it.took < BRIEF_WAIT);
         if last.is_none_or(|it| it.age(context.now()) >= it.kept_for())
@@ -93,8 +96,7 @@ impl ArrearsMonitor {
                 let _ = tokio::time::timeout(BRIEF_WAIT, scan).await;
             }
         }
-        self.last_scan()
-            .is_some_and(|it| it.is_recent(context.now()))
+        self.recent_status(context.now())
     }
 
     /// Scans now. If that takes too long, the scan continues, and a recent result is returned.
@@ -116,10 +118,12 @@ impl ArrearsMonitor {
         if let Ok(Ok(Err(failure))) = tokio::time::timeout(MAX_WAIT, refresh).await {
             return Err(failure);
         }
-        Ok(self
-            .last_scan()
-            .filter(|it| it.is_recent(context.now()))
-            .map(|it| it.status))
+        Ok(self.recent_status(context.now()))
+    }
+
+    fn recent_status(&self, now: Time) -> Option<v1::ReportingStatus> {
+        let recent = self.last_scan().filter(|it| it.is_recent(now));
+        recent.map(|it| it.status)
     }
 
     fn last_scan(&self) -> Option<FinishedScan> {

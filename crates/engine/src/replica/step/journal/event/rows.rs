@@ -371,7 +371,11 @@ fn read(row: &JournalRow) -> Option<JournalEvent> {
         COMMITS_LOST => JournalEvent::CommitsLost {
             entries: row.count,
             records: row.arrivals,
-            since: Time::from_micros(row.at).filter(|_| row.at != 0),
+            since: if row.at == 0 {
+                None
+            } else {
+                Time::from_micros(row.at)
+            },
             committed_at: row.until.and_then(Time::from_micros),
         },
         LOSS_ACKNOWLEDGED => JournalEvent::LossAcknowledged {

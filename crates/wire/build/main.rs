@@ -19,6 +19,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "interlock/v1/activity.proto",
         "interlock/v1/loans.proto",
         "interlock/v1/imports.proto",
+        "interlock/v1/exposure.proto",
         "interlock/v1/export.proto",
         "interlock/v1/approval.proto",
         "interlock/v1/casework.proto",

@@ -216,6 +216,7 @@ impl Method {
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportStaleLoans   => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportChecks       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
+            Self::ExportExposure     => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
             Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),

@@ -105,6 +105,7 @@ const MAY: [(&str, &[&str]); 9] = [
             "Casework/FindBorrower",
             "Casework/FindRecords",
             "Reports/ExportChecks",
+            "Reports/ExportExposure",
             "Reports/ReportResults",
             "Casework/GetCase",
             "Casework/GetOverview",

@@ -16,6 +16,45 @@ impl Profile {
     /// The start of the uninterrupted period in which the measure at `at` has applied; `None` if no
     /// other measure ever did.
     pub fn since(&self, settings: &LocalSettings, policies: &Schedule, at: Time) -> Option<Time> {
+        let tags = self.histories(settings, policies, at);
+        let applied = |at| tags.iter().map(|tag| tag.applied(at)).max();
+        let current = applied(at)?;
+        if let Some(since) = self.customer_since(current, at) {
+            return Some(since);
+        }
+
+        let changes: BTreeSet<_> = tags.iter().flat_map(TagHistory::changes).collect();
+        let start = changes
+            .range(..=at)
+            .rfind(|it| applied(it.just_before()) != Some(current));
+        // Rows of older versions have the end of the last measure, but not the measure.
+        let recorded = tags
+            .iter()
+            .filter_map(|tag| Time::from_micros(tag.recorded?.applied_since?));
+        start
+            .copied()
+            .or_else(|| recorded.filter(|it| *it <= at).max())
+    }
+
+    /// The measure that applied at the earlier time `then`, as far as is known at `at`.
+    pub fn applied_at(
+        &self,
+        settings: &LocalSettings,
+        policies: &Schedule,
+        then: Time,
+        at: Time,
+    ) -> Measure {
+        let tags = self.histories(settings, policies, at);
+        let applied = tags.iter().map(|tag| tag.applied(then));
+        applied.max().unwrap_or(Measure::None)
+    }
+
+    fn histories<'a>(
+        &'a self,
+        settings: &LocalSettings,
+        policies: &'a Schedule,
+        at: Time,
+    ) -> Vec<TagHistory<'a>> {
         let history = |rows| {
             let local = self.local(rows, settings);
             let mut tag = TagHistory {
@@ -42,24 +81,7 @@ impl Profile {
             tag
         };
 
-        let tags: Vec<_> = self.tags.iter().map(history).collect();
-        let applied = |at| tags.iter().map(|tag| tag.applied(at)).max();
-        let current = applied(at)?;
-        if let Some(since) = self.customer_since(current, at) {
-            return Some(since);
-        }
-
-        let changes: BTreeSet<_> = tags.iter().flat_map(TagHistory::changes).collect();
-        let start = changes
-            .range(..=at)
-            .rfind(|it| applied(it.just_before()) != Some(current));
-        // Rows of older versions have the end of the last measure, but not the measure.
-        let recorded = tags
-            .iter()
-            .filter_map(|tag| Time::from_micros(tag.recorded?.applied_since?));
-        start
-            .copied()
-            .or_else(|| recorded.filter(|it| *it <= at).max())
+        self.tags.iter().map(history).collect()
     }
 
     /// Whether the measure recorded under a tag reflects another customer's actions and group limit.

@@ -109,6 +109,7 @@ impl NodeHandles {
             read: read(),
             write: write(),
             summaries: Arc::clone(&summaries),
+            arrears: Arc::clone(&self.protection.arrears),
         };
 
         let mut routes = Routes::builder();

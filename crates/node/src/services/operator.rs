@@ -198,6 +198,9 @@ impl Operator for OperatorService {
                 condition.tokens.clear();
             }
         }
+        if !caller.has_any(&[v1::Role::Review]) {
+            list.exposure = None;
+        }
         Ok(Response::new(list))
     }
 

@@ -179,7 +179,7 @@ pub struct LoanRow {
     /// A dispute has cleared the borrower of all arrears up to this time.
     #[prost(sint64, optional, tag = "20")]
     pub cleared_until: Option<i64>,
-    /// The loan number, only if an import's undo, a waiting flag, a dispute or the counter needs it.
+    /// The loan number. Releases up to 0.5.0 store it only for imported and shared loans, and for waiting flags.
     #[prost(string, optional, tag = "21")]
     pub number: Option<String>,
     /// The id prefixes of the flags that an undo has withdrawn. Their states may be reported again.
@@ -198,6 +198,9 @@ pub struct LoanRow {
     /// The applications that the reports name, listed like `grant_dates`.
     #[prost(message, repeated, tag = "45")]
     pub applications: Vec<super::NamedApplicationRow>,
+    /// When the loan last began to run or got a new tag, at the latest. Releases up to 0.5.0 do not set it.
+    #[prost(sint64, optional, tag = "51")]
+    pub monitored_since: Option<i64>,
 }
 
 /// A document that a report has named.
@@ -284,7 +287,7 @@ impl LoanRow {
     }
 
     /// The borrower's identifiers, the preferred one first.
-    pub(crate) fn borrower(&self) -> Vec<IdentifierTags> {
+    pub fn borrower(&self) -> Vec<IdentifierTags> {
         self.identifiers
             .iter()
             .filter_map(LoanIdentifierRow::identifier)
@@ -299,6 +302,11 @@ impl LoanRow {
     /// Whether the loan has a current state, and that does not end it.
     pub fn is_running(&self) -> bool {
         self.has_latest() && !self.latest.status().has_ended()
+    }
+
+    /// The latest time at which the loan can have begun to run with its present tags.
+    pub fn latest_start(&self) -> i64 {
+        self.monitored_since.unwrap_or(self.reported_at)
     }
 
     /// The state to show: the current one, or else the last of the history.

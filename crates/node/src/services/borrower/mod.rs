@@ -170,6 +170,48 @@ impl ReadContext {
     }
 }
 
+/// Names the person with these stored identifiers and this profile, for further calls. Prefers the
+/// registered customer, whose tags follow a pepper rotation.
+pub(super) fn name_borrower(
+    identifiers: &[IdentifierTags],
+    profile: &Profile,
+) -> Option<v1::Borrower> {
+    let whole = profile.customers.iter().find(|(_, customer)| {
+        profile
+            .identifiers
+            .iter()
+            .all(|identifier| identifier.all.iter().any(|tag| customer.has(*tag)))
+    });
+    if let Some((reference, _)) = whole {
+        return Some(v1::Borrower {
+            customer: reference.clone(),
+            ..Default::default()
+        });
+    }
+
+    let current = identifiers.iter().map(|it| (it.id_type, it.current));
+    let others = identifiers.iter().flat_map(|identifier| {
+        identifier
+            .all
+            .iter()
+            .rev()
+            .filter(|tag| **tag != identifier.current)
+            .map(|tag| (identifier.id_type, *tag))
+    });
+    let tags = current
+        .chain(others)
+        .take(MAX_IDENTIFIERS)
+        .map(|(id_type, tag)| v1::Identifier {
+            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
+        });
+    let borrower = v1::Borrower {
+        identifiers: tags.collect(),
+        ..Default::default()
+    };
+    (!borrower.identifiers.is_empty()).then_some(borrower)
+}
+
 /// Whether a registered identifier that was not given lacks one of its tags.
 fn customer_gap(context: &ReadContext, profile: &Profile) -> Option<Gap> {
     if profile.identifiers.len() <= profile.given {

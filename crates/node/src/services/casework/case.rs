@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::super::activities::CountedPerson;
 use super::super::approvals::{PendingReviews, approvals_of};
-use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
+use super::super::borrower::{Borrower, Names, PersonEvidence, Timing, Usage, name_borrower};
 use super::super::common::disputable::disputable_flags;
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
@@ -54,7 +54,6 @@ impl CaseworkService {
         .await
     }
 
-    /// Prefers the registered customer, whose tags follow a pepper rotation.
     pub(super) fn borrower_of_loan(
         &self,
         number: &str,
@@ -65,38 +64,7 @@ impl CaseworkService {
         };
         let identifiers = loan.identifiers();
         let profile = Profile::read(&self.store, &identifiers, None, self.epoch())?;
-
-        let whole = profile.customers.iter().find(|(_, customer)| {
-            profile
-                .identifiers
-                .iter()
-                .all(|identifier| identifier.all.iter().any(|tag| customer.has(*tag)))
-        });
-        if let Some((reference, _)) = whole {
-            return Ok(Some(by_customer(reference)));
-        }
-
-        let current = identifiers.iter().map(|it| (it.id_type, it.current));
-        let others = identifiers.iter().flat_map(|identifier| {
-            identifier
-                .all
-                .iter()
-                .rev()
-                .filter(|tag| **tag != identifier.current)
-                .map(|tag| (identifier.id_type, *tag))
-        });
-        let tags = current
-            .chain(others)
-            .take(MAX_IDENTIFIERS)
-            .map(|(id_type, tag)| v1::Identifier {
-                id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
-                by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
-            });
-        let borrower = v1::Borrower {
-            identifiers: tags.collect(),
-            ..Default::default()
-        };
-        Ok((!borrower.identifiers.is_empty()).then_some(borrower))
+        Ok(name_borrower(&identifiers, &profile))
     }
 
     pub(super) async fn case(

@@ -9,6 +9,7 @@ pub(super) mod diagnostics;
 pub(super) mod disputable;
 pub(super) mod disputes;
 pub(super) mod effect;
+pub(super) mod exposure;
 pub(super) mod journal_stream;
 pub(super) mod logged_lookups;
 mod merged_lookups;

@@ -85,6 +85,7 @@ impl ProtectionMonitor {
             conditions: conditions(&facts, &context.charters.now(), now),
             incomplete,
             last_backup_at: last_backup.map(timestamp),
+            exposure: self.arrears.exposure(),
         })
     }
 

@@ -3,6 +3,7 @@
 
 mod audit_search;
 mod export;
+mod exposure;
 mod history;
 mod losses;
 mod month;
@@ -23,6 +24,7 @@ use tonic::{Request as Call, Response, Status};
 
 use self::audit_search::AuditSearch;
 pub(super) use self::audit_search::audit_page;
+use self::exposure::ExposureExport;
 use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
@@ -31,8 +33,9 @@ use super::common::journal_stream::{check_retained, floor};
 use super::common::person::{Origin, or_account, origin};
 use super::common::requests;
 use super::write::{AuditEntry, Disclosure};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use super::{ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
+use crate::storage::lookup_log::RequiredField;
 
 type Parts<M> = ReceiverStream<Result<M, Status>>;
 
@@ -50,6 +53,8 @@ pub(crate) struct ReportsService {
     pub write: WriteContext,
     /// Shared with the `Casework` service.
     pub summaries: Arc<Summaries>,
+    /// Keeps the count of loans at risk.
+    pub arrears: Arc<ArrearsMonitor>,
 }
 
 deref_to_read_context!(ReportsService);
@@ -60,6 +65,7 @@ impl Reports for ReportsService {
     type ExportFlagsStream = Parts<v1::ExportResponse>;
     type ExportStaleLoansStream = Parts<v1::ExportResponse>;
     type ExportChecksStream = Parts<v1::ExportResponse>;
+    type ExportExposureStream = Parts<v1::ExportResponse>;
     type ExportAuditStream = Parts<v1::ExportResponse>;
     type ExportLookupsStream = Parts<v1::ExportResponse>;
     type ReportPersonStream = Parts<v1::ReportPersonResponse>;
@@ -134,6 +140,32 @@ impl Reports for ReportsService {
         )
         .await?;
         Ok(self.respond(move |scanner| export::checks(scanner, period)))
+    }
+
+    async fn export_exposure(
+        &self,
+        call: Call<v1::ExportExposureRequest>,
+    ) -> Reply<Self::ExportExposureStream> {
+        let origin = origin(&call, self.country)?;
+        let request = call.into_inner();
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let filter = exposure::read_filter(&request, self.now())?;
+
+        // One call covers many borrowers, so it cannot name a consent.
+        let mut required = self.lookup_log.required().to_vec();
+        required.retain(|it| *it == RequiredField::Purpose);
+        let texts = (request.purpose, String::new());
+        self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &required)?;
+
+        let export = ExposureExport {
+            filter,
+            caller: Caller::require()?,
+            purpose: texts.0,
+            monitor: self.arrears.clone(),
+        };
+        self.audit_disclosure(&origin, requester, "EXPORT", None, export.describe())
+            .await?;
+        Ok(self.respond(move |scanner| export.send(scanner)))
     }
 
     async fn export_audit(

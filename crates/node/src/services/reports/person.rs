@@ -292,7 +292,7 @@ impl Search {
         let Some((subject, id_type)) = self.borrower_of(&row) else {
             return Ok(None);
         };
-        let loan = match self.loan_numbers.get(key) {
+        let loan = match row.number.as_ref().or(self.loan_numbers.get(key)) {
             Some(number) => context.loan(number.clone())?,
             None => Some(context.loan_of_row(&row)),
         };

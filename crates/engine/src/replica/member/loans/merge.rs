@@ -173,6 +173,18 @@ impl MergedLoan {
         self.borrower.iter().flat_map(|it| it.all.iter().copied())
     }
 
+    /// Notes when the loan began to run with its present tags. Until then, flags on them went unseen.
+    pub(super) fn note_monitoring(&mut self) {
+        let known = self.stored.identifiers.iter().flat_map(|it| &it.tags);
+        let is_known = |it: &IdentifierTags| known.clone().any(|tag| *tag == it.current.0);
+        let continues = self.stored.is_running() && self.borrower.iter().all(is_known);
+        self.row.monitored_since = Some(if continues {
+            self.stored.latest_start()
+        } else {
+            self.now.micros()
+        });
+    }
+
     /// Whether to flag the state with this `as_of`, if it was never flagged.
     pub(super) fn is_due(&self, as_of: i64) -> bool {
         self.reported.contains(&as_of) || self.due.contains(&as_of)

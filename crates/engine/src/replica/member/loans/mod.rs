@@ -451,9 +451,12 @@ impl PlanExecutor<'_, '_> {
         let mut row = std::mem::take(&mut loan.row);
         row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
 
+        // Of a completely undone loan, only the counter still needs the number.
+        let is_undone = row.history.is_empty() && !loan.undone.is_empty();
+        row.number = (!is_undone || row.counted.is_some()).then(|| number.clone());
+
         // A previous row that has expired, named the wrong person or was completely undone must leave
         // the disk and the backups.
-        let is_undone = row.history.is_empty() && !loan.undone.is_empty();
         if row.content_id.is_empty() || !loan.retracted.is_empty() || is_undone {
             if let Some(previous) = self.work.draft.row::<LoanRow>(&key)? {
                 destroy_loan(&key, &previous, self.work);
@@ -491,11 +494,8 @@ impl PlanExecutor<'_, '_> {
             self.work.defaulted.push(key.clone());
         }
         self.work.rematch.note_loan_change(&loan.stored, &row);
-        waiting::enqueue(number, &key, &mut row, self.work);
+        waiting::enqueue(&key, &row, self.work);
 
-        if row.is_listed {
-            row.number = Some(number.to_owned());
-        }
         let changed_listing = (row.is_listed != loan.stored.is_listed).then(|| key.clone());
         put_row(key, row, self.work)?;
         if let Some(key) = changed_listing {

@@ -244,8 +244,7 @@ impl<'a> Planner<'a> {
         self.note_changes(&planned, &history);
 
         // An unchanged loan costs no write, which keeps a nightly list cheap.
-        let confirms_import = || self.may_confirm_import() && planned.loan.confirms_import();
-        if planned.is_change || planned.is_unsent || confirms_import() {
+        if planned.is_change || planned.is_unsent || self.completes_row(&planned) {
             if let Some(former_before) = former_before {
                 self.plan.outcomes[main].former = (former_before, self.measure(&former));
             }
@@ -461,6 +460,14 @@ impl<'a> Planner<'a> {
         self.batch.author.import.is_some() || self.batch.author.person.is_none()
     }
 
+    /// Whether a repeat confirms an imported state, or has the number that an older release did not store.
+    fn completes_row(&self, planned: &PlannedLoan<'_>) -> bool {
+        let stored = &planned.loan.stored;
+        let is_accepted = planned.admission.is_ok() && !planned.reports.accepted.is_empty();
+        let adds_number = is_accepted && stored.number.is_none() && stored.is_running();
+        self.may_confirm_import() && (adds_number || planned.loan.confirms_import())
+    }
+
     /// Completes a loan's row and its main outcome, and adds its write to the plan.
     fn queue_write(&mut self, key: &[u8], planned: PlannedLoan<'_>, history: &History<'_>) {
         let PlannedLoan {
@@ -489,7 +496,7 @@ impl<'a> Planner<'a> {
         }
         self.finish_row(&mut loan, &derived, history);
         if is_change || self.may_confirm_import() {
-            loan.mark_states(reports.number, import);
+            loan.mark_states(import);
         }
 
         self.plan.writes.push(LoanWrite {
@@ -539,6 +546,7 @@ impl<'a> Planner<'a> {
 
     /// Notes in the row what was derived, and drops its oldest states.
     fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
+        loan.note_monitoring();
         let has_current_tags = loan.has_current_tags();
         let now = self.reader.now;
         let row = &mut loan.row;

@@ -117,8 +117,8 @@ impl WaitingQueue {
     }
 }
 
-/// Queues a loan if it has waiting flags, and gives its row the number that they will need.
-pub(super) fn enqueue(number: &str, key: &[u8], row: &mut LoanRow, work: &mut Work<'_>) {
+/// Queues a loan if it has waiting flags.
+pub(super) fn enqueue(key: &[u8], row: &LoanRow, work: &mut Work<'_>) {
     if row
         .history
         .iter()
@@ -132,7 +132,6 @@ pub(super) fn enqueue(number: &str, key: &[u8], row: &mut LoanRow, work: &mut Wo
         if queue.contains(row) {
             work.draft
                 .put_key(Column::Meta, queue.key(&key[LOANS.len()..][..BUCKET_BYTES]));
-            row.number = Some(number.to_owned());
             work.has_queued_flags = true;
         }
     }

@@ -1,4 +1,4 @@
-//! Counts this member's running loans, and those that are not shared or no longer reported.
+//! Counts this member's running loans, and those that are at risk, not shared or no longer reported.
 
 use std::collections::BTreeMap;
 
@@ -10,19 +10,22 @@ use interlock_wire::{timestamp, v1};
 
 use crate::protection::are_too_many_unreported;
 use crate::services::ReadContext;
+use crate::services::common::exposure::{ExposureFilter, ExposureReader};
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
 
 /// The totals of a scan so far.
 pub(super) struct BookCounts {
     context: ReadContext,
-    now: Time,
+    pub now: Time,
     report_interval: Option<Span>,
     /// The running loans, if the node uses a counter.
     running: u64,
     unshared: u64,
     /// The running loans that are not written off.
     open: u64,
+    /// Those of them that `ExportExposure` would list.
+    pub at_risk: u64,
     /// By the hour in which their reports fell due: how many are missing, and when the last fell due.
     unreported: BTreeMap<i64, (u64, Time)>,
 }
@@ -36,6 +39,7 @@ impl BookCounts {
             running: 0,
             unshared: 0,
             open: 0,
+            at_risk: 0,
             unreported: BTreeMap::new(),
         }
     }
@@ -59,6 +63,12 @@ impl BookCounts {
             return Ok(());
         }
         self.open += 1;
+
+        let exposure = ExposureReader::new(&self.context, ExposureFilter::default());
+        if exposure.is_in_book(&loan) && exposure.assess(&loan, loan.borrower())?.is_some() {
+            self.at_risk += 1;
+        }
+
         if let Some(interval) = self.report_interval
             && let due = time(loan.reported_at).plus(interval)
             && due < self.now

@@ -35,6 +35,8 @@ pub(crate) struct ArrearsMonitor {
     /// Held by the one scan that is running.
     running: Arc<Mutex<()>>,
     last: watch::Sender<Option<FinishedScan>>,
+    /// The loans at risk, and when they were counted by a scan or an export.
+    exposure: watch::Sender<Option<(u64, Time)>>,
 }
 
 #[derive(Clone)]
@@ -73,7 +75,21 @@ impl ArrearsMonitor {
             report_interval,
             running: Arc::default(),
             last: watch::Sender::default(),
+            exposure: watch::Sender::default(),
         }
+    }
+
+    /// The latest count of loans at risk.
+    pub(in crate::services) fn exposure(&self) -> Option<v1::ExposureCount> {
+        self.exposure.borrow().map(|(loans, at)| v1::ExposureCount {
+            loans,
+            counted_at: Some(timestamp(at)),
+        })
+    }
+
+    /// Keeps a count of loans at risk that began at `counted_at`.
+    pub(in crate::services) fn note_exposure(&self, loans: u64, counted_at: Time) {
+        self.exposure.send_replace(Some((loans, counted_at)));
     }
 
     /// The result of the last scan.
@@ -137,7 +153,7 @@ impl ArrearsMonitor {
     ) -> Result<(), Status> {
         let started = Instant::now();
         let status = tokio::select! {
-            status = scan_store(&context, self.report_interval) => status?,
+            status = self.scan_store(&context) => status?,
             () = context.shutdown.begun() => return Ok(()),
         };
         let scan = FinishedScan {
@@ -149,27 +165,24 @@ impl ArrearsMonitor {
         self.last.send_replace(Some(scan));
         Ok(())
     }
-}
 
-async fn scan_store(
-    context: &ReadContext,
-    report_interval: Option<Span>,
-) -> Result<v1::ReportingStatus, Status> {
-    let mut status = scan_arrears(context).await?;
+    async fn scan_store(&self, context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+        let mut status = scan_arrears(context).await?;
 
-    let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
-    let book = BookCounts::new(context, report_interval);
-    add_rows(loans, book, BookCounts::add)
-        .await?
-        .finish(&mut status);
+        let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+        let book = BookCounts::new(context, self.report_interval);
+        let book = add_rows(loans, book, BookCounts::add).await?;
+        self.note_exposure(book.at_risk, book.now);
+        book.finish(&mut status);
 
-    if let Some(flags) = FlagsWithoutTrustee::new(context) {
-        let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
-        status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
-            .await?
-            .counts;
+        if let Some(flags) = FlagsWithoutTrustee::new(context) {
+            let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
+            status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
+                .await?
+                .counts;
+        }
+        Ok(status)
     }
-    Ok(status)
 }
 
 async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {

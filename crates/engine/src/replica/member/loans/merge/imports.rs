@@ -33,11 +33,7 @@ impl MergedLoan {
 
     /// Notes whether the reported states, and their documents, came from an import or a back-fill.
     /// A reported state loses its import mark unless `import` is among those that the mark names.
-    pub(in crate::replica::member::loans) fn mark_states(
-        &mut self,
-        number: &str,
-        import: Option<u64>,
-    ) {
+    pub(in crate::replica::member::loans) fn mark_states(&mut self, import: Option<u64>) {
         let row = &mut self.row;
         let stored = &self.stored;
         for dated in row
@@ -78,9 +74,6 @@ impl MergedLoan {
             }
         }
 
-        let needs_number =
-            row.counted.is_some() || row.history.iter().any(|it| it.imported.is_some());
-        row.number = needs_number.then(|| number.to_owned());
         if row.history.is_empty() && !self.undone.is_empty() {
             self.borrower.clear();
             row.documents.clear();

@@ -269,7 +269,7 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
 #[test]
 fn an_unchanged_report_after_a_year() {
     for (status, reads, allocations) in
-        [(LoanStatus::Current, 4, 62), (LoanStatus::Overdue, 6, 594)]
+        [(LoanStatus::Current, 4, 63), (LoanStatus::Overdue, 6, 595)]
     {
         let year = (0..365).map(|night| reports(20, night, status)).collect();
         assert_work_after(

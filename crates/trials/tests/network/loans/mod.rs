@@ -6,6 +6,7 @@ mod grant_dates;
 mod history;
 mod import_undo;
 mod intent;
+mod numbers;
 mod packing;
 mod quota;
 mod recalls;

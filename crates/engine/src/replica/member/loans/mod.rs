@@ -453,7 +453,11 @@ impl PlanExecutor<'_, '_> {
 
         // Of a completely undone loan, only the counter still needs the number.
         let is_undone = row.history.is_empty() && !loan.undone.is_empty();
-        row.number = (!is_undone || row.counted.is_some()).then(|| number.clone());
+        if is_undone && row.counted.is_none() {
+            row.number = None;
+        } else if row.number.is_none() {
+            row.number = Some(number.clone());
+        }
 
         // A previous row that has expired, named the wrong person or was completely undone must leave
         // the disk and the backups.

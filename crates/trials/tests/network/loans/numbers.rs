@@ -1,0 +1,41 @@
+//! The number in a loan's row, and since when the loan has been monitored.
+
+use interlock_engine::ledger::rows::LoanStatus::{Current, Settled};
+use interlock_engine::ledger::{Draft, loan_key};
+
+use crate::network::support::lender::{Lender, day, report};
+
+#[test]
+fn a_repeat_adds_the_number_that_an_older_release_left_out() {
+    let mut lender = Lender::new(3);
+    lender.report(report(Current, 1));
+    let mut row = lender.loan("L-1").expect("it is stored").row;
+    assert_eq!(row.number.take().as_deref(), Some("L-1"));
+    let first_reported_at = row.monitored_since.take();
+    let mut draft = Draft::new(&lender.lone.ledger);
+    draft.put(loan_key("L-1"), &row);
+    let changes = draft.into_changes();
+    lender.lone.ledger.take(changes);
+
+    lender.now = day(25);
+    lender.report(report(Current, 1));
+    let row = lender.loan("L-1").expect("it is stored").row;
+    assert_eq!(row.number.as_deref(), Some("L-1"));
+    assert_eq!(row.monitored_since, first_reported_at);
+}
+
+#[test]
+fn a_loan_that_runs_again_is_monitored_anew() {
+    let mut lender = Lender::new(3);
+    for (status, today, expected) in [
+        (Current, 101, 101),
+        (Current, 102, 101),
+        (Settled, 103, 101),
+        (Current, 104, 104),
+    ] {
+        lender.now = day(today);
+        lender.report(report(status, today));
+        let row = lender.loan("L-1").expect("it is stored").row;
+        assert_eq!(row.latest_start(), day(expected).micros());
+    }
+}

@@ -3,4 +3,5 @@
 mod applicants;
 pub(crate) mod applications;
 mod batches;
+pub(crate) mod exposure;
 pub(crate) mod reports;

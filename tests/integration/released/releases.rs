@@ -167,7 +167,7 @@ pub(super) const EXTENDED_42095E34: Release = Release {
 };
 
 /// That data after coil has upgraded, and has written the fields that 0.4.0 lacks.
-pub(super) const EXTENDED_4A2FDDE6: Release = Release {
+pub(crate) const EXTENDED_4A2FDDE6: Release = Release {
     commit: "4a2fdde6",
     directory: "4a2fdde6/extended",
     now: "2090-01-02T07:00:00Z",

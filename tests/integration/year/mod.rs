@@ -99,6 +99,7 @@ async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>)
         }
         year.check_measures(day, &stories).await;
         year.check_protection(day).await;
+        year.check_exposure(day, &stories).await;
     }
     assert!(
         year.mistakes.is_empty(),
@@ -332,6 +333,26 @@ impl Year {
                 let place = format!("night {day} at {}", node.name);
                 self.mistakes
                     .push(format!("{place}: warned of {conditions:?}"));
+            }
+        }
+    }
+
+    /// Every lender's exposure must have exactly the loans that the stories name, with their measures.
+    async fn check_exposure(&mut self, day: u16, stories: &[Story]) {
+        for (lender, node) in self.setup.nodes.iter().enumerate() {
+            if self.released == Some(lender) {
+                continue;
+            }
+            let at_risk = (0..stories.len()).filter(|who| stories[*who].is_at_risk(lender, day));
+            let expected: BTreeMap<_, _> = at_risk
+                .map(|who| (book::loan_number(who), stories[who].measure(day)))
+                .collect();
+            let got = self.staff[lender].exposure(node).await;
+            if got != expected {
+                let place = format!("night {day} at {}", node.name);
+                self.mistakes.push(format!(
+                    "{place}: expected {expected:?} at risk, got {got:?}"
+                ));
             }
         }
     }

@@ -1,11 +1,14 @@
 //! Two employees of a lender: a clerk who handles disputes, and a colleague who approves.
 
+use std::collections::BTreeMap;
+
 use interlock_client::{Client, Error};
 use interlock_record::hex;
 use interlock_wire::v1::{self, DisputeGround};
 
 use super::book::{id_number, loan_number};
 use crate::importing::person;
+use crate::loans::exposure::{export, request};
 use crate::support::approvals::{approval, owner, pending};
 use crate::support::governed::{CommandOutput, outcome};
 use crate::support::node::{Node, program};
@@ -42,6 +45,15 @@ impl Staff {
         };
         let answer = client(node, &self.clerk).call(&request).await;
         answer.expect("the notice is returned")
+    }
+
+    /// The measure of each loan at risk, by its number.
+    pub(super) async fn exposure(&self, node: &Node) -> BTreeMap<String, v1::Measure> {
+        let (loans, _) = export(&client(node, &self.clerk), request()).await;
+        loans
+            .into_iter()
+            .map(|(loan, it)| (loan, it.apply()))
+            .collect()
     }
 
     pub(super) async fn dispute_arrears(&self, node: &Node, who: usize, ground: DisputeGround) {

@@ -18,6 +18,8 @@ pub(super) struct Line {
     measure: Option<Measure>,
     /// Keys and their expected values.
     pub(super) answer: Vec<(&'static str, &'static str)>,
+    /// The lenders whose loans are at risk from now on, or `none`.
+    at_risk: Option<&'static str>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -105,6 +107,13 @@ impl Story {
             .find_map(|it| it.measure)
             .unwrap_or(Measure::None)
     }
+
+    /// Whether this lender's loan is at risk after the night of this day.
+    pub(super) fn is_at_risk(&self, lender: usize, day: u16) -> bool {
+        let past = self.lines.iter().filter(|it| it.day <= day);
+        let lenders = past.rev().find_map(|it| it.at_risk).unwrap_or_default();
+        lenders.split(", ").any(|it| it == LENDERS[lender])
+    }
 }
 
 /// The value of a key in the answer to a check.
@@ -167,6 +176,10 @@ pub(super) fn end(check: &v1::CheckApplicationResponse) -> Option<Time> {
 }
 
 fn line(text: &'static str) -> Line {
+    let (text, at_risk) = match text.split_once("| at risk: ") {
+        Some((text, lenders)) => (text, Some(lenders)),
+        None => (text, None),
+    };
     let mut cells = text.split('|').map(str::trim);
     let [day, lender, words, measure, answer] = [(); 5].map(|()| cells.next().unwrap_or_default());
     let event = (!lender.is_empty()).then(|| {
@@ -193,6 +206,7 @@ fn line(text: &'static str) -> Line {
             .unwrap_or_else(|_| panic!("expected a day: {text}")),
         event,
         measure,
+        at_risk,
         answer: pairs
             .map(|it| it.unwrap_or_else(|| panic!("expected key=value: {text}")))
             .collect(),

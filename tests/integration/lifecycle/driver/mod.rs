@@ -12,6 +12,7 @@ mod counter;
 mod disputes;
 mod drafts;
 mod drawdowns;
+mod exposure;
 mod lists;
 mod loans;
 mod notice;

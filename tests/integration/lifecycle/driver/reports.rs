@@ -29,6 +29,7 @@ impl Driver<'_> {
         self.check_last_audit_entry(lender, "REPORT").await?;
         self.check_stored_checks(lender, person).await?;
         self.check_results(lender).await?;
+        self.check_exposure(lender).await?;
         self.check_exports(lender).await?;
         self.check_lookup_export(lender, person).await?;
         self.check_last_audit_entry(lender, "EXPORT").await

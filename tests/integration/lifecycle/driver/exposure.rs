@@ -1,0 +1,76 @@
+//! Checks a lender's loans at risk against the model, and against the cases of their borrowers.
+
+use std::collections::BTreeSet;
+
+use interlock_wire::v1::reports_client::ReportsClient;
+use interlock_wire::v1::{self, Measure};
+
+use super::Driver;
+use super::reports::all;
+use crate::lifecycle::cast::{LENDERS, Lender, Person};
+use crate::lifecycle::history::Status;
+use crate::lifecycle::violation::Check;
+
+impl Driver<'_> {
+    pub(super) async fn check_exposure(&self, lender: Lender) -> tonic::Result<()> {
+        if self.cluster.target.is_release() {
+            return Ok(());
+        }
+        let mut client = ReportsClient::new(self.channel(lender));
+        let parts = all(client
+            .export_exposure(v1::ExportExposureRequest::default())
+            .await?)
+        .await?;
+        let rows: Vec<_> = parts.into_iter().flat_map(|it| it.exposed_loans).collect();
+
+        for row in &rows {
+            let request = v1::GetCaseRequest {
+                borrower: row.borrower.clone(),
+                ..Default::default()
+            };
+            let case = self.casework(lender).get_case(request).await?.into_inner();
+            let decision = case.explanation.and_then(|it| it.decision);
+            let what = format!("the measure of {} in the exposure of {lender:?}", row.loan);
+            self.compare(
+                Check::Report,
+                what,
+                &Some(row.apply()),
+                &decision.map(|it| it.apply()),
+            );
+        }
+
+        for (loan, account) in self.model.accounts.iter().filter(|it| it.0.0 == lender) {
+            let Some(report) = account.stored() else {
+                continue;
+            };
+            let others = self.other_flagging_lenders(lender, report.borrower);
+            let has_ended = report.status.is_sale()
+                || [Status::Settled, Status::InError].contains(&report.status);
+            let has_current_tags = !report.by_phone && report.as_of > self.model.rotated_at;
+            let has_measure = *self.model.decided(report.borrower).start() > Measure::None;
+
+            let row = rows.iter().find(|it| it.loan == loan.number());
+            let expected = if self.model.split.contains(&report.borrower) {
+                continue;
+            } else if has_ended || others == 0 {
+                None
+            } else if has_current_tags && has_measure {
+                Some(others)
+            } else {
+                continue;
+            };
+            let what = format!("the other lenders of {loan:?} in the exposure");
+            let got = row.map(|it| it.other_lenders as usize);
+            self.compare(Check::Report, what, &got, &expected);
+        }
+        Ok(())
+    }
+
+    fn other_flagging_lenders(&self, lender: Lender, person: Person) -> usize {
+        let protects = |it: &Lender| self.model.between(*it, person).protected.is_some();
+        let mut lenders: BTreeSet<_> = LENDERS.into_iter().filter(protects).collect();
+        lenders.extend(self.model.flags(person).map(|(loan, _)| loan.0));
+        lenders.remove(&lender);
+        lenders.len()
+    }
+}

@@ -10,8 +10,9 @@ mod harness;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
 
 use crate::benchmarks::{
-    apply, book, cluster, console, counter, disk, follow, growth, heal, ingest, join, loans,
-    lookup, members, peers, proof, propagation, raise, release, results, sim, size, start, years,
+    apply, book, cluster, console, counter, disk, exposure, follow, growth, heal, ingest, join,
+    loans, lookup, members, peers, proof, propagation, raise, release, results, sim, size, start,
+    years,
 };
 use crate::harness::measurement::Schedule;
 use crate::harness::{fill, samples};
@@ -81,6 +82,8 @@ enum Bench {
     Book(book::Book),
     /// The report on a lender's results, over a large loan book.
     Results(results::Results),
+    /// The loans at risk in such a book.
+    Exposure(exposure::Exposure),
     /// Borrowers looked up by identifier.
     Lookup(lookup::Lookup),
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
@@ -122,6 +125,7 @@ async fn main() -> anyhow::Result<()> {
         Bench::Raise(bench) => bench.run(schedule).await?,
         Bench::Loans(bench) => bench.run(schedule).await?,
         Bench::Book(bench) => Box::pin(bench.run(schedule)).await?,
+        Bench::Exposure(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Results(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Apply(bench) => bench.run(schedule).await?,
         Bench::Counter(bench) => Box::pin(bench.run(schedule)).await?,

@@ -6,6 +6,7 @@ pub(crate) mod cluster;
 pub(crate) mod console;
 pub(crate) mod counter;
 pub(crate) mod disk;
+pub(crate) mod exposure;
 pub(crate) mod follow;
 pub(crate) mod growth;
 pub(crate) mod heal;

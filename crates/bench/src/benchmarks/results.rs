@@ -12,8 +12,9 @@ use interlock_engine::ledger::rows::{
 use interlock_engine::ledger::{Column, Draft, loan_key};
 use interlock_engine::local::IdentifierTags;
 use interlock_node::Config;
-use interlock_record::{IdType, Measure, Span, SubjectTag, Time};
+use interlock_record::{IdType, Measure, Span, SubjectTag, Time, normalise, tag};
 use interlock_store::Store;
+use interlock_torture::node::Node;
 use interlock_wire::v1;
 use interlock_wire::v1::reports_client::ReportsClient;
 use tonic::transport::Channel;
@@ -41,7 +42,7 @@ pub(crate) struct Results {
     site: Site,
     /// The number of loans.
     #[arg(long, default_value_t = 1_000_000)]
-    subjects: u64,
+    pub subjects: u64,
 }
 
 /// A loan, by its number.
@@ -51,21 +52,7 @@ struct Loan(u64);
 impl Results {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let begun = Instant::now();
-        let consortium = found(
-            &self.site.interlock,
-            &self.site.directory.join("interlock"),
-            1,
-            Notice::Short,
-        )?;
-        // The node creates its own store.
-        consortium.nodes[0].start()?;
-        consortium.connected().await?;
-        consortium.nodes[0].stop().await?;
-        let floor = self.fill(&Config::load_file(
-            &consortium.nodes[0].home.join("node.toml"),
-        )?)?;
-        let node = OwnNode::start(consortium, Tcp::Plain).await?;
-        node.process().idle().await?;
+        let (node, floor) = self.start(1).await?;
         let set_up = Row::of("set-up", begun.elapsed().as_secs_f64(), "s");
 
         let channel = connect(&node.url()).await?;
@@ -97,14 +84,41 @@ impl Results {
         ])
     }
 
+    /// Starts a consortium whose first member has the loans. Also returns the time of one pass over them.
+    pub(crate) async fn start(&self, members: usize) -> anyhow::Result<(OwnNode, Row)> {
+        let consortium = found(
+            &self.site.interlock,
+            &self.site.directory.join("interlock"),
+            members,
+            Notice::Short,
+        )?;
+        // The node creates its own store.
+        consortium.nodes.iter().try_for_each(Node::start)?;
+        consortium.connected().await?;
+        for node in &consortium.nodes {
+            node.stop().await?;
+        }
+        let floor = self.fill(Config::load_file(
+            &consortium.nodes[0].home.join("node.toml"),
+        )?)?;
+        let node = OwnNode::start(consortium, Tcp::Plain).await?;
+        node.process().idle().await?;
+        Ok((node, floor))
+    }
+
     /// Fills the store of a stopped node, and times one pass over the new rows.
-    fn fill(&self, config: &Config) -> anyhow::Result<Row> {
+    fn fill(&self, config: Config) -> anyhow::Result<Row> {
         let store = Store::open(&config.data, [0; 8])?;
+        let materials = config.materials()?;
+        let epoch = materials.first.pepper_epoch;
+        let pepper = materials.peppers.of(epoch);
+        let pepper = pepper.context("expected the charter's pepper")?;
         let now = interlock_node::system::clock::now();
         for first in (0..self.subjects).step_by(LOANS_PER_COMMIT.into()) {
             let mut draft = Draft::new(&store);
             for number in (first..self.subjects).take(LOANS_PER_COMMIT.into()) {
-                Loan(number).put(&mut draft, now);
+                let id = normalise(IdType::IdNumber, &Borrower(number).id_number(), 3)?;
+                Loan(number).put(&mut draft, tag(pepper, &id), epoch, now);
             }
             store.commit(&draft.into_changes())?;
         }
@@ -140,12 +154,11 @@ impl Loan {
     }
 
     /// Writes its row and its check's summary, and the check unless that has expired.
-    fn put(self, draft: &mut Draft<'_>, now: Time) {
+    fn put(self, draft: &mut Draft<'_>, tag: SubjectTag, epoch: u32, now: Time) {
         let case_ref = format!("A-{}", self.0);
         let key = loan_key(&Borrower(self.0).case_ref());
-        // Any hash serves as a tag or an id.
+        // Any hash serves as an id.
         let hash = |purpose: &str| CheckRow::unrecorded_id(&format!("{purpose} {}", self.0)).0;
-        let tag = SubjectTag(hash("tag"));
         let granted_at = now.minus(Span::from_days(self.age_days()));
         let history: Vec<_> = (0..=self.age_days())
             .step_by(30)
@@ -161,6 +174,8 @@ impl Loan {
                 granted_at: granted_at.micros(),
             }],
             identifiers: vec![LoanIdentifierRow::from(&borrower)],
+            number: Some(Borrower(self.0).case_ref()),
+            epoch,
             latest,
             history,
             ..LoanRow::default()
@@ -226,7 +241,7 @@ impl Loan {
 }
 
 /// The counts in the order of [`Results::expected`], and how long the report took.
-async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duration)> {
+pub(crate) async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duration)> {
     let begun = Instant::now();
     let request = v1::ReportResultsRequest::default();
     let mut parts = ReportsClient::new(channel)

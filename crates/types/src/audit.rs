@@ -92,6 +92,9 @@ pub struct AuditFacts {
     /// The loss that was acknowledged. Releases up to 0.3.0 do not record it.
     #[prost(message, optional, boxed, tag = "20")]
     pub loss: Option<Box<LossRow>>,
+    /// A change of owner, as the API's message `Assignment`. The engine never reads it.
+    #[prost(bytes = "vec", optional, tag = "21")]
+    pub assignment: Option<Vec<u8>>,
 }
 
 impl AuditRow {

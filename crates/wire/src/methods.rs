@@ -209,6 +209,8 @@ impl Method {
             Self::ListRestricted     => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review])),
             Self::ListUntold         => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
             Self::MarkTold           => (Write,   Leader,        Safe,   Audited,   Roles(&[Review, Dispute])),
+            Self::ListOwners         => (Read,    Leader,        Safe,   Unaudited, Roles(&[Review, Dispute])),
+            Self::SetOwner           => (Write,   Leader,        Safe,   Audited,   Roles(&[Review, Dispute])),
             Self::ListDisputedLoans  => (Read,    Leader,        Safe,   Unaudited, Roles(&[Flag, Review, Dispute])),
 
             // An export needs the role that can already list the same rows.

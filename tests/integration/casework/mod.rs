@@ -6,6 +6,7 @@ mod desk;
 mod filters;
 mod moot;
 mod overview;
+mod owners;
 
 use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::Value;

@@ -20,6 +20,7 @@ const BOOKKEEPING: &[Method] = &[
     Method::MarkTold,
     Method::MoveActivity,
     Method::PublishDraft,
+    Method::SetOwner,
     Method::VoteForDraft,
     Method::WithdrawDraft,
 ];

@@ -31,6 +31,7 @@ pub(crate) use call_body::CallBody;
 pub(crate) use caller::Caller;
 pub(crate) use counts::{CallCounts, CallDurations, CountedCall};
 pub(crate) use forwarded::SystemUser;
+pub(crate) use sso::PREFIX as SSO_PREFIX;
 pub(crate) use sso::Sso;
 pub(crate) use token_file::Holder;
 pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};

@@ -16,7 +16,7 @@ use super::sso_config::SsoConfig;
 use crate::system::shutdown::Shutdown;
 
 /// Begins these callers' names and ids. A stored token's name cannot contain a slash.
-const PREFIX: &str = "sso/";
+pub(crate) const PREFIX: &str = "sso/";
 /// The label that all these callers share in metrics.
 pub(super) const METRIC_LABEL: &str = "sso/*";
 

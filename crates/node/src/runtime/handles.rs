@@ -144,6 +144,7 @@ impl NodeHandles {
                 write: write(),
                 summaries,
                 needs_notice,
+                tokens: self.access.tokens().cloned(),
             }))
             .add_service(CustomersServer::new(CustomersService {
                 read: read(),

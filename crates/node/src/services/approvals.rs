@@ -284,6 +284,11 @@ pub(super) fn own_approvals(
     Ok(own)
 }
 
+/// The ids of all pending requests. Blocks.
+pub(super) fn pending_ids(context: &ReadContext) -> Result<BTreeSet<u64>, LedgerError> {
+    Ok(requests(context)?.iter().map(Request::id).collect())
+}
+
 /// A closed request, for its requester. Only the audit log still has it. Blocks.
 pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Approval, LedgerError> {
     let entry = context.audit_entry(id)?;

@@ -243,6 +243,9 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         requested: facts.requested,
         effect: facts.effect.as_ref().map(super::common::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
+        assignment: facts
+            .assignment
+            .and_then(|bytes| Message::decode(bytes.as_slice()).ok()),
         number: number_of_key(key).unwrap_or_default(),
         at,
         by: row.by,

@@ -1,11 +1,13 @@
 //! Every node of a cluster knows the person or backend behind a call.
 
+use interlock_wire::v1;
 use serde_json::json;
 
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
 use crate::sso::issuer::Issuer;
 use crate::sso::{OVERRIDE, caller};
+use crate::support::approvals::owner;
 use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
 use crate::support::tokens::create;
@@ -40,4 +42,45 @@ async fn a_forwarded_call_names_its_person_and_marks_reach_every_node() {
         })
         .await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and HAProxy"]
+async fn the_owner_of_a_dispute_outlives_the_leader() {
+    let mut consortium = Consortium::found(&["acme", "bolt"]);
+    let mut cluster = Cluster::start(&mut consortium).await;
+    let (leader, others) = cluster.roles().await;
+    let follower = &cluster.nodes[others[0]];
+    let raise = "flag raise --device d-1 --reason FRAUD_SUSPECTED --severity HIGH --confidence 100 --applied-measure LOCK";
+    let raised = follower.ask(raise).success();
+    let flag = raised["statements"][0].as_str().expect("an id");
+    eventually("Bolt can dispute the flag", async || {
+        cli(&consortium.nodes[0], "", &format!("dispute open {flag}"))
+    })
+    .await;
+    create(follower, "li", &["--role", "dispute"]);
+    let client = owner(follower);
+    let handover = v1::SetOwnerRequest {
+        disputes: vec![interlock_record::unhex(flag).expect("an id")],
+        owner: "li".to_owned(),
+        reason: v1::HandoverReason::Workload.into(),
+        ..Default::default()
+    };
+    eventually("the dispute arrives", async || {
+        client.call(&handover).await.map_err(|it| it.to_string())
+    })
+    .await;
+    let before = client
+        .call(&v1::ListOwnersRequest {})
+        .await
+        .expect("a list");
+    assert_eq!(before.owners.len(), 1);
+
+    cluster.nodes[leader].kill();
+    cluster.settled(&others).await;
+    let after = client
+        .call(&v1::ListOwnersRequest {})
+        .await
+        .expect("a list");
+    assert_eq!(after, before);
 }

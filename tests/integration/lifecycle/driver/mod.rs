@@ -18,6 +18,7 @@ mod loans;
 mod notice;
 mod outage;
 mod outcomes;
+mod owners;
 mod people;
 mod previews;
 mod quota;
@@ -86,6 +87,7 @@ pub(super) async fn run(
         first_sent_as: BTreeMap::new(),
         used_keys: RefCell::default(),
         remedied: BTreeMap::new(),
+        assigned: BTreeSet::new(),
         proposals: BTreeMap::new(),
         first_applications: BTreeMap::new(),
         unreliable: None,
@@ -164,6 +166,8 @@ struct Driver<'a> {
     used_keys: RefCell<BTreeSet<(Lender, String)>>,
     /// The wrongful measures that were marked as remedied, by lender and id, with the times of their ends.
     remedied: BTreeMap<(Lender, u64), (Person, i64)>,
+    /// The disputes that were given an owner, each by its record and opening time.
+    assigned: BTreeSet<(Vec<u8>, i64)>,
     /// The draft that each lender published last.
     proposals: BTreeMap<Lender, Proposal>,
     first_applications: BTreeMap<(Lender, Person), results::FirstApplication>,
@@ -225,6 +229,7 @@ impl Driver<'_> {
             if !self.cluster.target.is_c1959f6 {
                 self.check_casework(lender, before).await?;
             }
+            self.check_owners(lender).await?;
             self.check_drafts(lender).await;
             self.check_stream(lender).await?;
             self.check_unreported_arrears(lender).await?;

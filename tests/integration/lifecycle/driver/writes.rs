@@ -16,10 +16,11 @@ use crate::lifecycle::cast::Lender;
 use crate::lifecycle::violation::Check;
 
 /// The driver's writes for which the API has no preview.
-const WITHOUT_PREVIEW: [Method; 3] = [
+const WITHOUT_PREVIEW: [Method; 4] = [
     Method::CheckApplication,
     Method::MarkRemedied,
     Method::MarkTold,
+    Method::SetOwner,
 ];
 
 pub(super) type Channel = InterceptedService<tonic::transport::Channel, Caller>;

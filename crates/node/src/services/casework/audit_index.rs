@@ -1,4 +1,4 @@
-//! Finds audit entries by subject, and knows which wrongful measures are marked as remedied.
+//! Finds audit entries by subject, and knows who owns what and which wrongful measures are remedied.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -9,8 +9,10 @@ use interlock_record::{Measure, SubjectTag, Time};
 
 use super::super::ReadContext;
 use super::super::review::audit_entry;
+use super::colleagues::SsoUsers;
 use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
 use super::own_requests::DecidedRequests;
+use super::owners::Owners;
 
 /// The audit log's name for `MarkRemedied`.
 pub(super) const REMEDIED: &str = "REMEDIED";
@@ -26,6 +28,8 @@ pub(super) struct AuditIndex {
     /// The names of the actions that occur.
     pub acts: BTreeSet<String>,
     pub decisions: DecidedRequests,
+    pub owners: Owners,
+    pub sso_users: SsoUsers,
     /// Whether entries were dropped.
     pub is_truncated: bool,
     /// The end and subject of each remedied measure. Unlike journal numbers, they survive a restore.
@@ -73,6 +77,8 @@ impl Summary for AuditIndex {
                 self.acts.insert(entry.act.clone());
             }
             self.decisions.add(&entry, context)?;
+            self.owners.add(&entry);
+            self.sso_users.add(&entry);
 
             let Some(subject) = SubjectTag::from_slice(&entry.subject) else {
                 continue;
@@ -88,7 +94,9 @@ impl Summary for AuditIndex {
             }
         }
 
+        self.owners.trim(context)?;
         let start = context.now().minus(WINDOW);
+        self.sso_users.forget_before(start);
         while self
             .remedied
             .first()

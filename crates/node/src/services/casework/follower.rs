@@ -6,6 +6,7 @@ use std::time::Duration;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{EntryFilter, JournalEntry, REMEDY_WINDOW, read_retained_journal};
 use interlock_record::{Span, Time};
+use interlock_wire::{ErrorReason, refusal_for_now};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use tokio::sync::{Mutex, OwnedMutexGuard};
@@ -29,6 +30,20 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 pub(super) enum Progress {
     Behind,
     CaughtUp,
+}
+
+impl Progress {
+    /// Refuses a write that depends on the whole audit log.
+    pub(super) fn require_caught_up(self) -> Result<(), Status> {
+        match self {
+            Self::CaughtUp => Ok(()),
+            Self::Behind => Err(refusal_for_now(
+                ErrorReason::StillCounting,
+                "the node is still reading its audit log",
+                POLL_INTERVAL,
+            )),
+        }
+    }
 }
 
 /// State that is derived from a log in the store.

@@ -1,8 +1,10 @@
 //! The service for staff tools such as the console. Every call reads a bounded part of the store:
 //! figures over time come from in-memory summaries that follow the store.
 
+mod assign;
 mod audit_index;
 mod case;
+mod colleagues;
 mod disputed_loans;
 mod endings;
 mod follower;
@@ -10,6 +12,7 @@ mod loan_activity;
 mod members;
 mod overview;
 mod own_requests;
+mod owners;
 mod preview_action;
 mod records;
 mod restricted;
@@ -33,7 +36,7 @@ use super::approvals::four_eyes;
 use super::common::person;
 use super::reports::audit_page;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context};
-use crate::access::Caller;
+use crate::access::{Caller, TokenStore};
 use crate::storage::lookup_log::RequiredField;
 
 /// The summaries behind the service. Each stays empty until a call needs it.
@@ -44,7 +47,7 @@ pub(crate) struct Summaries {
     members: Follower<MemberTally>,
     untold: Follower<Untold>,
     pub(super) views: RecentViews,
-    /// Held from checking that a measure or result has no mark until its mark is on disk.
+    /// Held from checking an item's mark or owner until the new one is on disk.
     marking: tokio::sync::Mutex<()>,
 }
 
@@ -57,6 +60,8 @@ pub(crate) struct CaseworkService {
     pub summaries: Arc<Summaries>,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
+    /// `None` if the API is open.
+    pub tokens: Option<Arc<TokenStore>>,
 }
 
 deref_to_read_context!(CaseworkService);
@@ -187,6 +192,16 @@ impl Casework for CaseworkService {
         self.record_told(call.get_ref(), person::origin(&call, self.country)?)
             .await?;
         Ok(Response::new(v1::MarkToldResponse {}))
+    }
+
+    async fn list_owners(&self, _: Call<v1::ListOwnersRequest>) -> Reply<v1::ListOwnersResponse> {
+        self.item_owners().await.map(Response::new)
+    }
+
+    async fn set_owner(&self, call: Call<v1::SetOwnerRequest>) -> Reply<v1::SetOwnerResponse> {
+        let origin = person::origin(&call, self.country)?;
+        Box::pin(self.assign(call.into_inner(), origin)).await?;
+        Ok(Response::new(v1::SetOwnerResponse {}))
     }
 
     async fn list_disputed_loans(

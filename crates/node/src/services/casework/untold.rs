@@ -3,14 +3,13 @@
 //! The audit log says where to look: it has this member's disputes, the decided approvals and the marks.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::replica::subject_evidence;
 use interlock_engine::timeline::Disputes;
 use interlock_record::{Outcome, Span, SubjectTag, Time, hex};
 use interlock_wire::v1::Role;
-use interlock_wire::{ErrorReason, Violations, refusal_for_now, time, v1};
+use interlock_wire::{Violations, time, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
@@ -36,8 +35,6 @@ const DECIDED: [&str; 4] = [
 const MAX_LISTED: usize = 50;
 /// The most cases that are followed. Beyond that, the oldest are dropped.
 const MAX_CASES: usize = 100_000;
-/// When to retry a mark while the node is still reading its audit log.
-const COUNTING_RETRY: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(super) struct Untold {
@@ -318,14 +315,7 @@ impl CaseworkService {
 
         let _marking = self.summaries.marking.lock().await;
         let (mut untold, progress) = self.summaries.untold.read(self).await?;
-        if progress == Progress::Behind {
-            let why = "the node is still reading its audit log";
-            return Err(refusal_for_now(
-                ErrorReason::StillCounting,
-                why,
-                COUNTING_RETRY,
-            ));
-        }
+        progress.require_caught_up()?;
         if untold.told.contains_key(&id) {
             return Ok(());
         }

@@ -92,6 +92,14 @@ impl Origin {
         }
     }
 
+    /// The origin of an entry that must have no free text.
+    pub(in crate::services) fn without_reason(&self) -> Self {
+        Self {
+            reason: None,
+            ..self.clone()
+        }
+    }
+
     /// How `strict_four_eyes` treats this caller's writes.
     ///
     /// # Errors

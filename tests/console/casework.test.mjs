@@ -188,7 +188,7 @@ test("both lenders find a dispute by its reference, and its answer waits until t
     return (await opener.locator("[data-kind=tell] a").count()) === 1;
   });
   await checkAllWidths(opener);
-  await follow(opener.locator("tr", { hasText: /Customer C-3.*Dispute closed/s }).getByRole("link"));
+  await follow(opener.locator("tr", { hasText: /Customer C-3.*Dispute closed/s }).locator("th a"));
   assert.ok((await text(opener, "#decision")).includes(reference));
   await submitAction(opener, undefined, "Phoned her");
   await opener.goto("/");
@@ -213,7 +213,7 @@ test("a dispute of activity shows what it covers without naming lenders, and can
   assert.match(await text(page, "#flash"), /Records disputed: 1/);
 
   const answerer = await signIn(t, boltSite, zhao);
-  const link = answerer.locator("[data-kind=disputes]", { hasText: "GRANTED-4" }).getByRole("link");
+  const link = answerer.locator("[data-kind=disputes]", { hasText: "GRANTED-4" }).locator("th a");
   await eventually("the dispute arrives", async () => (await answerer.reload()) && (await link.count()) === 1);
   await follow(link);
   await search(page, (await text(answerer, "#decision")).match(/Record reference\s+(\w{8}).*Acme Credit/s)[1]);

@@ -130,7 +130,7 @@ test("a clerk disputes a device, and another lender answers", async (t) => {
 
   const answerer = await enter(t, "zhao.min");
   await answerer.goto("/queues/disputes");
-  const links = answerer.locator("table.queue tr", { hasText: "Use of a device" }).getByRole("link");
+  const links = answerer.locator("table.queue tr", { hasText: "Use of a device" }).locator("th a");
   assert.equal(await links.count(), 2);
   await follow(links.first());
   assert.match(await text(answerer, "#decision"), /AP22-\d+.*The application itself stays.*Forwarded by.*say when it was opened/s);
@@ -171,12 +171,12 @@ test("two lenders' answers to that dispute are one item to tell", async (t) => {
   const before = await items.count();
   for (const [answerer, outcome] of [[await enter(t, "zhao.min"), "UPHELD"], [page, "REJECTED"]]) {
     await answerer.goto("/work?kind=disputes");
-    await follow(answerer.locator("table.queue tr", { hasText: "An application or loan" }).getByRole("link"));
+    await follow(answerer.locator("table.queue tr", { hasText: "An application or loan" }).locator("th a"));
     await submitAction(answerer, outcome);
   }
   await page.goto("/work?kind=tell");
   assert.equal(await items.count(), before + 1);
-  await follow(items.filter({ hasText: "different results" }).getByRole("link"));
+  await follow(items.filter({ hasText: "different results" }).locator("th a"));
   assert.equal((await text(page, "#decision")).match(/Dispute closed/g).length, 2);
   await submitAction(page);
   await page.goto("/work?kind=tell");
@@ -288,7 +288,7 @@ test("a complaint is answered in part, and its answers are approved, by selectin
   async function openComplaint(page, index, row) {
     await page.goto(people[index].console);
     await page.goto("/work");
-    await follow(page.locator("table.work tr", { hasText: row }).getByRole("link"));
+    await follow(page.locator("table.work tr", { hasText: row }).locator("th a"));
   }
 
   await openComplaint(clerk, 0, "4 disputes from one complaint");

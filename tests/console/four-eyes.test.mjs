@@ -248,7 +248,7 @@ test("a blocked loan is found on the work list, and reinstated by two people", a
   assert.match(await text(clerk), /Reinstatement awaits a second person/);
 
   await checker.goto("/work?kind=approvals");
-  await follow(checker.locator("tr", { hasText: "Reinstate a loan" }).getByRole("link"));
+  await follow(checker.locator("tr", { hasText: "Reinstate a loan" }).locator("th a"));
   assert.match(await text(checker), /New notice: /);
   await submitAction(checker, "YES");
   await bolt.waitForMeasure(idNumber(40), "REDUCE_LIMIT");

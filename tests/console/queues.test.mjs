@@ -127,7 +127,7 @@ test("a second person approves an override, and the first cannot", async (t) => 
   assert.equal(await acme.measure(idNumber(100)), "NONE");
 
   await approver.reload();
-  await follow(approver.locator("[data-kind=approvals] a"));
+  await follow(approver.locator("[data-kind=approvals] th a"));
   assert.match(await approver.locator("#decision").innerText(), /li.*Court order/s);
   await submitAction(approver, "YES");
   assert.equal(await acme.measure(idNumber(100)), "LOCK");
@@ -176,7 +176,7 @@ test("a dispute is opened at one member and answered at another", async (t) => {
     await answerer.goto("/queues/disputes");
     return (await rows(answerer)).length === 1;
   });
-  await follow(answerer.locator("table.queue tbody a"));
+  await follow(answerer.locator("table.queue tbody th a"));
   assert.match(await answerer.locator("#decision").innerText(), /B-200.*It has been repaid/s);
   // A rejection restores the measure after the notice delay, and nothing has been corrected yet.
   const rejection = await answerer.locator("label:has(input[value=REJECTED])").innerText();

@@ -97,7 +97,7 @@ test("submit and next never returns to an item whose answer waits", async (t) =>
   assert.equal(await page.locator("#together").count(), 0);
 
   // The answers have their disputes' deadlines, and reading one's own request does not claim it.
-  await follow(row(page, 33).getByRole("link"));
+  await follow(row(page, 33).locator("th a"));
   const approver = await signIn(t, site, wang);
   assert.match((await rows(approver).allInnerTexts()).slice(0, 6).join(), /C-33.*C-31.*5 days left.*record lapses.*C-32.*C-34.*Refuse a measure/s);
   assert.doesNotMatch(await row(approver, 33).innerText(), /Opened by/);
@@ -124,7 +124,7 @@ test("routine requests are decided together, unless their effect has changed", a
   for (const n of [2, 3]) await bolt.waitForMeasure(idNumber(n), "REDUCE_LIMIT");
   assert.match(await row(page, 4).innerText(), /→\s*Locked/);
 
-  const severe = new URL(await row(page, 4).getByRole("link").getAttribute("href"), site.url).searchParams.get("item");
+  const severe = new URL(await row(page, 4).locator("th a").getAttribute("href"), site.url).searchParams.get("item");
   const form = { choice: "YES", why: "Checked", [`approval:${severe}`]: "REDUCE_LIMIT:LOCK=1" };
   assert.match(await (await page.request.post("/work/decide", { form, headers: { origin: site.url } })).text(), /Not decided/);
 

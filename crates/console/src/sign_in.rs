@@ -314,7 +314,7 @@ async fn choose_language(
 }
 
 /// `path` if it cannot lead to another site, or else the start page.
-fn local_path(path: &str) -> &str {
+pub(crate) fn local_path(path: &str) -> &str {
     let is_plain = path
         .bytes()
         .all(|byte| byte.is_ascii_graphic() && byte != b'\\');

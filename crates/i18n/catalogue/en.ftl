@@ -722,6 +722,9 @@ report_act =
         [REPORT] Personal report made
         [REMEDIED] Wrongful measure remedied
         [BORROWER_TOLD] Borrower told the result
+        [ITEM_TAKEN] Work item taken
+        [ITEM_HANDED_OVER] Work item handed over
+        [ITEM_RELEASED] Work item released
        *[other] { $act }
     }
 report_disputed_activities = Applications and loans: { $count }

@@ -702,6 +702,9 @@ report_act =
         [REPORT] 生成个人信息报告
         [REMEDIED] 误处置已补救
         [BORROWER_TOLD] 已告知借款人
+        [ITEM_TAKEN] 认领事项
+        [ITEM_HANDED_OVER] 转交事项
+        [ITEM_RELEASED] 取消事项分配
        *[other] { $act }
     }
 report_disputed_activities = 申请或借款记录 { $count } 条

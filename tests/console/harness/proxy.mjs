@@ -8,16 +8,18 @@ import { reserveAddress } from "./process.mjs";
 
 const PREFIX_BYTES = 5;
 const HEADERS = { ":status": 200, "content-type": "application/grpc" };
+const UNIMPLEMENTED = 12;
 const UNAVAILABLE = 14;
 
 /**
  * Forwards calls to a member's node until the test ends, and returns the proxy's URL.
  *
  * @param {object} faults
- * @param {string} faults.unavailable The name of a method that fails.
- * @param {object} faults.added By method, the short strings to add to its response, by field number up to 15.
+ * @param {string} [faults.unavailable] The name of a method that fails.
+ * @param {string} [faults.unknown] The name of a method that an older node lacks.
+ * @param {object} [faults.added] By method, the short strings to add to its response, by field number up to 15.
  */
-export async function startProxy(t, member, { unavailable, added }) {
+export async function startProxy(t, member, { unavailable, unknown, added = {} }) {
   const node = connect(member.address);
   const server = createServer().on("session", (session) => t.after(() => session.destroy()));
   t.after(() => {
@@ -27,6 +29,7 @@ export async function startProxy(t, member, { unavailable, added }) {
   const forward = async (stream, headers) => {
     const [method, request] = [headers[":path"].split("/").pop(), await buffer(stream.iterator({ destroyOnReturn: false }))];
     if (method === unavailable) return stream.respond({ ...HEADERS, "grpc-status": UNAVAILABLE }, { endStream: true });
+    if (method === unknown) return stream.respond({ ...HEADERS, "grpc-status": UNIMPLEMENTED }, { endStream: true });
     const call = node.request(headers).end(request);
     const status = {};
     const keepStatus = (fields) => Object.assign(status, Object.fromEntries(Object.entries(fields).filter(([name]) => name.startsWith("grpc-"))));

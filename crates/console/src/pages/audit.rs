@@ -21,11 +21,12 @@ use super::borrower::search::{own_purposes, translated_purpose};
 use super::borrower::subject::Subject;
 use super::log_filter::{Conditions, LogFilter};
 use super::reports::today;
+use super::work::handover_reason;
 use crate::effect::EffectSummary;
-use crate::filters;
 use crate::layout::Section;
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
+use crate::{filters, words};
 
 /// The roles that may read the logs.
 const ROLES: &[Role] = &[Role::Audit];
@@ -66,6 +67,9 @@ struct Entry {
     /// The request for approval, and who approved it.
     request: Option<Message>,
     effect: Option<EffectSummary>,
+    /// The items whose owner changed, and the new owner.
+    assigned: Vec<Message>,
+    handover_reason: Option<Message>,
 }
 
 #[derive(Default, Deserialize)]
@@ -225,6 +229,8 @@ impl Entry {
             .filter(|it| !it.measures_hidden)
             .map(EffectSummary::new);
 
+        let assignment = entry.assignment.take().unwrap_or_default();
+
         let mut view = AuditView::from(entry);
         let request = view
             .approval
@@ -254,8 +260,28 @@ impl Entry {
             borrower,
             request,
             effect,
+            assigned: assigned(&assignment),
+            handover_reason: handover_reason(assignment.reason()),
         }
     }
+}
+
+/// The first item with the number of the others, and the owner.
+fn assigned(assignment: &v1::Assignment) -> Vec<Message> {
+    let disputes = assignment.disputes.iter();
+    let disputes = disputes.filter_map(|it| words::record_note(&it.disputed));
+    let requests = assignment
+        .approvals
+        .iter()
+        .map(|&id| msg!(ui_work_request, id));
+    let mut items = disputes.chain(requests);
+    let first = items.next().map(|records| match items.count() {
+        0 => records,
+        count => msg!(ui_complaint_more, records, count),
+    });
+    let name = &assignment.owner;
+    let owner = (!name.is_empty()).then(|| msg!(ui_owner_name, name));
+    first.into_iter().chain(owner).collect()
 }
 
 impl LookupsPage<'_> {

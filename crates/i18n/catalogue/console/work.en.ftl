@@ -195,6 +195,8 @@ ui_work_state =
     }
 ui_work_whose =
     { $whose ->
+        [ASSIGNED] Assigned to me
+        [UNASSIGNED] Unassigned
         [MINE] My requests
         [CUSTOMERS] Our customers only
         [OTHERS] Disputes at other lenders

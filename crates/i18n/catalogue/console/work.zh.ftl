@@ -195,6 +195,8 @@ ui_work_state =
     }
 ui_work_whose =
     { $whose ->
+        [ASSIGNED] 由我负责
+        [UNASSIGNED] 未分配
         [MINE] 我的申请
         [CUSTOMERS] 仅本机构客户
         [OTHERS] 待其他机构答复的异议

@@ -20,7 +20,7 @@ use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::pages::borrower::subject::masked;
 use crate::pages::import::history::ImportDetails;
-use crate::pages::work::{Claims, Position};
+use crate::pages::work::{Assignable, Claims, Owners, Ownership, Position};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
@@ -44,6 +44,7 @@ struct ChangePage<'a> {
     position: &'a Position,
     /// The colleague who has this request open.
     claimed_by: Option<String>,
+    ownership: Option<Ownership>,
     facts: Facts,
     import: Option<ImportDetails>,
     effect: Option<RequestEffect>,
@@ -111,6 +112,8 @@ async fn form(
         return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
     };
 
+    let owners = Owners::read(staff).await?;
+    let ownership = owners.of(staff, position, &[Assignable::request(&approval)]);
     let facts = item::approval(staff, &approval);
     let effect = RequestEffect::of(&approval);
     let change = approval.change.unwrap_or_default();
@@ -142,6 +145,7 @@ async fn form(
         task,
         position,
         claimed_by,
+        ownership,
         facts,
         import,
         effect,

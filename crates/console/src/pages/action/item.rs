@@ -8,11 +8,12 @@ use interlock_record::{ActivityKind, hex, unhex};
 use interlock_report::history::FlagHistory;
 use interlock_report::person::NO_REASON;
 
-use super::Task;
+use super::{Task, Work};
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::flags::own_case;
 use crate::pages::borrower::subject::masked;
 use crate::pages::untold::{ResultGroup, Untold};
+use crate::pages::work::{Assignable, Owners, Ownership};
 use crate::staff::Staff;
 use crate::words;
 
@@ -97,6 +98,22 @@ pub(super) async fn awaits_approval(
     };
     let open = own_dispute(staff, unhex(id).unwrap_or_default()).await?;
     Ok(open.is_some_and(|it| it.pending_answer != 0))
+}
+
+/// `None` unless the task is on an open dispute or request.
+pub(super) async fn ownership(work: &Work) -> Result<Option<Ownership>, Error> {
+    let item = match &work.task {
+        Task::Answer(id) => {
+            let open = own_dispute(&work.staff, unhex(id).unwrap_or_default()).await?;
+            open.as_ref().and_then(Assignable::dispute)
+        }
+        _ => work.assignable.clone(),
+    };
+    let Some(item) = item else {
+        return Ok(None);
+    };
+    let owners = Owners::read(&work.staff).await?;
+    Ok(owners.of(&work.staff, &work.position, &[item]))
 }
 
 pub(super) async fn own_dispute(

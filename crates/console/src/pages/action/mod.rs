@@ -44,7 +44,7 @@ use super::borrower::flags::Flags;
 use super::borrower::search::SearchForm;
 use super::borrower::subject::{self, Subject};
 use super::reports::instant;
-use super::work::{Claims, Position};
+use super::work::{Assignable, Claims, Ownership, Position};
 use crate::filters;
 use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{self, Page, Problem};
@@ -113,6 +113,8 @@ struct Work {
     /// Whether it is closed because an earlier submission waits for a second person.
     awaits_approval: bool,
     effect: Option<RequestEffect>,
+    /// Set for the approval of a pending request.
+    assignable: Option<Assignable>,
     /// The loan of a reinstatement.
     reinstatement: Option<Reinstatement>,
     position: Position,
@@ -132,6 +134,7 @@ struct ActionPage<'a> {
     context: Option<(Answer<'a>, Flags<'a>)>,
     /// The colleague who has this item open.
     claimed_by: Option<String>,
+    ownership: Option<Ownership>,
     /// Other requests on this person that await approval.
     requests: Vec<Message>,
     error: Option<Message>,
@@ -303,6 +306,7 @@ impl Work {
             facts: if awaits_approval { None } else { facts },
             awaits_approval,
             effect: pending.as_ref().and_then(RequestEffect::of),
+            assignable: pending.as_ref().map(Assignable::request),
             reinstatement,
             position: position.0,
         })
@@ -358,6 +362,7 @@ impl Work {
                 )
             }),
             claimed_by,
+            ownership: item::ownership(self).await?,
             requests: requests
                 .map(|approval| awaiting(&self.staff, approval))
                 .collect(),

@@ -11,7 +11,7 @@ use interlock_report::person::NO_REASON;
 
 use super::complaint::{self, Part};
 use super::effect::{EffectSource, is_mild};
-use super::{Kind, Position, Stage};
+use super::{Assignable, Kind, Ownership, Position, Stage};
 use crate::layout::Section;
 use crate::pages::action::{self, Task};
 use crate::pages::borrower::subject::{Subject, by_tag, masked};
@@ -54,6 +54,9 @@ pub(crate) struct WorkItem {
     pub(super) part: Option<Part>,
     /// How many disputes or requests of one complaint it stands for; otherwise 1.
     pub count: usize,
+    /// The disputes or requests that its owner has.
+    pub(super) assignable: Vec<Assignable>,
+    pub(super) ownership: Option<Ownership>,
 }
 
 pub(super) enum ItemState {
@@ -174,6 +177,7 @@ impl WorkItem {
             },
             task: may_answer.then(|| Task::Answer(view.flag.clone())),
             part: view.own.then(|| Part::of(open)),
+            assignable: Assignable::dispute(open).into_iter().collect(),
             ..Self::new(
                 Kind::Disputes,
                 Some(subject),
@@ -215,6 +219,7 @@ impl WorkItem {
                 && effect.is_some_and(|it| is_mild(&it.clone().into())),
             listed_effect: approval.effect.clone(),
             task: staff.may(&[Role::Review]).then_some(Task::Approval(id)),
+            assignable: vec![Assignable::request(approval)],
             ..Self::of_request(staff, approval)
         };
 
@@ -330,6 +335,8 @@ impl WorkItem {
             is_minor: false,
             part: None,
             count: 1,
+            assignable: Vec::new(),
+            ownership: None,
         }
     }
 
@@ -411,6 +418,14 @@ impl WorkItem {
             return None;
         }
         self.task.as_ref()
+    }
+
+    /// The open task, unless "next" leaves it to its owner.
+    pub(super) fn next_task(&self) -> Option<&Task> {
+        match &self.ownership {
+            Some(it) if !it.is_mine && !it.is_unassigned => None,
+            _ => self.open_task(),
+        }
     }
 
     pub(super) fn label(&self) -> Message {

@@ -13,7 +13,7 @@ use interlock_client::{Error, Measure, Reason, Rpc};
 use super::complaint::{Part, merge};
 use super::item::WorkItem;
 use super::rank::Urgency;
-use super::{CASE_ROLES, Kind, PAGE_SIZE, Position, Stage, Whose};
+use super::{CASE_ROLES, Kind, Owners, PAGE_SIZE, Position, Stage, Whose};
 use crate::layout::Section;
 use crate::pages::standing;
 use crate::pages::untold::ResultGroup;
@@ -36,6 +36,7 @@ pub(crate) struct WorkList {
     pub incomplete: Vec<Kind>,
     /// How many of the person's recent requests were not approved.
     pub declined: usize,
+    pub(super) owners: Owners,
 }
 
 /// The filters of a position.
@@ -109,18 +110,21 @@ impl ListReader<'_> {
         let staff = self.staff;
         let has_cases = self.staff.may(CASE_ROLES);
         let has_loans = staff.may(standing::LIST_ROLES) && self.lists(Kind::Loans);
-        let (overview, untold, own, all, disputes, loans) = tokio::try_join!(
-            self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
-            self.optional(
+        let (overview, untold, own, all, disputes, loans, owners) = tokio::try_join!(
+            optional(staff, has_cases.then_some(v1::GetOverviewRequest {})),
+            optional(
+                staff,
                 (has_cases && self.lists(Kind::Tell)).then_some(v1::ListUntoldRequest {})
             ),
-            self.optional(
+            optional(
+                staff,
                 self.lists(Kind::Approvals)
                     .then_some(v1::ListOwnRequestsRequest {})
             ),
             self.all_requests(),
             self.disputes(),
-            self.optional(has_loans.then_some(v1::ListDisputedLoansRequest {})),
+            optional(staff, has_loans.then_some(v1::ListDisputedLoansRequest {})),
+            Owners::read(staff),
         )?;
         let imports = self.imports(&own.decided).await?;
         let requests = all.unwrap_or(own.pending);
@@ -148,6 +152,9 @@ impl ListReader<'_> {
             item
         }));
         let mut items = merge(items);
+        for item in &mut items {
+            item.ownership = owners.of(staff, self.position, &item.assignable);
+        }
         items.extend(
             own.decided
                 .into_iter()
@@ -182,23 +189,8 @@ impl ListReader<'_> {
             overview,
             incomplete,
             declined,
+            owners,
         })
-    }
-
-    /// An empty response without a request, or while a cluster's leader is too old to know the call.
-    async fn optional<Q: Rpc<Response: Default>>(
-        &self,
-        request: Option<Q>,
-    ) -> Result<Q::Response, Error> {
-        let Some(request) = request else {
-            return Ok(Q::Response::default());
-        };
-        match self.staff.client.call(&request).await {
-            Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
-                Ok(Q::Response::default())
-            }
-            result => result,
-        }
     }
 
     /// The latest imports, if one of these requests was for an import.
@@ -208,10 +200,11 @@ impl ListReader<'_> {
                 .iter()
                 .filter_map(|it| it.request.as_ref()?.change.as_ref())
                 .any(|it| it.act == "IMPORT");
-        Ok(self
-            .optional(is_needed.then(v1::ListImportsRequest::default))
-            .await?
-            .imports)
+        Ok(
+            optional(self.staff, is_needed.then(v1::ListImportsRequest::default))
+                .await?
+                .imports,
+        )
     }
 
     /// Everybody's pending requests, if they are listed.
@@ -280,11 +273,17 @@ impl ListReader<'_> {
             (self.position.whose == Whose::Others).then_some(Kind::Disputes),
             (self.position.whose == Whose::Mine).then_some(Kind::Approvals),
         ];
+        if self.position.whose.is_by_owner() && !matches!(kind, Kind::Disputes | Kind::Approvals) {
+            return false;
+        }
         self.position.includes(kind) && implied.into_iter().flatten().all(|it| it == kind)
     }
 
     fn matches(&self, item: &WorkItem) -> bool {
+        let ownership = item.ownership.as_ref();
         let is_theirs = match self.position.whose {
+            Whose::Assigned => ownership.is_some_and(|it| it.is_mine),
+            Whose::Unassigned => ownership.is_some_and(|it| it.is_unassigned),
             Whose::All | Whose::Others => true,
             Whose::Mine => item.is_own_request(),
             Whose::Customers => item.has_customer,
@@ -292,6 +291,22 @@ impl ListReader<'_> {
         is_theirs
             && self.lists(item.kind)
             && [Stage::All, item.stage()].contains(&self.position.state)
+    }
+}
+
+/// An empty response without a request, or if the node is too old to know the call.
+pub(super) async fn optional<Q: Rpc<Response: Default>>(
+    staff: &Staff,
+    request: Option<Q>,
+) -> Result<Q::Response, Error> {
+    let Some(request) = request else {
+        return Ok(Q::Response::default());
+    };
+    match staff.client.call(&request).await {
+        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
+            Ok(Q::Response::default())
+        }
+        result => result,
     }
 }
 

@@ -1,5 +1,6 @@
 //! The work list: everything that waits for staff, and "submit and next".
 
+mod assign;
 mod brake;
 mod claims;
 mod complaint;
@@ -7,6 +8,7 @@ mod effect;
 mod item;
 mod list;
 mod loans;
+mod owners;
 mod position;
 mod rank;
 mod restrictions;
@@ -28,6 +30,7 @@ use serde::Deserialize;
 pub(crate) use self::claims::Claims;
 use self::item::WorkItem;
 pub(crate) use self::list::WorkList;
+pub(crate) use self::owners::{Assignable, Owners, Ownership, handover_reason};
 pub(crate) use self::position::{Kind, Position, Stage, Whose};
 use self::restrictions::Tab;
 pub(crate) use self::table::WorkTable;
@@ -54,6 +57,7 @@ pub(super) fn routes() -> Router {
         .route("/restricted", tab(Tab::Restricted))
         .route("/next", get(next))
         .route("/decide", post(together::decide))
+        .route("/owner/{key}", get(assign::show).post(assign::submit))
         .nest("/complaint/{reference}", complaint::routes())
         .route("/brake", get(brake::show).post(brake::answer));
     // Up to 0.3.0 these pages were under `/queues`.
@@ -82,6 +86,8 @@ struct WorkPage {
     choices: Vec<&'static str>,
     braked: u64,
     is_incomplete: bool,
+    are_owners_incomplete: bool,
+    whose_options: Vec<Whose>,
     start: Option<String>,
     first_page: Option<String>,
     next_page: Option<String>,
@@ -109,13 +115,14 @@ async fn show(
         items,
         overview,
         incomplete,
+        owners,
         ..
     } = WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
     if earlier > 0 && items.len() <= earlier {
         return Ok(Redirect::to(&path(0)).into_response());
     }
 
-    let has_open_task = items.iter().any(|it| it.open_task().is_some());
+    let has_open_task = items.iter().any(|it| it.next_task().is_some());
     let start = if has_open_task {
         position.next_path()
     } else {
@@ -137,7 +144,12 @@ async fn show(
     let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
     table.is_selectable = !choices.is_empty();
 
+    let mut whose_options = Whose::OPTIONS.to_vec();
+    whose_options.retain(|it| owners.are_known() || !it.is_by_owner() || *it == position.whose);
+
     let page = WorkPage {
+        whose_options,
+        are_owners_incomplete: owners.listed.incomplete,
         may_review: staff.may(&[Role::Review]),
         position,
         table,
@@ -151,7 +163,7 @@ async fn show(
     Ok(staff.page(Section::Work, &Section::Work.title(), &page))
 }
 
-/// Goes to the most urgent item that the person can decide, has not skipped, and no colleague has open.
+/// Goes to the most urgent item that the person can decide, has not skipped, and no colleague owns or has open.
 async fn next(
     staff: Staff,
     Query(position): Query<Position>,
@@ -173,7 +185,7 @@ async fn next(
         ..position.or_kind(Kind::All)
     };
     let is_free = |item: &WorkItem| {
-        item.open_task().is_some_and(|task| {
+        item.next_task().is_some_and(|task| {
             !lock(&skipped.0).contains(task) && claims.holder(&staff, task).is_none()
         })
     };
@@ -183,6 +195,15 @@ async fn next(
 }
 
 impl WorkPage {
+    fn is_filtered_by_owner_only(&self) -> bool {
+        let whose = self.position.whose;
+        let only = Position {
+            whose,
+            ..Position::start(Kind::All)
+        };
+        whose.is_by_owner() && !self.are_owners_incomplete && self.position.query() == only.query()
+    }
+
     fn is_filtered(&self) -> bool {
         self.position.query() != Position::start(Kind::All).query()
     }

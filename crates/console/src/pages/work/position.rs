@@ -50,7 +50,19 @@ options! {
 
 options! {
     /// Whose items are listed. Disputes that other lenders must answer appear only under `Others`.
-    Whose { Mine = "MINE", Customers = "CUSTOMERS", Others = "OTHERS" }
+    Whose {
+        Assigned = "ASSIGNED",
+        Unassigned = "UNASSIGNED",
+        Mine = "MINE",
+        Customers = "CUSTOMERS",
+        Others = "OTHERS",
+    }
+}
+
+impl Whose {
+    pub(super) const fn is_by_owner(self) -> bool {
+        matches!(self, Self::Assigned | Self::Unassigned)
+    }
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]

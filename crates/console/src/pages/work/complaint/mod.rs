@@ -89,6 +89,7 @@ fn merged(mut items: Vec<WorkItem>) -> WorkItem {
         .min_by_key(|(at, _)| *at);
     let since = items.iter().filter_map(|it| it.since).min();
     let task = claimed(items.iter());
+    let assignable = items.iter().flat_map(|it| it.assignable.clone()).collect();
 
     let first = items.swap_remove(0);
     let what = if first.kind == Kind::Disputes {
@@ -105,6 +106,7 @@ fn merged(mut items: Vec<WorkItem>) -> WorkItem {
         listed_effect: None,
         task,
         count,
+        assignable,
         ..first
     }
 }

@@ -12,7 +12,7 @@ use interlock_record::{Outcome, StatementId};
 
 use super::super::effect::ItemEffect;
 use super::super::item::{WorkItem, quote};
-use super::super::{Claims, PATH, Position};
+use super::super::{Claims, Owners, Ownership, PATH, Position};
 use super::{claimed, field, outcomes, record};
 use crate::layout::{CASE_ROLES, Section, Tone};
 use crate::pages::action::Task;
@@ -51,6 +51,7 @@ struct Rows {
     hidden: usize,
     /// The title of the second column.
     title: Message,
+    ownership: Option<Ownership>,
 }
 
 struct Row {
@@ -88,7 +89,7 @@ pub(super) async fn show(
         .take(MAX_ROWS)
         .map(|it| Row::dispute(&staff, &position, it))
         .collect();
-    let unanswered = Rows::new(
+    let mut unanswered = Rows::new(
         join_all(rows).await,
         unanswered.len(),
         msg!(ui_dispute_ground),
@@ -98,11 +99,17 @@ pub(super) async fn show(
         .take(MAX_ROWS)
         .map(|it| Row::answer(&staff, &position, it))
         .collect();
-    let waiting = Rows::new(
+    let mut waiting = Rows::new(
         try_join_all(rows).await?,
         waiting.len(),
         msg!(ui_complaint_request),
     );
+
+    let owners = Owners::read(&staff).await?;
+    for rows in [&mut unanswered, &mut waiting] {
+        let items: Vec<_> = rows.items().flat_map(|it| it.assignable.clone()).collect();
+        rows.ownership = owners.of(&staff, &position, &items);
+    }
 
     let tasks = [&waiting, &unanswered].map(|it| claimed(it.items()));
     let tasks: Vec<_> = tasks.into_iter().flatten().collect();
@@ -165,6 +172,7 @@ impl Rows {
             hidden: total - rows.len(),
             shown: rows,
             title,
+            ownership: None,
         }
     }
 

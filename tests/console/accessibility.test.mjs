@@ -102,6 +102,16 @@ test("the results are those of the demo's history, and name no other lender", as
   assert.doesNotMatch(await report.content(), /lender-\d|Bluefinch|Tidewell|Dunmere|Oriel/);
 });
 
+test("the demo has loans at risk of every kind", async (t) => {
+  const page = await enter(t, accounts[0]);
+  await page.goto("/reports/exposure");
+  await page.locator("#why").fill("Morning review");
+  await follow(page.locator("main button.primary"));
+  assert.match(await page.locator("#at-risk").innerText(), /Locked.*Reduced limit.*1 without a balance.*One running loan has no identity/s);
+  assert.deepEqual(await page.locator("#loans h2").allInnerTexts(), ["Paying on time here", "Overdue here too", "Written off"]);
+  await checkAllWidths(page);
+});
+
 for (const language of LANGUAGES) {
   test(`every page is accessible and fits the window (${language})`, async (t) => {
     const page = await enter(t, accounts[0]);

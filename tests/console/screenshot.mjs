@@ -27,7 +27,7 @@ tests/console/screenshot.mjs --readme | --guide
   --search TEXT    also show the borrower whom this finds; may be repeated
   --lang en|zh     may be repeated (default: both)
   --width PIXELS   may be repeated (default: ${WIDTHS.join(" and ")})
-  --readme         redraw docs/images/console.png and console.zh.png
+  --readme         redraw the README's pictures of the console
   --guide          redraw the guides' pictures
 
 Without PATH or --search, it shows every page in the navigation.`;
@@ -76,10 +76,18 @@ async function captureAll(page, language) {
 async function drawReadme(page, language, report) {
   await search(page, report.examples[0].search);
   await page.setViewportSize({ width: WIDTHS[0], height: 1000 });
-  const name = language === "en" ? "console.png" : `console.${language}.png`;
-  const path = fileURLToPath(new URL(`../../docs/images/${name}`, import.meta.url));
-  await page.screenshot({ path, caret: "initial" });
-  console.log(path);
+  const draw = async (name, target) => {
+    const file = language === "en" ? `${name}.png` : `${name}.${language}.png`;
+    const path = fileURLToPath(new URL(`../../docs/images/${file}`, import.meta.url));
+    await target.screenshot({ path, caret: "initial" });
+    console.log(path);
+  };
+  await draw("console", page);
+  await page.setViewportSize({ width: 1000, height: 1000 });
+  await page.goto("/reports/exposure");
+  await page.locator("#why").fill("Morning review");
+  await follow(page.locator("main button.primary"));
+  await draw("exposure", page.locator("#at-risk"));
 }
 
 async function drawGuide(page, language, report) {

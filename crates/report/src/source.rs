@@ -68,13 +68,22 @@ impl<M: Part> Parts<M> {
         client: &Client,
         request: &impl Rpc<Response = Streaming<M>>,
     ) -> Result<Self, Error> {
+        Self::open_feature(client, request, "exports and reports").await
+    }
+
+    /// The same for a later addition to the service. `feature` names what an older node lacks.
+    pub(crate) async fn open_feature(
+        client: &Client,
+        request: &impl Rpc<Response = Streaming<M>>,
+        feature: &'static str,
+    ) -> Result<Self, Error> {
         let mut messages = client
             .stream(request)
             .await
             .map_err(|error| match error.code() {
                 Some(Code::Unimplemented) => Error::Unsupported {
                     address: client.address().clone(),
-                    feature: "exports and reports",
+                    feature,
                 },
                 _ => error,
             })?;

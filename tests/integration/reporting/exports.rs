@@ -213,6 +213,8 @@ async fn a_degraded_node_is_reported_and_a_failed_export_leaves_no_file() {
     };
     for line in [
         "export decisions --out out",
+        "export exposure --out out",
+        "report exposure --lang en --out out",
         "report month 2020-01 --lang en --out out",
     ] {
         assert_eq!(run(&format!("{line} --require-ready")), Some(4));

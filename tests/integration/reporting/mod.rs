@@ -1,6 +1,7 @@
 //! `interlock export` and `interlock report`.
 
 mod exports;
+mod exposure;
 mod month;
 mod person;
 mod results;

@@ -1,5 +1,6 @@
-//! Reports: the monthly report, the report on one person, the lender's results, and exports.
+//! Reports: the monthly report, the report on one person, the loans at risk, the lender's results, and exports.
 
+mod exposure;
 mod results;
 
 use std::io::ErrorKind;
@@ -47,6 +48,7 @@ const EXPORTS: [(&str, Role); 4] = [
 #[derive(Template)]
 #[template(path = "reports/reports.html")]
 struct ReportsPage<'a> {
+    staff: &'a Staff,
     /// Empty unless the person may see monthly reports and the logs.
     months: Vec<(String, Message)>,
     exports: Vec<&'static str>,
@@ -86,6 +88,9 @@ pub(super) fn routes() -> Router {
     Router::new()
         .route("/reports", get(index))
         .route("/reports/month", post(month))
+        .route(exposure::PATH, get(exposure::index).post(exposure::run))
+        .route(exposure::LATEST_PATH, get(exposure::latest))
+        .route("/reports/exposure/export", post(exposure::download))
         .route(results::PATH, get(results::index).post(results::show))
         .route("/reports/results/print", post(results::print))
         .route("/reports/export", post(export))
@@ -146,7 +151,7 @@ async fn export(
     State(memory): State<Memory>,
     Form(mut form): Form<ExportForm>,
 ) -> Page {
-    let sent = async { download(&staff, &memory, &form, form.request(&staff)?).await };
+    let sent = async { download(&staff, &memory, &form.format, form.request(&staff)?).await };
     match sent.await {
         Ok(response) => Ok(response),
         Err(Failure::Page(problem)) => Err(problem),
@@ -197,16 +202,16 @@ async fn export_log(
         }
         _ => return Err(Problem::NotFound),
     };
-    Ok(download(&staff, &memory, &form, request).await?)
+    Ok(download(&staff, &memory, &form.format, request).await?)
 }
 
 async fn download(
     staff: &Staff,
     memory: &Memory,
-    form: &ExportForm,
+    format: &str,
     (name, request): (&str, Request),
 ) -> Result<Response, Failure> {
-    let (format, extension, content_type) = match form.format.as_str() {
+    let (format, extension, content_type) = match format {
         "json" => (Format::JsonLines, "jsonl", "application/jsonl"),
         _ => (Format::Csv, "csv", CSV),
     };
@@ -265,6 +270,7 @@ fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response 
         .filter(|(_, role)| staff.may(&[*role]))
         .map(|it| it.0);
     let page = ReportsPage {
+        staff,
         months: months.collect(),
         exports: exports.collect(),
         form,

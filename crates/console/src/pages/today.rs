@@ -33,6 +33,7 @@ struct Today<'a> {
     is_work_unavailable: bool,
     declined: usize,
     tiles: Vec<Tile>,
+    exposure: Option<ExposureTile>,
     table: Option<WorkTable>,
     days: Vec<Day>,
     unheard: Option<Message>,
@@ -57,6 +58,12 @@ struct Tile {
     count: String,
     name: Message,
     path: String,
+}
+
+/// The number of loans at risk that the node last counted.
+struct ExposureTile {
+    count: String,
+    counted: Message,
 }
 
 /// One day of the chart.
@@ -110,6 +117,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     let page = Today {
         staff: &staff,
         badge: badge(&staff, protection.as_ref()),
+        exposure: exposure(&staff, protection.as_ref().ok().and_then(|it| it.exposure)),
         risks: risks(&staff, protection.unwrap_or_default().conditions),
         search: staff
             .may(Section::Borrower.roles())
@@ -145,6 +153,18 @@ fn risks(staff: &Staff, conditions: Vec<v1::UnprotectedCondition>) -> Vec<Risk> 
         code: condition.code,
     });
     risks.collect()
+}
+
+/// Without a count, the tile still leads to the page.
+fn exposure(staff: &Staff, count: Option<v1::ExposureCount>) -> Option<ExposureTile> {
+    let counted_at = count.and_then(|it| time(it.counted_at));
+    staff.may(&[Role::Review]).then(|| ExposureTile {
+        count: count.map_or_else(|| "–".to_owned(), |it| words::number(it.loans)),
+        counted: msg!(
+            ui_exposure_counted,
+            time = counted_at.map(|at| staff.locale.time(at))
+        ),
+    })
 }
 
 fn tiles(

@@ -165,6 +165,23 @@ export_column =
         [CALLER] 查询账号
         [PURPOSE] 查询用途
         [CONSENT] 授权编号
+        [LOAN] 借据号
+        [STATUS] 贷款状态
+        [ON_TIME] 在本机构正常还款
+        [DAYS_OVERDUE] 逾期天数
+        [OVERDUE_AMOUNT] 逾期金额
+        [BALANCE] 余额
+        [AS_OF] 数据截至
+        [WORST_MEASURE] 最重的措施
+        [APPLY_SINCE] 措施起始时间
+        [DECIDED] 策略决定的措施
+        [REASONS] 原因
+        [OTHER_LENDERS] 其他机构数
+        [ARREARS_SEVERITY] 其他机构逾期的严重程度
+        [ARREARS_MIN_DAYS] 其他机构逾期天数下限
+        [ARREARS_OBSERVED_AT] 其他机构逾期的发生时间
+        [ARREARS_REPAID] 其他机构逾期已还清
+        [DISPUTED] 有异议尚未答复
         [TIME_ZONE] 时区
        *[other] { $column }
     }

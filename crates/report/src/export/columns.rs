@@ -3,13 +3,15 @@
 use std::fmt::Display;
 
 use interlock_client::view::{
-    self, AuditView, CustomerDecisionView, LoanStandingView, SubjectView, Term,
+    self, AppliedBecause, AuditView, CustomerDecisionView, LoanStandingView, LoanStatus,
+    SubjectView, Term,
 };
-use interlock_client::{Measure, Time, v1};
+use interlock_client::{Measure, Reason, Severity, Time, v1};
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::hex;
 use serde::Serialize;
 
+use crate::Balance;
 use crate::history::FlagHistory;
 use crate::person::Check;
 
@@ -20,8 +22,10 @@ pub(super) enum Value {
     Absent,
     Text(String),
     Term(Named),
+    Terms(Vec<Named>),
     List(Vec<String>),
     Number(u64),
+    Amount(Balance),
     Bool(bool),
     Time(Time),
 }
@@ -184,6 +188,59 @@ pub(super) const CHECKS: &[Column<Check>] = &[
     ("subject", |it| text(&it.subject)),
 ];
 
+pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
+    ("loan", |it| text(&it.loan)),
+    ("status", |it| {
+        term(LoanStatus::from(it.status()), |status| {
+            msg!(report_loan_status, status)
+        })
+    }),
+    ("on_time", |it| Value::Bool(it.on_time)),
+    ("days_overdue", |it| Value::Number(it.days_overdue.into())),
+    ("overdue_amount", |it| amount(&it.overdue_amount)),
+    ("balance", |it| amount(&it.balance)),
+    ("as_of", |it| time(view::time(it.as_of))),
+    ("worst_measure", |it| {
+        measure(Term::from_wire(it.worst_measure))
+    }),
+    ("apply", |it| measure(Term::from_wire(it.apply))),
+    ("because", |it| {
+        term(AppliedBecause::from(it.applied_because()), |because| {
+            msg!(report_because, because)
+        })
+    }),
+    ("apply_since", |it| time(view::time(it.apply_since))),
+    ("apply_until", |it| time(view::time(it.apply_until))),
+    ("decided", |it| measure(Term::from_wire(it.decided))),
+    ("announced", |it| measure(Term::from_wire(it.announced))),
+    ("reasons", |it| {
+        let reasons = it.reasons.iter().map(|it| Term::<Reason>::from_wire(*it));
+        Value::Terms(
+            reasons
+                .map(|it| named(it, |reason| msg!(report_reason, reason)))
+                .collect(),
+        )
+    }),
+    ("other_lenders", |it| Value::Number(it.other_lenders.into())),
+    ("arrears_severity", |it| {
+        arrears(it, |it| {
+            term(Term::<Severity>::from_wire(it.severity), |severity| {
+                msg!(report_severity, severity)
+            })
+        })
+    }),
+    ("arrears_min_days", |it| {
+        arrears(it, |it| Value::Number(it.min_days.into()))
+    }),
+    ("arrears_observed_at", |it| {
+        arrears(it, |it| time(view::time(it.observed_at)))
+    }),
+    ("arrears_repaid", |it| {
+        arrears(it, |it| Value::Bool(it.repaid))
+    }),
+    ("disputed", |it| Value::Bool(it.disputed)),
+];
+
 /// An audit export without a filter keeps the columns that it had in 0.2.0.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
 /// In CSV, the columns from one of these on follow `time_zone`, which thus keeps its released position.
@@ -269,11 +326,23 @@ fn text(value: impl Display) -> Value {
 }
 
 fn term(value: impl Display, wording: impl FnOnce(&str) -> Message) -> Value {
+    Value::Term(named(value, wording))
+}
+
+fn named(value: impl Display, wording: impl FnOnce(&str) -> Message) -> Named {
     let name = value.to_string();
-    Value::Term(Named {
+    Named {
         wording: wording(&name),
         name,
-    })
+    }
+}
+
+fn amount(text: &str) -> Value {
+    Balance::reported(text).map_or(Value::Absent, Value::Amount)
+}
+
+fn arrears(loan: &v1::ExposedLoan, field: fn(v1::ArrearsElsewhere) -> Value) -> Value {
+    loan.worst_arrears.map_or(Value::Absent, field)
 }
 
 fn measure(measure: Term<Measure>) -> Value {

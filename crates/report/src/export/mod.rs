@@ -1,4 +1,4 @@
-//! Exports of decisions, flags, stale loans, checks and the logs, written row by row as they arrive.
+//! Exports of decisions, flags, loans, checks and the logs, written row by row as they arrive.
 
 mod columns;
 mod spreadsheet;
@@ -11,12 +11,12 @@ use interlock_client::{Client, Error, Language, v1};
 use serde::{Serialize, Serializer};
 
 use self::columns::{
-    AUDIT, CHECKS, CUSTOMERS, Column, DECISIONS, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
+    AUDIT, CHECKS, CUSTOMERS, Column, DECISIONS, EXPOSURE, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
     UNFILTERED_AUDIT_COLUMNS,
 };
 use self::spreadsheet::Spreadsheet;
-use crate::Source;
 use crate::source::Parts;
+use crate::{Source, exposure};
 
 /// The most data rows that Excel reads; it drops the rest.
 pub const MAX_EXCEL_ROWS: u64 = 1_048_575;
@@ -32,6 +32,8 @@ pub enum Request {
     StaleLoans(v1::ExportStaleLoansRequest),
     /// This member's application checks.
     Checks(v1::ExportChecksRequest),
+    /// This member's loans at risk.
+    Exposure(v1::ExportExposureRequest),
     /// The audit log.
     Audit(v1::ExportAuditRequest),
     /// The look-up log.
@@ -78,6 +80,7 @@ impl Export {
             Request::Flags(request) => Parts::open(client, request).await,
             Request::StaleLoans(request) => Parts::open(client, request).await,
             Request::Checks(request) => Parts::open(client, request).await,
+            Request::Exposure(request) => exposure::open(client, request).await,
             Request::Audit(request) => Parts::open(client, request).await,
             Request::Lookups(request) => Parts::open(client, request).await,
         }?;
@@ -129,6 +132,10 @@ impl Export {
                 self.write_rows(format, out, CHECKS, |part| part.checks)
                     .await
             }
+            Request::Exposure(_) => {
+                self.write_rows(format, out, EXPOSURE, |part| part.exposed_loans)
+                    .await
+            }
             Request::Audit(request) => {
                 let columns = if request.filter.is_some() {
                     AUDIT
@@ -178,6 +185,14 @@ impl Export {
         }?;
         Ok(count)
     }
+}
+
+/// Serialises loans at risk with the fields that their export has.
+pub(crate) fn serialize_exposed<S: Serializer>(
+    loans: &[v1::ExposedLoan],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(loans.iter().map(|loan| Object(EXPOSURE, loan)))
 }
 
 enum Sink<'a, W: Write> {

@@ -8,7 +8,7 @@ use csv::{QuoteStyle, Terminator, Writer, WriterBuilder};
 use interlock_i18n::{Language, msg};
 use interlock_tables::{MONTH_NAMES, starts_formula};
 
-use super::columns::{FIRST_AFTER_TIME_ZONE, Value};
+use super::columns::{FIRST_AFTER_TIME_ZONE, Named, Value};
 use crate::Source;
 
 /// Without it, Excel reads the system's code page, which is GBK in China.
@@ -57,17 +57,21 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
     }
 
     pub(super) fn write(&mut self, values: impl Iterator<Item = Value>) -> io::Result<()> {
+        let word = |term: Named| {
+            self.translation
+                .map_or(term.name, |it| term.wording.text(it))
+        };
         let cells = values.map(|value| match value {
             Value::Absent => String::new(),
             Value::Text(text) => as_text(&text).into_owned(),
             Value::List(items) => as_text(&items.join(" | ")).into_owned(),
             Value::Number(number) => number.to_string(),
-            Value::Term(term) => as_text(
-                &self
-                    .translation
-                    .map_or(term.name, |it| term.wording.text(it)),
-            )
-            .into_owned(),
+            Value::Amount(amount) => amount.to_string(),
+            Value::Term(term) => as_text(&word(term)).into_owned(),
+            Value::Terms(terms) => {
+                let words: Vec<_> = terms.into_iter().map(word).collect();
+                as_text(&words.join(" | ")).into_owned()
+            }
             Value::Bool(value) => match self.translation {
                 Some(language) if value => msg!(export_yes).text(language),
                 Some(language) => msg!(export_no).text(language),

@@ -10,7 +10,7 @@ use interlock_client::view::{Term, time};
 use interlock_client::{Client, Error, Time, v1};
 use serde::Serialize;
 
-pub use self::performance::{Balance, LoanTotal, Performance};
+pub use self::performance::{LoanTotal, Performance};
 use crate::gain::ComparedCounts;
 use crate::loan_gain::is_warning;
 use crate::source::{Parts, required};
@@ -84,15 +84,7 @@ impl ResultsReport {
     /// # Errors
     /// When the node cannot be reached or refuses, or its response breaks off.
     pub async fn fetch(client: &Client, request: &v1::ReportResultsRequest) -> Result<Self, Error> {
-        let mut parts = Parts::open(client, request)
-            .await
-            .map_err(|error| match error {
-                Error::Unsupported { address, .. } => Error::Unsupported {
-                    address,
-                    feature: "the report of results",
-                },
-                other => other,
-            })?;
+        let mut parts = Parts::open_feature(client, request, "the report of results").await?;
         let mut results = None;
         while let Some(part) = parts.next().await? {
             results = results.or(part.results);

@@ -3,13 +3,11 @@
 use std::ops::AddAssign;
 
 use interlock_client::{Error, v1};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
-use crate::gain::{Share, grouped};
+use crate::Balance;
+use crate::gain::Share;
 use crate::source::required;
-
-/// Balances have four decimal places.
-const UNIT: u128 = 10_000;
 
 /// What became of some loans.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
@@ -34,10 +32,6 @@ pub struct LoanTotal {
     /// The sum of those balances.
     pub balance: Balance,
 }
-
-/// An exact sum of money. In JSON it is a decimal number in a string.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Balance(u128);
 
 impl Performance {
     pub(super) fn read(loans: Option<v1::LoanPerformance>) -> Result<Self, Error> {
@@ -100,28 +94,5 @@ impl AddAssign for Performance {
             sum.with_balance += added.with_balance;
             sum.balance.0 += added.balance.0;
         }
-    }
-}
-
-impl Balance {
-    /// The empty text is the sum of no balances.
-    fn parse(text: &str) -> Option<Self> {
-        let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
-        if decimals.len() > 4 {
-            return None;
-        }
-        format!("{whole}{decimals:0<4}").parse().ok().map(Self)
-    }
-
-    /// The nearest whole amount, for a reader.
-    pub(super) fn rounded(self) -> String {
-        grouped((self.0 + UNIT / 2) / UNIT)
-    }
-}
-
-impl Serialize for Balance {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let text = format!("{}.{:04}", self.0 / UNIT, self.0 % UNIT);
-        to.serialize_str(text.trim_end_matches('0').trim_end_matches('.'))
     }
 }

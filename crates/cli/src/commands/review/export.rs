@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand, ValueEnum};
+use interlock_record::Measure;
 use interlock_report::Source;
 use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
 use interlock_wire::{timestamp, v1};
@@ -16,6 +17,7 @@ use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
+use crate::term::{term, wire};
 use crate::times::{self, Moment};
 
 #[derive(Debug, Subcommand)]
@@ -66,6 +68,18 @@ Example:
         #[command(flatten)]
         common: ExportArgs,
     },
+    /// Export this member's loans whose borrowers are in trouble at other lenders, in no order.
+    ///
+    /// Each listed borrower is a look-up. An unknown balance is left empty.
+    #[command(after_help = "\
+Example:
+  interlock export exposure --purpose monitoring --since 2d --out at-risk.csv")]
+    Exposure {
+        #[command(flatten)]
+        selection: ExposureArgs,
+        #[command(flatten)]
+        common: ExportArgs,
+    },
     /// Export the audit log.
     #[command(after_help = "\
 Example:
@@ -89,6 +103,19 @@ pub(crate) struct PeriodArgs {
     /// Only rows before this time. A date includes that day.
     #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ExposureArgs {
+    /// Only loans whose applied, decided or announced measure is at least this severe.
+    #[arg(long, alias = "at-least", value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    min_measure: Option<Measure>,
+    /// Only news since this time: a more severe measure, or a newly reported loan.
+    #[arg(long, value_name = "TIME", value_parser = times::since)]
+    since: Option<Moment>,
+    /// The purpose, such as "monitoring". A node that logs look-ups may require it.
+    #[arg(long, value_name = "TEXT")]
+    purpose: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -127,6 +154,7 @@ impl ExportCommand {
         | Self::Flags { common, .. }
         | Self::StaleLoans { common, .. }
         | Self::Checks { common, .. }
+        | Self::Exposure { common, .. }
         | Self::Audit { common, .. }) = &self;
         let (by, why) = common.person.fields(&common.node).await?;
 
@@ -149,6 +177,7 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Checks(v1::ExportChecksRequest { from, to, by, why })
             }
+            Self::Exposure { selection, .. } => Request::Exposure(selection.request(by, why)?),
             Self::Audit {
                 period,
                 all_columns,
@@ -173,6 +202,23 @@ impl PeriodArgs {
     pub(super) fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
         let from = self.from.map(|from| from.come("--since")).transpose()?;
         Ok((from.map(timestamp), self.to.map(|to| timestamp(to.time()))))
+    }
+}
+
+impl ExposureArgs {
+    pub(super) fn request(
+        &self,
+        by: String,
+        why: String,
+    ) -> Result<v1::ExportExposureRequest, Failure> {
+        let since = self.since.map(|since| since.come("--since")).transpose()?;
+        Ok(v1::ExportExposureRequest {
+            min_measure: self.min_measure.map(wire).unwrap_or_default(),
+            news_since: since.map(timestamp),
+            purpose: self.purpose.clone().unwrap_or_default(),
+            by,
+            why,
+        })
     }
 }
 

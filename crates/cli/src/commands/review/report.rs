@@ -6,13 +6,14 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use interlock_i18n::Language;
+use interlock_report::exposure::ExposureReport;
 use interlock_report::month::MonthReport;
 use interlock_report::person::PersonReport;
 use interlock_report::results::ResultsReport;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::export::PeriodArgs;
+use super::export::{ExposureArgs, PeriodArgs};
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs, ReadinessArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::language;
@@ -42,6 +43,18 @@ Example:
         /// The month, in the node's time zone.
         #[arg(value_name = "YYYY-MM", value_parser = month)]
         month: String,
+        #[command(flatten)]
+        common: ReportArgs,
+    },
+    /// Report this member's loans at risk: totals by measure, and the first 1,000 loans.
+    ///
+    /// Each listed borrower is a look-up. `interlock export exposure` writes all loans.
+    #[command(after_help = "\
+Example:
+  interlock report exposure --purpose monitoring --out at-risk.html")]
+    Exposure {
+        #[command(flatten)]
+        selection: ExposureArgs,
         #[command(flatten)]
         common: ReportArgs,
     },
@@ -87,6 +100,7 @@ impl ReportCommand {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (Self::Person { common, .. }
         | Self::Month { common, .. }
+        | Self::Exposure { common, .. }
         | Self::Results { common, .. }) = &self;
         let (by, why) = common.person.fields(&common.node).await?;
         let file = common.create_file(output)?;
@@ -131,6 +145,16 @@ impl ReportCommand {
                     .map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, MonthReport::html, file, output)
+            }
+            Self::Exposure { selection, .. } => {
+                let request = selection.request(by, why)?;
+
+                let node = common.node.connect().await?;
+                let report = ExposureReport::fetch(&node, &request)
+                    .await
+                    .map_err(Failure::from)?;
+                common.readiness.check_source(&report.source)?;
+                common.write(&report, ExposureReport::html, file, output)
             }
             Self::Results {
                 period,

@@ -114,6 +114,7 @@ pub(crate) fn own_purposes() -> impl Iterator<Item = Message> {
         msg!(ui_purpose_remedy),
         msg!(ui_purpose_told),
         msg!(ui_purpose_list),
+        msg!(ui_purpose_exposure),
     ];
     chosen.into_iter().chain(of_queues)
 }

@@ -16,7 +16,7 @@ use crate::session::{lock, secret};
 use crate::staff::Staff;
 use crate::words;
 
-/// A session forgets its least recently listed subjects beyond this number.
+/// A session forgets its least recently listed subjects beyond this number, which is twice the longest list.
 const MAX_SUBJECTS: usize = 2_000;
 /// What the look-up log has as consent when staff open an item of the work list.
 const INTERNAL_CONSENT: &str = "none: internal review";

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use interlock_client::explanation::duration;
+use interlock_client::v1::Role;
 use interlock_client::view::ChangeView;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
@@ -72,6 +73,8 @@ struct SummaryPage<'a> {
     settings: Vec<(Message, Message)>,
     /// Whether the map was confirmed for this file, and so exists only here.
     has_new_map: bool,
+    /// Whether the person may go on to the loans at risk.
+    offers_exposure: bool,
 }
 
 pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Summary) -> String {
@@ -105,6 +108,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         waiting: waiting.collect(),
         moves: (!moves.is_empty()).then(|| EffectSummary::new(&moves[..])),
         settings: settings(upload.kind, state),
+        offers_exposure: upload.kind == Kind::Loans && staff.may(&[Role::Review]),
         has_new_map: state.map_status == MapStatus::Confirmed,
     })
 }

@@ -21,7 +21,8 @@ pub(super) const PATH: &str = "/reports/results";
 
 #[derive(Template)]
 #[template(path = "reports/results.html")]
-struct ResultsPage {
+struct ResultsPage<'a> {
+    staff: &'a Staff,
     form: ResultsForm,
     problem: Option<Message>,
     /// The summary and the details, as HTML.
@@ -47,12 +48,7 @@ pub(super) async fn index(staff: Staff) -> Page {
         bad_days,
         ..ResultsForm::default()
     };
-    Ok(ResultsPage {
-        form,
-        problem: None,
-        report: None,
-    }
-    .respond(staff))
+    Ok(page(staff, form, None, None))
 }
 
 pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Page {
@@ -64,24 +60,14 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
                 results.summary_html(language),
                 results.details_html(language),
             ));
-            Ok(ResultsPage {
-                form,
-                problem: None,
-                report,
-            }
-            .respond(staff))
+            Ok(page(staff, form, None, report))
         }
         Err(Failure::Page(problem)) => Err(problem),
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
             let problem = Some(form_problem(problem));
-            let page = ResultsPage {
-                form,
-                problem,
-                report: None,
-            }
-            .respond(staff);
+            let page = page(staff, form, problem, None);
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }
     }
@@ -93,12 +79,21 @@ pub(super) async fn print(staff: Staff, Form(form): Form<ResultsForm>) -> Page {
     Ok(document(results.html(staff.locale.language)))
 }
 
-impl ResultsPage {
-    fn respond(&self, mut staff: Staff) -> Response {
-        // Changing the language returns to this form, also after it was posted.
-        staff.path = Some(PATH.to_owned());
-        staff.page(Section::Reports, &msg!(results_title), self)
-    }
+fn page(
+    mut staff: Staff,
+    form: ResultsForm,
+    problem: Option<Message>,
+    report: Option<(String, String)>,
+) -> Response {
+    // Changing the language returns to this form, also after it was posted.
+    staff.path = Some(PATH.to_owned());
+    let page = ResultsPage {
+        staff: &staff,
+        form,
+        problem,
+        report,
+    };
+    staff.page(Section::Reports, &msg!(results_title), &page)
 }
 
 impl ResultsForm {

@@ -1,6 +1,7 @@
 //! `interlock dev`: a consortium in one process, for those who build a platform's backend.
 
 mod activities;
+mod book;
 mod defaulter;
 mod flags;
 mod home;
@@ -111,12 +112,15 @@ async fn simulate(home: &Home, output: &mut Output) -> anyhow::Error {
         lenders.lend_to_defaulter().await?;
         let alternating = lenders.raise_flags().await?;
         let console = console::bind(&home.url(), None).await?;
-        let report = Report::new(home, &lenders, Tokens::of(home).await?, &console);
+        let tokens = Tokens::of(home).await?;
         // Later the developer may have changed them.
         if home.is_new {
             lenders.wait_for_measures(home).await?;
         }
-        output.result(&report)?;
+        if home.is_new && home.mode == Mode::Production {
+            book::report(home, &tokens.backend).await?;
+        }
+        output.result(&Report::new(home, &lenders, tokens, &console))?;
         output.flush()?;
         anyhow::Ok((lenders, alternating, console))
     };

@@ -20,8 +20,18 @@ pub(super) struct Cohort {
     steps: &'static [(u16, Party, Event)],
     /// The first lender's loan, unless it is older than the consortium.
     pub loan: Option<CheckedLoan>,
+    /// What the reports of their loans leave out.
+    pub omission: Option<Omission>,
     /// If the first borrower is suggested as a search: what it shows.
     pub example: Option<fn() -> Message>,
+}
+
+/// What a loan report can lack.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Omission {
+    Balance,
+    /// It names the borrower by their phone.
+    Document,
 }
 
 /// A loan that the first lender granted on the day of its application check.
@@ -115,6 +125,7 @@ const fn cohort(people: usize, spread_days: u16, steps: &'static [(u16, Party, E
         spread_days,
         steps,
         loan: None,
+        omission: None,
         example: None,
     }
 }
@@ -132,6 +143,13 @@ impl Cohort {
             .chain(reports)
             .map(|(day, event)| (day, Own, event));
         self.steps.iter().copied().chain(own)
+    }
+
+    const fn without(self, omission: Omission) -> Self {
+        Self {
+            omission: Some(omission),
+            ..self
+        }
     }
 
     const fn showing(self, about: fn() -> Message) -> Self {
@@ -214,4 +232,8 @@ pub(super) const COHORTS: &[Cohort] = &[
     granted(3, PAID, &[(127, Own, STACKING)]),
     granted(1, UNPAID, &[(127, Own, STACKING)]),
     granted(1, RECENT, &[(24, Own, STACKING)]),
+    // What the loans at risk count apart.
+    cohort(1, 0, &[(9, A, overdue(66))]).without(Omission::Balance),
+    cohort(1, 0, &[(1, Own, CURRENT)]).without(Omission::Document),
+    cohort(2, 0, &[(16, A, overdue(64)), (6, Own, Loan(LoanStatus::WrittenOff, 150))]),
 ];

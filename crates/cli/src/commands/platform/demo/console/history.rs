@@ -183,7 +183,7 @@ impl History {
                 record_activity: true,
                 granted_at: Some(timestamp(self.midnight.minus(person.loan_age(lender)))),
                 balance: person
-                    .balance(lender, status)
+                    .balance(status)
                     .map(|it| it.to_string())
                     .unwrap_or_default(),
                 applied_measure: (days_overdue > 0).then_some(applied.into()),

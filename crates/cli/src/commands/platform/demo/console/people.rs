@@ -7,7 +7,7 @@ use interlock_record::{IdType, Span, normalise};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 
-use super::cohorts::{COHORTS, CheckedLoan, Cohort, Party};
+use super::cohorts::{COHORTS, CheckedLoan, Cohort, Omission, Party};
 use crate::commands::platform::demo::consortium::LENDERS;
 
 /// A customer of the first lender.
@@ -85,16 +85,15 @@ impl Person {
         Span::from_days(days.try_into().expect("less than two years"))
     }
 
-    /// That loan's balance. Only checked loans have one.
-    pub(super) fn balance(&self, lender: usize, status: v1::LoanStatus) -> Option<usize> {
-        let owed = 2_000 + 100 * (self.scrambled() % 180);
-        self.checked_loan(lender).map(|_| {
-            if status == v1::LoanStatus::Settled {
-                0
-            } else {
-                owed
-            }
-        })
+    /// That loan's balance, as reported.
+    pub(super) fn balance(&self, status: v1::LoanStatus) -> Option<usize> {
+        if self.cohort.omission == Some(Omission::Balance) {
+            None
+        } else if status == v1::LoanStatus::Settled {
+            Some(0)
+        } else {
+            Some(2_000 + 100 * (self.scrambled() % 180))
+        }
     }
 
     pub(super) fn subject(&self) -> v1::Subject {
@@ -102,6 +101,9 @@ impl Person {
     }
 
     pub(super) fn borrower(&self) -> v1::Borrower {
+        if self.cohort.omission == Some(Omission::Document) {
+            return Borrower::from(self.phone()).into();
+        }
         Borrower::from(self.subject()).into()
     }
 

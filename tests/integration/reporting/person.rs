@@ -77,7 +77,7 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
     );
     assert_eq!(
         list("loans", &["loan", "status"]),
-        json!([["L-1", "OVERDUE"], ["", "CURRENT"]])
+        json!([["L-1", "OVERDUE"], ["L-2", "CURRENT"]])
     );
     assert_eq!(list("activities", &["case_ref"]), json!([["A-1"]]));
     assert_eq!(

@@ -1,14 +1,15 @@
 //! The number in a loan's row, and since when the loan has been monitored.
 
 use interlock_engine::ledger::rows::LoanStatus::{Current, Settled};
-use interlock_engine::ledger::{Draft, loan_key};
+use interlock_engine::ledger::rows::LocalRow;
+use interlock_engine::ledger::{Draft, loan_key, row};
+use interlock_engine::local::{LocalSettings, Mode};
+use interlock_trials::random_statements::subject;
 
-use crate::network::support::lender::{Lender, day, report};
+use crate::network::support::lender::{Lender, day, overdue, report};
 
-#[test]
-fn a_repeat_adds_the_number_that_an_older_release_left_out() {
-    let mut lender = Lender::new(3);
-    lender.report(report(Current, 1));
+/// Makes the row of L-1 look as release 0.5.0 wrote it. Returns when the loan was first reported.
+fn forget_number(lender: &mut Lender) -> Option<i64> {
     let mut row = lender.loan("L-1").expect("it is stored").row;
     assert_eq!(row.number.take().as_deref(), Some("L-1"));
     let first_reported_at = row.monitored_since.take();
@@ -16,6 +17,29 @@ fn a_repeat_adds_the_number_that_an_older_release_left_out() {
     draft.put(loan_key("L-1"), &row);
     let changes = draft.into_changes();
     lender.lone.ledger.take(changes);
+    first_reported_at
+}
+
+#[test]
+fn adding_the_number_keeps_a_simulated_flag() {
+    let mut lender = Lender::new(3);
+    lender.restart_with(LocalSettings {
+        mode: Mode::Simulated,
+        ..LocalSettings::default()
+    });
+    lender.report(overdue(95, 5));
+    forget_number(&mut lender);
+    lender.report(overdue(95, 5));
+
+    let local = row::<LocalRow>(&lender.lone.ledger, &subject(1).0).expect("memory");
+    assert_eq!(local.unwrap_or_default().simulated_flags.len(), 1);
+}
+
+#[test]
+fn a_repeat_adds_the_number_that_an_older_release_left_out() {
+    let mut lender = Lender::new(3);
+    lender.report(report(Current, 1));
+    let first_reported_at = forget_number(&mut lender);
 
     lender.now = day(25);
     lender.report(report(Current, 1));

@@ -439,13 +439,16 @@ impl PlanExecutor<'_, '_> {
         let number = &batch.reports[write.report].loan;
         let LoanWrite {
             key,
+            report,
             reports,
             loan,
             derived,
             ..
         } = write;
         let key = std::mem::take(key);
-        let derives_current = loan.is_current() || loan.is_restored();
+        // A write without a change derives no simulated flag to replace the stored one.
+        let is_change = self.answer.outcomes[*report].is_change;
+        let derives_current = is_change && (loan.is_current() || loan.is_restored());
 
         loan.note_eased_flags(number, self.feeds, self.work)?;
         let mut row = std::mem::take(&mut loan.row);

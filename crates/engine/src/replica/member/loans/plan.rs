@@ -1,18 +1,19 @@
 //! Plans a batch of loan reports without writing. `Planner::add` has the steps for one loan.
 
+mod row;
 mod statements;
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{ImportRow, LoanRow};
+use crate::ledger::rows::ImportRow;
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::limits::{Admission, Budget, is_flag};
+use crate::replica::member::loans::limits::{Admission, Budget};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{
     loan_warnings, moot_dispute_caveat, report_outcome, similar_cases, warnings,
@@ -542,60 +543,5 @@ impl<'a> Planner<'a> {
                 None => announced(on),
             });
         measures.max().unwrap_or(Measure::None)
-    }
-
-    /// Notes in the row what was derived, and drops its oldest states.
-    fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
-        loan.note_monitoring();
-        let has_current_tags = loan.has_current_tags();
-        let now = self.reader.now;
-        let row = &mut loan.row;
-        if !self.batch.signs_waiting {
-            row.reported_at = now.micros();
-        }
-        if has_current_tags {
-            row.epoch = self.reader.charters.at(now).pepper_epoch;
-        }
-
-        // The row remembers which states were flagged, so that a repeat cannot revive an erased
-        // flag.
-        let payment = row.payment().map(|state| state.as_of);
-        if derived.was_flagged || derived.statements.iter().any(is_flag) {
-            row.flagged_as_of = payment;
-        }
-        let current = derived
-            .statements
-            .iter()
-            .filter(|it| is_flag(it))
-            .filter_map(|it| payment.zip(it.subject()));
-        let past = derived
-            .history_flags
-            .iter()
-            .map(|(as_of, it)| (*as_of, it.subject));
-        for (as_of, tag) in current.chain(past).chain(derived.flagged.iter().copied()) {
-            let prefix = LoanRow::tag_prefix(tag);
-            let dated = row.state_at_mut(as_of);
-            if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
-                dated.flagged.push(prefix);
-            }
-        }
-
-        row.undone.extend(&derived.undone);
-        row.cleared_until = derived.cleared_until;
-        let standing = &derived.standing;
-        row.remember_disputes(standing.unresolved.clone());
-        row.is_listed =
-            row.is_running() && (standing.blocks_latest(row) || standing.uncounted.is_some());
-
-        // Forget the ids of statements that no longer exist. Once reports were voided, that cannot be
-        // told: the evidence lacks the former borrower, to whom the loan may return.
-        if row.voided_at.is_none() {
-            let known: BTreeSet<_> = history
-                .own_statements()
-                .map(|it| LoanRow::id_prefix(it.id))
-                .collect();
-            row.derived.retain(|prefix| known.contains(prefix));
-        }
-        loan.trim(self.reader.charters.limits_at(now).retention);
     }
 }

@@ -52,6 +52,7 @@ test("one uploaded list is enough to find, open and download the loans at risk",
 
   await press(page, "L-1");
   assert.match(await text(page), /Borrower of loan L-1.*Ask for proof/s);
+  assert.equal(await page.locator("#flags").getByRole("rowheader", { name: "L-1", exact: true }).count(), 1);
   await page.goBack();
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Download" }).click()]);
   assert.match(download.suggestedFilename(), /^loans-at-risk-[\d-]+\.csv$/);

@@ -44,7 +44,7 @@ test("a dispute is taken, handed over and released", async (t) => {
   await press(colleague, "Hand over");
 
   const handler = await signIn(t, site, zhou);
-  await handler.goto("/work?whose=assigned");
+  await follow(handler.locator("a[href*='whose=assigned']", { hasText: /1\s*Assigned to me/ }));
   assert.match(await text(handler, "tbody"), /C-1.*Owner: Zhou\s+From Wang <b>: Absence/s);
   await follow(row(handler, 1).locator("th a"));
   await follow(handler.getByRole("link", { name: "Change owner" }));

@@ -39,6 +39,16 @@ exposure_unmonitored =
         [one] One running loan has no identity document, and is
        *[other] { $number } running loans have no identity document, and are
     } not monitored.
+exposure_outdated_note =
+    The list may be incomplete: { $number } running { $count ->
+        [one] loan has
+       *[other] loans have
+    } not been reported since the consortium changed its secret, so newer flags are missed.
+exposure_written_off_note =
+    The list also has { $number } written-off { $count ->
+        [one] loan
+       *[other] loans
+    }.
 exposure_to_list = Go to the list of loans
 
 exposure_chart = Balance at risk, by measure
@@ -103,7 +113,7 @@ exposure_lenders =
     }
 exposure_arrears = At least { $days } overdue on { $date }
 exposure_arrears_repaid = At least { $days } overdue on { $date }, since repaid
-exposure_disputed = A dispute is open
+exposure_disputed = The borrower disputes our flag or another lender's
 
 ## In the console
 

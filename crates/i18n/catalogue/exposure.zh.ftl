@@ -34,6 +34,14 @@ exposure_unmonitored =
     有 { $count ->
        *[other] { $number }
     } 笔在贷贷款报送时没有身份证件，无法监测。
+exposure_outdated_note =
+    名单可能不完整：有 { $count ->
+       *[other] { $number }
+    } 笔在贷贷款在联盟更换密钥后尚未重新报送，看不到新的标记。
+exposure_written_off_note =
+    名单中另有 { $count ->
+       *[other] { $number }
+    } 笔已核销贷款。
 exposure_to_list = 跳到贷款名单
 
 exposure_chart = 各项措施涉及的余额
@@ -94,7 +102,7 @@ exposure_lenders =
     }
 exposure_arrears = { $date } 逾期至少 { $days }
 exposure_arrears_repaid = { $date } 逾期至少 { $days }，现已还清
-exposure_disputed = 有异议尚未答复
+exposure_disputed = 借款人对本机构或其他机构的标记有异议，尚未答复
 
 ## In the console
 

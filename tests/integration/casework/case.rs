@@ -36,6 +36,7 @@ fn case_of(borrower: v1::Borrower) -> v1::GetCaseRequest {
         purpose,
         consent,
         notice_language: "en".into(),
+        ..Default::default()
     }
 }
 

@@ -374,6 +374,26 @@ async fn news_is_a_worse_measure_or_a_loan_that_was_not_listed_before() {
     assert_eq!(it.news(first_night).await.len(), 7);
     assert!(it.news(it.0.now()).await.is_empty());
 
+    // A registration can tie a loan to an old flag.
+    it.report(
+        ACME,
+        [named(vec![passport(1)], it.current("registered", 1))],
+    )
+    .await;
+    let since = it.next_day().await;
+    let customers = vec![v1::Customer {
+        reference: "C-1".to_owned(),
+        identifiers: vec![id_number(1), passport(1)],
+        ..Default::default()
+    }];
+    let registration = v1::AddCustomersRequest {
+        customers,
+        ..Default::default()
+    };
+    let registered = owner(&it.0.nodes[ACME]).call(&registration).await;
+    registered.expect("the customer is valid");
+    assert_eq!(it.news(since).await, ["registered"]);
+
     let tomorrow = ExportExposureRequest {
         news_since: Some(timestamp(it.0.now().plus(Span::from_days(1)))),
         ..request()
@@ -391,8 +411,20 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
     it.report(BOLT, [it.overdue("B-1", 1, 65)]).await;
     it.report(BOLT, [named(vec![passport(2)], it.overdue("B-2", 2, 35))])
         .await;
-    // A stranger's passport must not hide behind an identity number.
-    let hiding = named(vec![id_number(3), passport(2)], it.current("L-3", 3));
+    // Strangers' passports must not hide behind an identity number, even if they only add a dispute.
+    it.report(ACME, [named(vec![passport(5)], it.overdue("L-5", 5, 3))])
+        .await;
+    let acme = &it.0.nodes[ACME];
+    let flags = json(acme, "flag get --passport CHN-EJ4829005");
+    let flag = flags["flags"][0]["statement"].as_str().expect("an id");
+    json(
+        acme,
+        &format!("dispute open {flag} --by li --why complaint"),
+    );
+    let hiding = named(
+        vec![id_number(3), passport(2), passport(5)],
+        it.current("L-3", 3),
+    );
     let book = [
         it.current("L-1", 1),
         it.current("L-2", 1),
@@ -431,19 +463,29 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
         reason(clerk.call(&request()).await),
         ErrorReason::MissingRole
     );
-    let refused = reviewer.call(&ExportExposureRequest::default()).await;
+    let blank = ExportExposureRequest {
+        purpose: " ".to_owned(),
+        ..request()
+    };
+    let refused = reviewer.call(&blank).await;
     assert!(format!("{refused:?}").contains("purpose"), "{refused:?}");
-    assert_eq!(logged().await, []);
+    let earlier = logged().await;
+    assert!(earlier.iter().all(|it| it.caller != "wang"), "{earlier:?}");
 
     assert_eq!(export(&reviewer, request()).await.0.len(), 3);
     let entry = audit_log(acme).await.pop().expect("an entry");
     assert_eq!((&*entry.act, &*entry.detail), ("EXPORT", "exposure"));
-    let lookups = logged().await;
+    let lookups = logged().await.split_off(earlier.len());
     let mut measures: Vec<_> = lookups.iter().map(v1::LoggedLookup::apply).collect();
     measures.sort();
     assert_eq!(
         measures,
-        [Measure::Observe, Measure::Observe, Measure::Review]
+        [
+            Measure::Observe,
+            Measure::Observe,
+            Measure::Observe,
+            Measure::Review
+        ]
     );
     assert!(
         lookups

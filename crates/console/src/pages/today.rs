@@ -234,7 +234,21 @@ fn tiles(
         }
         .path(),
     };
-    tiles.chain(staff.four_eyes.then_some(own)).collect()
+    let mut tiles: Vec<_> = tiles.chain(staff.four_eyes.then_some(own)).collect();
+
+    if let count @ 1.. = items.iter().filter(|it| it.is_assigned_to_me()).count() {
+        let position = Position {
+            whose: Whose::Assigned,
+            ..Position::start(Kind::All)
+        };
+        let assigned = Tile {
+            count: words::number(count),
+            name: msg!(ui_today_tile, kind = "ASSIGNED"),
+            path: position.path(),
+        };
+        tiles.insert(0, assigned);
+    }
+    tiles
 }
 
 fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {

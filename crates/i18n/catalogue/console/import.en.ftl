@@ -5,16 +5,16 @@ ui_import_lead = Nothing changes until you have checked the columns, seen the pl
 ui_import_kind_question = What does the file list?
 ui_import_kind =
     { $kind ->
-        [LOANS] Overdue list
+        [LOANS] Loan book or overdue list
         [CUSTOMERS] Customer list
-        [ACTIVITY] Loan book or applications
+        [ACTIVITY] Applications or payouts
        *[other] { $kind }
     }
 ui_import_kind_hint =
     { $kind ->
-        [LOANS] The state of your loans on one date. Overdue loans are flagged, and repaid ones are cleared. Needs a loan number, an identifier, and days overdue or a status.
+        [LOANS] The state of your loans on one date. Overdue loans are flagged, repaid ones are cleared, and all are monitored for trouble elsewhere. Needs a loan number, an identifier, and days overdue or a status.
         [CUSTOMERS] Your customers, so that staff can find them by reference. Needs a customer reference and an identifier.
-        [ACTIVITY] Who has applied or borrowed, so that borrowing from many lenders is noticed. Needs a number, an identifier and a date.
+        [ACTIVITY] Who has applied or borrowed, so that borrowing from many lenders is noticed. These loans are not monitored. Needs a number, an identifier and a date.
        *[other] { $kind }
     }
 ui_import_file = File

@@ -330,6 +330,7 @@ ui_today_tile =
         [REVIEWS] Proposed measures
         [TELL] Borrowers to tell
         [LOANS] Loans to check
+        [ASSIGNED] Assigned to me
        *[MINE] My waiting requests
     }
 ui_today_declined = Your requests that were not approved in the last 14 days: { $count }

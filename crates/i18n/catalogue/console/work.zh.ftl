@@ -330,6 +330,7 @@ ui_today_tile =
         [REVIEWS] 待人工确认
         [TELL] 待告知借款人
         [LOANS] 待核实的借款
+        [ASSIGNED] 由我负责
        *[MINE] 我的待批申请
     }
 ui_today_declined = 近 14 天内，您有 { $count } 项申请未获批准

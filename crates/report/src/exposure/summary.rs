@@ -125,9 +125,23 @@ impl Summary<'_> {
         measures.iter().map(bar).collect()
     }
 
-    fn unmonitored(&self) -> Option<Message> {
-        let count = self.report.without_document.loans;
-        (count > 0).then(|| msg!(exposure_unmonitored, count, number = grouped(count)))
+    /// What the opening sentence leaves out.
+    fn notes(&self) -> Vec<Message> {
+        let mut notes = Vec::new();
+        if let count @ 1.. = self.report.outdated.loans {
+            notes.push(msg!(exposure_outdated_note, count, number = grouped(count)));
+        }
+        if let count @ 1.. = self.report.without_document.loans {
+            notes.push(msg!(exposure_unmonitored, count, number = grouped(count)));
+        }
+        if let count @ 1.. = self.report.written_off.loans {
+            notes.push(msg!(
+                exposure_written_off_note,
+                count,
+                number = grouped(count)
+            ));
+        }
+        notes
     }
 
     fn totals(&self) -> Figures {

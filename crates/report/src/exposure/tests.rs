@@ -95,3 +95,12 @@ fn a_page_without_balances_charts_loans_and_explains_a_milder_measure() {
     }
     assert!(!html.contains("id=\"cut\""));
 }
+
+#[test]
+fn outdated_loans_are_named_so_that_the_page_is_no_all_clear() {
+    let mut report = report(vec![loan("L", LoanStatus::Current, "1")], "1");
+    let page = |report: &ExposureReport| report.html(Language::English);
+    assert!(!page(&report).contains("may be incomplete"));
+    report.outdated.loans = 2;
+    assert!(page(&report).contains("may be incomplete: 2 running loans have"));
+}

@@ -60,6 +60,7 @@ impl Case {
             purpose: subject.purpose.clone(),
             consent: subject.consent.clone(),
             notice_language: letter.code().to_owned(),
+            loan: subject.loan.clone(),
         };
         let case = staff.client.call(&request).await?;
         // A default in place of a missing part would read as "no restriction".

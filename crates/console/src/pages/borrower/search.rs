@@ -177,6 +177,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
                 label,
                 purpose,
                 consent,
+                loan: String::new(),
             }
             .remember(&staff),
         )

@@ -29,6 +29,8 @@ pub(crate) struct Subject {
     pub label: Message,
     pub purpose: String,
     pub consent: String,
+    /// The number of the loan that led to the person, if one did.
+    pub loan: String,
 }
 
 #[derive(Default)]
@@ -80,6 +82,7 @@ impl Subject {
             label,
             purpose: purpose.text(staff.locale.language),
             consent,
+            loan: String::new(),
         }
     }
 
@@ -104,6 +107,7 @@ impl Subject {
             label: msg!(ui_subject_customer, reference = masked(reference)),
             purpose: self.purpose.clone(),
             consent: self.consent.clone(),
+            loan: String::new(),
         }
     }
 

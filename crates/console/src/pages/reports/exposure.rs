@@ -128,6 +128,7 @@ impl<'a> ExposurePage<'a> {
                 let mut subject = Subject::listed(self.staff, borrower, &[], &purpose);
                 if !number.is_empty() {
                     subject.label = msg!(ui_subject_loan, reference = number);
+                    subject.loan.clone_from(&loan.loan);
                 }
                 subject.remember(self.staff)
             });

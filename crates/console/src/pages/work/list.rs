@@ -282,7 +282,7 @@ impl ListReader<'_> {
     fn matches(&self, item: &WorkItem) -> bool {
         let ownership = item.ownership.as_ref();
         let is_theirs = match self.position.whose {
-            Whose::Assigned => ownership.is_some_and(|it| it.is_mine),
+            Whose::Assigned => item.is_assigned_to_me(),
             Whose::Unassigned => ownership.is_some_and(|it| it.is_unassigned),
             Whose::All | Whose::Others => true,
             Whose::Mine => item.is_own_request(),

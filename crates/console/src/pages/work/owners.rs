@@ -8,6 +8,7 @@ use interlock_client::v1::{self, HandoverReason, Role};
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
 
+use super::item::WorkItem;
 use super::list::optional;
 use super::{CASE_ROLES, PATH, Position};
 use crate::filters;
@@ -127,6 +128,12 @@ impl Owners {
             path: format!("{PATH}/owner/{}?{}", first.task.key(), position.query()),
             back: staff.path.clone().unwrap_or_else(|| position.path()),
         })
+    }
+}
+
+impl WorkItem {
+    pub(crate) fn is_assigned_to_me(&self) -> bool {
+        self.ownership.as_ref().is_some_and(|it| it.is_mine)
     }
 }
 

@@ -101,7 +101,8 @@ impl CaseworkService {
         let may_review = caller.has_any(&[Role::Review]);
         let counted = self.counted_person(&borrower).await;
         let read = read_store(move || {
-            let (mut case, search) = this.read_case(&borrower, &counted, &caller, at)?;
+            let (mut case, search) =
+                this.read_case(&borrower, request.loan, &counted, &caller, at)?;
             case.notice = language
                 .map(|it| this.notice(&borrower, (&counted, None), at, it))
                 .transpose()?;
@@ -147,6 +148,7 @@ impl CaseworkService {
     fn read_case(
         &self,
         borrower: &Borrower,
+        loan: String,
         counted: &CountedPerson,
         caller: &Caller,
         at: Time,
@@ -172,7 +174,8 @@ impl CaseworkService {
         }
 
         let evidence = self.evidence(&profile)?;
-        let (found, search) = self.person_history(&profile, &person, &evidence, counted)?;
+        let (found, mut search) = self.person_history(&profile, &person, &evidence, counted)?;
+        search.add_loan_number(loan);
         let flags = evidence.values().flat_map(|known| &known.evidence.flags);
         let issuers: BTreeSet<_> = flags.map(|flag| flag.position.member).collect();
         let mut case = v1::GetCaseResponse {

@@ -154,7 +154,7 @@ impl Reports for ReportsService {
         // One call covers many borrowers, so it cannot name a consent.
         let mut required = self.lookup_log.required().to_vec();
         required.retain(|it| *it == RequiredField::Purpose);
-        let texts = (request.purpose, String::new());
+        let texts = (request.purpose.trim().to_owned(), String::new());
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &required)?;
 
         let export = ExposureExport {

@@ -264,7 +264,14 @@ impl Search {
         })
     }
 
-    /// At most `limit` of the loans whose numbers are in a flag or an activity. Blocks.
+    /// Adds a number that may be in no flag or activity.
+    pub(in crate::services) fn add_loan_number(&mut self, number: String) {
+        if !number.is_empty() {
+            self.loan_numbers.insert(loan_key(&number), number);
+        }
+    }
+
+    /// At most `limit` of the person's loans whose numbers are known. Blocks.
     pub(in crate::services) fn numbered_loans(
         &self,
         context: &ReadContext,

@@ -17,8 +17,8 @@ pub(super) struct Elsewhere {
     groups: BTreeSet<MemberId>,
     reasons: BTreeSet<Reason>,
     worst_arrears: Option<Arrears>,
-    /// Whether a dispute is open, also of this member's own flag.
-    is_disputed: bool,
+    /// The tags with an open dispute, also of this member's own flag.
+    pub disputed: BTreeSet<SubjectTag>,
 }
 
 /// The fields are ordered so that the worst arrears are the greatest.
@@ -42,8 +42,11 @@ impl Elsewhere {
             let evidence = &known.evidence;
             let scores = explain(setting, evidence, at).flags;
             for (index, (flag, score)) in evidence.flags.iter().zip(scores).enumerate() {
-                if score.dispute.is_some() && !found.is_disputed {
-                    found.is_disputed = moot_dispute(setting, evidence, index, at).is_none();
+                if score.dispute.is_some()
+                    && !found.disputed.contains(tag)
+                    && moot_dispute(setting, evidence, index, at).is_none()
+                {
+                    found.disputed.insert(*tag);
                 }
                 if score.points == 0 || flag.position.member == me {
                     continue;
@@ -80,7 +83,7 @@ impl Elsewhere {
                 observed_at: Some(timestamp(it.observed_at)),
                 repaid: !it.is_unpaid,
             }),
-            disputed: self.is_disputed,
+            disputed: !self.disputed.is_empty(),
             ..Default::default()
         }
     }

@@ -37,7 +37,7 @@ pub(in crate::services) struct LoanAtRisk {
     pub subjects: Vec<SubjectTag>,
 }
 
-/// Reads loans as of one time. A long scan makes a new reader for each step.
+/// Reads loans as of one time. It is cheap to make, so a long scan keeps none.
 pub(in crate::services) struct ExposureReader<'a> {
     context: &'a ReadContext,
     charters: Arc<Charters>,
@@ -115,7 +115,11 @@ impl<'a> ExposureReader<'a> {
         let profile = context.profile(&borrower)?;
         let person = context.decide(&borrower, &profile, Timing::InForce, self.now);
         let applied = person.tags.iter().map(|it| it.applied()).max();
-        let measures = self.measures(&profile, applied.unwrap_or(Measure::None), self.now);
+        let measures = self.measures(
+            &profile.tags.iter(),
+            applied.unwrap_or(Measure::None),
+            self.now,
+        );
         let worst_measure = measures.worst();
         if worst_measure == Measure::None || Some(worst_measure) < self.filter.min_measure {
             return Ok(None);
@@ -123,7 +127,7 @@ impl<'a> ExposureReader<'a> {
 
         let evidence = self.document_evidence(&profile)?;
         let elsewhere = self.elsewhere(&evidence, self.now);
-        if elsewhere.is_empty() || !self.is_news(loan, &profile, &evidence, measures) {
+        if elsewhere.is_empty() || !self.is_news(loan, &profile, evidence, measures) {
             return Ok(None);
         }
 
@@ -132,6 +136,7 @@ impl<'a> ExposureReader<'a> {
                 || it.applied() > Measure::None
                 || self.scope(it.rows).announced(self.now) > Measure::None
                 || elsewhere.tags.contains(&it.rows.tag)
+                || elsewhere.disputed.contains(&it.rows.tag)
         });
         let subjects = revealing.map(|it| profile.identifiers[it.rows.identifier].current);
 
@@ -172,7 +177,7 @@ impl<'a> ExposureReader<'a> {
         &self,
         loan: &LoanRow,
         profile: &Profile,
-        evidence: &PersonEvidence,
+        mut evidence: PersonEvidence,
         measures: Measures,
     ) -> bool {
         let Some(then) = self.filter.news_since else {
@@ -180,14 +185,27 @@ impl<'a> ExposureReader<'a> {
         };
         let settings = &self.context.settings;
         let applied = profile.applied_at(settings, &self.view.policies, then, self.now);
+
+        // A customer's other identifiers may have been registered since.
+        let reported = profile
+            .tags
+            .iter()
+            .filter(|it| it.identifier < profile.given);
+        evidence.retain(|tag, _| reported.clone().any(|it| it.tag == *tag));
+
         loan.latest_start() >= then.micros()
-            || measures.has_risen_from(self.measures(profile, applied, then))
-            || self.elsewhere(evidence, then).is_empty()
+            || measures.has_risen_from(self.measures(&reported, applied, then))
+            || self.elsewhere(&evidence, then).is_empty()
     }
 
-    fn measures(&self, profile: &Profile, applied: Measure, at: Time) -> Measures {
+    fn measures<'b>(
+        &self,
+        tags: &(impl Iterator<Item = &'b TagRows> + Clone),
+        applied: Measure,
+        at: Time,
+    ) -> Measures {
         let most_severe = |measure: fn(&ScopeRow, Time) -> Measure| {
-            let scopes = profile.tags.iter().map(|rows| self.scope(rows));
+            let scopes = tags.clone().map(|rows| self.scope(rows));
             scopes.fold(Measure::None, |most, scope| most.max(measure(scope, at)))
         };
         Measures {

@@ -87,7 +87,7 @@ impl Lenders {
     /// A report on an unshared loan without amounts, as of now.
     fn loan(&self, number: &str, who: usize, status: LoanStatus, days: u16) -> v1::LoanReport {
         let mut loan = Loan::new(who, self.0.now());
-        loan.number = number.to_owned();
+        number.clone_into(&mut loan.number);
         loan.status = status;
         loan.due_at = self.0.now().minus(Span::from_days(days));
         v1::LoanReport {

@@ -20,7 +20,7 @@ use self::elsewhere::Elsewhere;
 use super::responses::{OwnView, measure_number};
 use crate::config::Amount;
 use crate::services::ReadContext;
-use crate::services::borrower::{Borrower, PersonEvidence, Timing, name_borrower};
+use crate::services::borrower::{Borrower, PersonEvidence, TagDecision, Timing, name_borrower};
 
 /// Selects among the loans at risk.
 #[derive(Debug, Clone, Copy, Default)]
@@ -114,7 +114,7 @@ impl<'a> ExposureReader<'a> {
 
         let profile = context.profile(&borrower)?;
         let person = context.decide(&borrower, &profile, Timing::InForce, self.now);
-        let applied = person.tags.iter().map(|it| it.applied()).max();
+        let applied = person.tags.iter().map(TagDecision::applied).max();
         let measures = self.measures(
             &profile.tags.iter(),
             applied.unwrap_or(Measure::None),

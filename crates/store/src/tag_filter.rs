@@ -1,4 +1,5 @@
-//! A Bloom filter of the tags that have a row in `decisions` or `local`. It exists only in memory.
+//! A Bloom filter of the tags that have a row in `decisions` or `local`, and of the counter's entries
+//! that were ever disputed or deleted. It exists only in memory.
 //!
 //! It must never miss a stored tag. So a commit adds its tags before its rows become visible, no tag is
 //! ever removed, and a filter answers only once a scan has added the tags that were stored before it.
@@ -8,6 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use fastbloom::AtomicBloomFilter;
+use interlock_engine::ledger::rows::CopyKey;
 use interlock_engine::ledger::{Column, LedgerError};
 use interlock_record::SubjectTag;
 use rocksdb::ReadOptions;
@@ -15,6 +17,8 @@ use rocksdb::ReadOptions;
 use crate::{Store, fault};
 
 const COLUMNS: [Column; 2] = [Column::Decisions, Column::Local];
+/// Rows in `retention` that every loan report looks for, and that few loans have. Each key ends in an entry's id.
+const RARE_ROWS: [CopyKey; 3] = [CopyKey::Disputed, CopyKey::Erasure, CopyKey::Tombstone];
 /// The size of a new filter. It is replaced when the tags have doubled, at about 3% false positives.
 const BITS_PER_TAG: usize = 15;
 const HASHES: u32 = 4;
@@ -48,8 +52,8 @@ pub(crate) struct FilterUpdate<'a> {
 pub struct TagFilterBuilder {
     store: Store,
     generation: Option<Arc<Generation>>,
-    /// The columns that are left to scan, each with its next key.
-    unscanned: Vec<(Column, Vec<u8>)>,
+    /// The columns and key prefixes that are left to scan, each with its next key.
+    unscanned: Vec<(Column, &'static [u8], Vec<u8>)>,
     /// How many tags the last scan found.
     scanned_tags: usize,
 }
@@ -125,7 +129,7 @@ impl TagFilterBuilder {
     /// # Errors
     /// [`LedgerError::Storage`]; the step can be repeated.
     pub fn step(&mut self) -> Result<(), LedgerError> {
-        let (Some(generation), Some((column, from))) =
+        let (Some(generation), Some((column, prefix, from))) =
             (&self.generation, self.unscanned.last_mut())
         else {
             return self.start();
@@ -133,9 +137,9 @@ impl TagFilterBuilder {
         let mut rows = 0..ROWS_PER_STEP;
         let next = self.store.scan_keys(*column, from, |key| {
             generation.add(*column, key);
-            rows.next().is_some()
+            key.starts_with(prefix) && rows.next().is_some()
         })?;
-        match next {
+        match next.filter(|key| key.starts_with(prefix)) {
             Some(next) => *from = next,
             None => _ = self.unscanned.pop(),
         }
@@ -158,7 +162,12 @@ impl TagFilterBuilder {
             is_complete: false.into(),
         }));
         self.store.filter.replace(self.generation.clone());
-        self.unscanned = COLUMNS.map(|column| (column, Vec::new())).into();
+        let whole = COLUMNS.map(|column| (column, &[][..]));
+        let rare = RARE_ROWS.map(|kind| (Column::Retention, kind.prefix()));
+        let ranges = whole.into_iter().chain(rare);
+        self.unscanned = ranges
+            .map(|(column, prefix)| (column, prefix, prefix.to_vec()))
+            .collect();
         Ok(())
     }
 
@@ -206,11 +215,15 @@ impl Store {
 
 /// `None` for rows that the filter does not cover. Tags are hashes already, so little mixing is needed.
 fn hash(column: Column, key: &[u8]) -> Option<u64> {
-    if !COLUMNS.contains(&column) {
-        return None;
-    }
+    let name = match column {
+        Column::Retention => RARE_ROWS
+            .iter()
+            .find_map(|it| key.strip_prefix(it.prefix()))?,
+        _ if COLUMNS.contains(&column) => key,
+        _ => return None,
+    };
 
-    let tag = SubjectTag::from_slice(key)?;
+    let tag = SubjectTag::from_slice(name)?;
     let words = tag
         .0
         .as_chunks()

@@ -106,3 +106,24 @@ fn a_preview_sees_its_own_rows() {
         [Some(Vec::new())]
     );
 }
+
+#[test]
+fn the_rare_rows_of_entries_are_found_whenever_they_were_written() {
+    let (_directory, store, mut builder) = open();
+    let keys = |numbers: std::ops::Range<usize>| -> Vec<_> {
+        let key = |number: usize| RARE_ROWS[number % 3].of(&tag(number).0);
+        numbers.map(key).collect()
+    };
+    for numbers in [0..60, 60..66] {
+        let mut draft = Draft::new(&store);
+        for key in keys(numbers) {
+            draft.put_key(Column::Retention, key);
+        }
+        store.commit(&draft.into_changes()).unwrap();
+        finish(&mut builder);
+    }
+
+    let is_excluded = |key: &&Vec<u8>| store.filter.excludes(Column::Retention, key);
+    assert_eq!(keys(0..66).iter().filter(is_excluded).count(), 0);
+    assert!(keys(66..166).iter().filter(is_excluded).count() > 90);
+}

@@ -74,12 +74,15 @@ impl FromStr for Amount {
             && whole.len() <= DIGITS.0
             && decimals.len() <= DIGITS.1;
 
-        match format!("{whole}{decimals:0<width$}", width = DIGITS.1).parse() {
-            Ok(units) if is_valid => Ok(Self(units)),
-            _ => Err(
+        if !is_valid {
+            return Err(
                 "expected an amount such as 12500.50, without a sign or separators, and with at most four decimals",
-            ),
+            );
         }
+
+        let padded = decimals.bytes().chain([b'0'; DIGITS.1]).take(DIGITS.1);
+        let digits = whole.bytes().chain(padded).map(|it| u64::from(it - b'0'));
+        Ok(Self(digits.fold(0, |units, digit| units * 10 + digit)))
     }
 }
 

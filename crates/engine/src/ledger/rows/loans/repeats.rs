@@ -7,7 +7,7 @@ use prost::Message;
 
 use super::super::compact::{Reader, Writer};
 use super::super::{StoredRow, corrupt};
-use super::{DatedState, LoanRow};
+use super::{DatedState, ImportMark, LoanRow, LoanState};
 use crate::ledger::{Column, LedgerError};
 
 /// The most states that one state carries. Adding one reads all the others.
@@ -196,8 +196,67 @@ impl DatedState {
 
     /// Whether another state can be rebuilt from this one and its own numbers.
     fn is_like(&self, other: &Self) -> bool {
-        self.state.status == other.state.status
-            && self.with_numbers(other.numbers()) == other.single()
+        let has_numbers =
+            other.covered_by != Some(0) && other.arrived_at != Some(other.state.as_of);
+        has_numbers && self.fixed_fields() == other.fixed_fields()
+    }
+
+    /// Everything that [`Self::numbers`] leaves out.
+    fn fixed_fields(&self) -> impl PartialEq {
+        let Self {
+            state,
+            arrived_at: _,
+            flagged,
+            is_corrected,
+            is_backfilled,
+            imported,
+            covered_by: _,
+            waiting,
+            is_withheld,
+            repeats: _,
+        } = self;
+        let LoanState {
+            as_of: _,
+            status,
+            days_overdue: _,
+            applied_measure,
+            granted_at,
+            notice,
+            rule_version,
+            buyer,
+            balance,
+            overdue_amount,
+            is_trivial,
+        } = state;
+        let mark = imported.as_ref().map(|mark| {
+            let ImportMark {
+                id: _,
+                ends,
+                documents,
+                repeated_by,
+            } = mark;
+            (ends, documents, repeated_by)
+        });
+        (
+            (
+                status,
+                applied_measure,
+                granted_at,
+                notice,
+                rule_version,
+                buyer,
+                is_trivial,
+            ),
+            (balance.is_some(), overdue_amount.is_some()),
+            (
+                flagged,
+                is_corrected,
+                is_backfilled,
+                mark,
+                waiting,
+                is_withheld,
+            ),
+        )
     }
 
     fn single(&self) -> Self {
@@ -264,7 +323,6 @@ fn read_change(mut numbers: Numbers, changes: &mut Reader<'_>) -> Option<Numbers
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ImportMark, LoanState};
     use super::*;
 
     fn row(balances: &[u64]) -> LoanRow {

@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::{Encoding, LoanRow, LoanState, LoanStatus};
+use interlock_engine::ledger::rows::{CheckRow, Encoding, LoanRow, LoanState, LoanStatus};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{
     Actor, CounterUse, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
@@ -330,7 +330,7 @@ fn a_customer_with_two_identifiers() {
 }
 
 #[test]
-fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
+fn the_daily_scan_searches_for_the_checks_of_new_loans_whose_borrowers_have_any() {
     let mut ledger = CountingLedger::default();
     let forced = SigningPrecondition::Forced {
         reason: "a test".to_owned(),
@@ -338,7 +338,7 @@ fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
     };
     let replica = Replica::open(&ledger, consortium().opening(feed(0, 1), forced));
     let mut replica = replica.expect("it opens").without_clock_check();
-    let reads_per_loan = [0, 1, 2].map(|night| {
+    let reads_per_loan = [0, 1, 2, 3].map(|night| {
         let mut count_reads = |input| {
             let step = replica.step(&ledger, start().plus(Span::from_days(night)), vec![input]);
             ledger
@@ -348,9 +348,18 @@ fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
         };
         let reads: usize = (0..8).map(|_| count_reads(Input::Tick)).sum();
         count_reads(reports(ITEMS, night, LoanStatus::Current));
+        if night == 1 {
+            let check = |number| CheckRow {
+                subject: tag(number).0.to_vec(),
+                expires_at: start().plus(Span::from_days(90)).micros(),
+                ..CheckRow::default()
+            };
+            count_reads(Input::Checks((0..ITEMS).map(check).collect()));
+        }
         reads / ITEMS
     });
-    assert_eq!(reads_per_loan, [0, 2, 1]);
+    // From the third night on, the checks' own scan reads one row per loan too.
+    assert_eq!(reads_per_loan, [0, 1, 3, 2]);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::replica::step::interface::{
     BatchLimits, Destruction, Effect, PublishRefused, Published, SignedHead,
 };
 use crate::replica::step::journal::{self, JournalEvent};
-use crate::replica::step::rematch::ChangedTags;
+use crate::replica::step::rematch::TagPrefixes;
 
 /// A statement whose content this step has destroyed.
 pub(crate) struct ErasedStatement {
@@ -71,7 +71,7 @@ pub(crate) struct Work<'a> {
     /// Whether runs of similar loan states are stored packed.
     pub packs_loans: bool,
     /// The borrowers whose loans may now match another application check.
-    pub rematch: ChangedTags,
+    pub rematch: TagPrefixes,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
     /// With a counter: the keys of the reported loans that have a default.
@@ -125,7 +125,7 @@ impl<'a> Work<'a> {
             mistaken_activities: Vec::new(),
             uses_counter: false,
             packs_loans: false,
-            rematch: ChangedTags::default(),
+            rematch: TagPrefixes::default(),
             contested: BTreeSet::new(),
             defaulted: Vec::new(),
             has_queued_flags: false,

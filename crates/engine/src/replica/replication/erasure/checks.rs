@@ -9,6 +9,7 @@ use crate::charter::day_of;
 use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
 use crate::ledger::{Column, LOAN_CHECKS, LedgerError, loan_key};
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
+use crate::replica::step::rematch::TagPrefixes;
 use crate::replica::step::work::Work;
 
 /// How many deleted applications are remembered at most.
@@ -27,10 +28,14 @@ pub(crate) struct StoredChecks {
     next_tag: Option<Vec<u8>>,
     /// Where the scan of the loans' summaries continues.
     next_summary: Option<Vec<u8>>,
+    /// The tags that may have checks. `None` until the first scan has ended.
+    checked: Option<TagPrefixes>,
+    /// The same, as far as the next scan has come.
+    next_checked: TagPrefixes,
 }
 
 impl StoredChecks {
-    pub(crate) fn store(&self, rows: &[CheckRow], work: &mut Work<'_>) {
+    pub(crate) fn store(&mut self, rows: &[CheckRow], work: &mut Work<'_>) {
         for row in rows {
             let id = if row.is_drawdown() {
                 Some(CheckRow::loan_id(&row.subject, &row.case_ref))
@@ -41,8 +46,17 @@ impl StoredChecks {
             if deleted_at.is_none_or(|at| row.answered_at > Some(at.micros())) {
                 work.draft.put(row.key(), row);
                 work.rematch.insert(&row.subject);
+                self.next_checked.insert(&row.subject);
+                if let Some(checked) = &mut self.checked {
+                    checked.insert(&row.subject);
+                }
             }
         }
+    }
+
+    /// The tags that may have checks, once a scan has found them.
+    pub(super) const fn checked(&self) -> Option<&TagPrefixes> {
+        self.checked.as_ref()
     }
 
     /// Removes the checks of an application that this step deletes. `case_ref` also finds those from before
@@ -134,7 +148,8 @@ impl StoredChecks {
             return Ok(());
         };
         let page = CheckPage::read(&work.draft, &from)?;
-        for rows in page.tags.into_values() {
+        for (tag, rows) in page.tags {
+            self.next_checked.insert(&tag);
             let mut expired: BTreeSet<_> = rows.iter().map(CheckRow::key).collect();
             for kept in CheckRow::current(rows, now) {
                 expired.remove(&kept.key());
@@ -144,6 +159,9 @@ impl StoredChecks {
             }
         }
         self.next_tag = page.next;
+        if self.next_tag.is_none() {
+            self.checked = Some(std::mem::take(&mut self.next_checked));
+        }
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use crate::ledger::{Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::replication::erasure::checks::link_check;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
-use crate::replica::step::rematch::ChangedTags;
+use crate::replica::step::rematch::TagPrefixes;
 use crate::replica::step::work::Work;
 
 /// The most rows that one step examines.
@@ -30,9 +30,9 @@ pub(super) struct LoanExpiry {
     /// Whether packing has been off since the scan started.
     unpacks: bool,
     /// What has changed since the last scan started.
-    pub changed: ChangedTags,
+    pub changed: TagPrefixes,
     /// What had changed before that; `None` if that is unknown.
-    changed_before: Option<ChangedTags>,
+    changed_before: Option<TagPrefixes>,
 }
 
 impl LoanExpiry {
@@ -40,7 +40,13 @@ impl LoanExpiry {
         self.next_key.is_some()
     }
 
-    pub(super) fn step(&mut self, retention: Span, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    /// `checked` has the tags that may have checks.
+    pub(super) fn step(
+        &mut self,
+        retention: Span,
+        checked: &TagPrefixes,
+        work: &mut Work<'_>,
+    ) -> Result<(), LedgerError> {
         let now = work.horizon();
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
@@ -72,10 +78,12 @@ impl LoanExpiry {
             }
 
             let changed_before = self.changed_before.as_ref();
-            let may_have_changed = changed_before.is_none_or(|it| it.concerns(&row))
-                || self.changed.concerns(&row)
-                || work.rematch.concerns(&row);
-            if may_have_changed {
+            let may_have_changed = || {
+                changed_before.is_none_or(|it| it.concerns(&row))
+                    || self.changed.concerns(&row)
+                    || work.rematch.concerns(&row)
+            };
+            if checked.concerns(&row) && may_have_changed() {
                 link_check(key, &row, work)?;
             }
             if row.drop_expired_states(retention, now) || unpacks {

@@ -18,7 +18,7 @@ use crate::replica::evidence::index::{Eligibility, Target, TargetKind, subject_o
 use crate::replica::evidence::known::{DelayedReport, keep_repayment};
 use crate::replica::evidence::wrongful::keep_statements;
 use crate::replica::replication::forks::Forks;
-use crate::replica::step::rematch::ChangedTags;
+use crate::replica::step::rematch::TagPrefixes;
 use crate::replica::step::work::Work;
 
 mod aged;
@@ -92,12 +92,17 @@ impl Erasures {
     ) -> Result<(), LedgerError> {
         self.ageing.step(work)?;
         self.checks.expire(work)?;
-        self.loans
-            .step(charters.limits_at(work.horizon()).retention, work)
+
+        // After a start, the loans wait for the scan of the checks, which spares most of them a search.
+        let Some(checked) = self.checks.checked() else {
+            return Ok(());
+        };
+        let retention = charters.limits_at(work.horizon()).retention;
+        self.loans.step(retention, checked, work)
     }
 
     /// Has the daily scan search for the checks of these borrowers' loans.
-    pub(crate) fn rematch(&mut self, tags: ChangedTags) {
+    pub(crate) fn rematch(&mut self, tags: TagPrefixes) {
         self.loans.changed.extend(tags);
     }
 

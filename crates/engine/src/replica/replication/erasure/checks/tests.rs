@@ -69,8 +69,9 @@ impl Member {
     /// Runs the daily scans, and returns how many checks are left.
     fn scan(&mut self, on: u16) -> usize {
         let mut loans = std::mem::take(&mut self.loans);
-        self.step(on, |_, work| {
-            loans.step(Span::from_days(1_800), work).unwrap();
+        self.step(on, |checks, work| {
+            let checked = checks.checked().unwrap_or(&checks.next_checked);
+            loans.step(Span::from_days(1_800), checked, work).unwrap();
         });
         self.loans = loans;
         self.step(on, |checks, work| {
@@ -227,9 +228,9 @@ fn a_granted_loan_keeps_the_summary_of_its_borrowers_last_check() {
         ..check(37)
     };
     member.step(41, |checks, work| checks.store(&[rebuilt], work));
-    member.step(41, |_, work| {
+    member.step(41, |checks, work| {
         LoanExpiry::default()
-            .step(Span::from_days(1_800), work)
+            .step(Span::from_days(1_800), checks.checked().unwrap(), work)
             .unwrap();
         assert_eq!(
             work.destruction.statements,
@@ -438,9 +439,9 @@ fn a_replaced_summary_loses_its_content_key() {
         member.grant(Some(2));
         member.scan(3);
         member.grant(Some(later));
-        member.step(51, |_, work| {
+        member.step(51, |checks, work| {
             LoanExpiry::default()
-                .step(Span::from_days(1_800), work)
+                .step(Span::from_days(1_800), checks.checked().unwrap(), work)
                 .unwrap();
             assert_eq!(work.destruction.statements.len(), 1);
         });

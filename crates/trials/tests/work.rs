@@ -268,13 +268,12 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
 
 #[test]
 fn an_unchanged_report_after_a_year() {
-    for (status, reads, allocations) in
-        [(LoanStatus::Current, 4, 63), (LoanStatus::Overdue, 6, 595)]
+    for (status, reads, allocations) in [(LoanStatus::Current, 4, 34), (LoanStatus::Overdue, 4, 58)]
     {
-        let year = (0..365).map(|night| reports(20, night, status)).collect();
+        let year = (0..370).map(|night| reports(20, night, status)).collect();
         assert_work_after(
             year,
-            (reports(20, 365, status), 20),
+            (reports(20, 370, status), 20),
             Work {
                 reads,
                 writes: 1,

@@ -45,7 +45,8 @@ pub fn evidence_of(
     Ok((!statements.is_empty()).then_some(EvidenceRow { statements }))
 }
 
-fn is_divided(bytes: &[u8]) -> bool {
+/// Whether these bytes of a subject's evidence are only the first of several rows.
+pub fn is_divided(bytes: &[u8]) -> bool {
     bytes.first() == Some(&DIVIDED)
 }
 

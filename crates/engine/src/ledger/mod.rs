@@ -19,7 +19,7 @@ pub use decisions::decision_of;
 pub(crate) use decisions::{history_key, with_history};
 pub use draft::{Draft, row};
 pub(crate) use evidence::EvidenceSize;
-pub use evidence::evidence_of;
+pub use evidence::{evidence_of, is_divided};
 pub(crate) use forecast::ForecastLedger;
 pub use format::{BASE_FORMAT, Feature, NEWEST_FORMAT, format_of_backup};
 pub use keys::{

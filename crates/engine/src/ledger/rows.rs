@@ -46,7 +46,7 @@ pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, Request
 pub use loan_checks::{LoanCheckRow, NamedApplicationRow};
 pub use loans::{
     DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
-    LoanStatus, LostActivity, LostDispute, PackedLoanRow, RepeatedStates, WaitingFlag,
+    LoanStatus, LostActivity, LostDispute, PackedLoanRow, RepeatedStates, SteadyRow, WaitingFlag,
 };
 pub use local::{
     ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,

@@ -201,6 +201,20 @@ pub struct LoanRow {
     /// When the loan last began to run or got a new tag, at the latest. Releases up to 0.5.0 do not set it.
     #[prost(sint64, optional, tag = "51")]
     pub monitored_since: Option<i64>,
+    /// Set if planning its latest report found nothing to sign or to warn of. Older releases drop it.
+    #[prost(message, optional, tag = "52")]
+    pub steady: Option<SteadyRow>,
+}
+
+/// Lets the next similar report on a loan skip the planning.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct SteadyRow {
+    /// A hash of the evidence and the context that the plan was made from.
+    #[prost(fixed64, tag = "1")]
+    pub inputs: u64,
+    /// The id of the flag that covers the loan's arrears, if it has any.
+    #[prost(bytes = "vec", tag = "2")]
+    pub standing_flag: Vec<u8>,
 }
 
 /// A document that a report has named.
@@ -253,6 +267,15 @@ impl LoanIdentifierRow {
             current,
             all,
         })
+    }
+
+    /// Whether it is this identifier, with the same current tag and at least its other tags.
+    pub(crate) fn includes(&self, identifier: &IdentifierTags) -> bool {
+        let current = self.tags.get(self.current as usize);
+        let has = |tag: &SubjectTag| self.tags.iter().any(|it| *it == tag.0);
+        IdType::from_number(self.id_type) == identifier.id_type
+            && current.is_some_and(|it| *it == identifier.current.0)
+            && identifier.all.iter().all(has)
     }
 }
 

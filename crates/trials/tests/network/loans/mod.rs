@@ -14,3 +14,4 @@ mod renewals;
 mod reports;
 mod restores;
 mod standing;
+mod steady;

@@ -13,7 +13,7 @@ use crate::ledger::rows::{
     CountedLoanRow, LoanRow, LoanStatus, LostDispute, OutboxRow, QueuedLoan, QueuedWrite,
     RequestRow, SentReportRow,
 };
-use crate::ledger::{Feature, LedgerError, loan_key, row};
+use crate::ledger::{Feature, Ledger, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::merge::{MergedLoan, time};
@@ -30,7 +30,7 @@ use crate::replica::step::work::Work;
 use crate::timeline::scored_arrears;
 
 /// The domain of the marker that records an upheld dispute. See [`marker_key`].
-const UPHELD: &str = "interlock/upheld/v1\0";
+pub(super) const UPHELD: &str = "interlock/upheld/v1\0";
 /// That of a second marker, for a dispute that does not deny the loan. 0.5.0 wrote it only for REPAID.
 const NOT_DENIED: &str = "interlock/upheld-as-repaid/v1\0";
 
@@ -341,15 +341,26 @@ impl History<'_> {
 
     fn latest_marker(&self, domain: &str, number: &str) -> Result<Option<Time>, LedgerError> {
         let ledger = self.reader.ledger;
-        let mut latest = None;
-        if Feature::Counter.is_used_by(ledger)? {
-            for on in &self.tags {
-                let kept = row::<RequestRow>(ledger, &marker_key(domain, number, on.tag))?;
-                latest = latest.max(kept.map(|it| time(it.time)));
-            }
+        if !Feature::Counter.is_used_by(ledger)? {
+            return Ok(None);
         }
-        Ok(latest)
+        latest_marker(ledger, domain, number, self.tags.iter().map(|on| on.tag))
     }
+}
+
+/// The latest time in a loan's markers under these tags.
+pub(super) fn latest_marker(
+    ledger: &dyn Ledger,
+    domain: &str,
+    number: &str,
+    tags: impl Iterator<Item = SubjectTag>,
+) -> Result<Option<Time>, LedgerError> {
+    let mut latest = None;
+    for tag in tags {
+        let kept = row::<RequestRow>(ledger, &marker_key(domain, number, tag))?;
+        latest = latest.max(kept.map(|it| time(it.time)));
+    }
+    Ok(latest)
 }
 
 /// The key of a marker, which is a small row about one borrower's loan. It is a hash, so the marker

@@ -53,7 +53,7 @@ impl LoanRow {
 }
 
 /// Since when the loan has been in default, according to one state alone.
-fn default_date(dated: &DatedState) -> Option<i64> {
+pub(super) fn default_date(dated: &DatedState) -> Option<i64> {
     let days = dated.state.days_overdue;
     let elapsed = i64::from(days.saturating_sub(DEFAULT_DAYS)).saturating_mul(DAY_MICROS);
     (dated.state.status() == LoanStatus::WrittenOff || days >= DEFAULT_DAYS)

@@ -1,11 +1,11 @@
 //! Bars a loan whose entry was erased from being sent to the counter again, until a correction with
 //! a later `as_of` shares it.
 
-use interlock_record::SubjectTag;
+use interlock_record::{SubjectTag, Time};
 
 use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
 use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
-use crate::replica::member::loans::counter::{keep_marker, marker_key};
+use crate::replica::member::loans::counter::{keep_marker, latest_marker, marker_key};
 use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
@@ -38,12 +38,7 @@ impl ErasedLoan {
         number: &str,
         tags: impl Iterator<Item = SubjectTag>,
     ) -> Result<Option<i64>, LedgerError> {
-        let mut latest = None;
-        for tag in tags {
-            let marker = row::<RequestRow>(ledger, &marker_key(BARRED, number, tag))?;
-            latest = latest.max(marker.map(|it| it.time));
-        }
-        Ok(latest)
+        Ok(latest_marker(ledger, BARRED, number, tags)?.map(Time::micros))
     }
 }
 

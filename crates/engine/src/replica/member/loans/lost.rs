@@ -105,7 +105,7 @@ impl History<'_> {
     }
 
     /// Whether anything on these tags was ever disputed or conceded.
-    fn has_disputes(&self) -> bool {
+    pub(super) fn has_disputes(&self) -> bool {
         let mut statements = self.tags.iter().flat_map(|on| &on.known.statements);
         statements.any(|placed| {
             matches!(placed.statement, Statement::Dispute(_))

@@ -217,7 +217,7 @@ impl MergedLoan {
 
         if merged.dropped().is_none() {
             self.reported.push(report.state.as_of);
-            if self.note_grant(report, is_new) && merged.result == LoanResult::Unchanged {
+            if self.row.note_grant(report, is_new) && merged.result == LoanResult::Unchanged {
                 merged.result = LoanResult::Stored;
             }
         }

@@ -41,6 +41,8 @@
 //! 4. `limits` applies the quota and the daily limits to them.
 //! 5. `outcome` chooses each report's result and caveat.
 //!
+//! A report that only continues a *steady* loan skips these steps, and is just recorded (`plan/steady`).
+//!
 //! This file then signs the statements and stores the rows in the same step of the replica, and
 //! `counter` queues the loans that the counter must learn about.
 //!
@@ -220,15 +222,23 @@ pub(crate) fn report_loans(
         return Ok(Err(refused));
     }
 
-    let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
+    let mut keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
     prefetch(batch, &keys, work)?;
     let renew_every = settings.loans.renewal(reader(feeds, work).policy());
     let repeat_filter = RepeatFilter::read(renew_every, work)?;
     let Plan {
         outcomes,
         mut writes,
+        continued,
         numbered,
-    } = plan(batch, &keys, feeds, settings, reader(feeds, work))?;
+    } = plan(
+        batch,
+        &keys,
+        feeds,
+        settings,
+        repeat_filter.as_ref(),
+        reader(feeds, work),
+    )?;
 
     for (id, report) in numbered {
         keep_known_case(id, &batch.reports[report].loan, work)?;
@@ -261,6 +271,10 @@ pub(crate) fn report_loans(
         }
     }
     let mut answer = executor.answer;
+
+    for (report, row) in continued {
+        put_row(std::mem::take(&mut keys[report]), row, work)?;
+    }
 
     if batch.has_current_reports() {
         refusals::clear(batch, &mut answer.outcomes, &settings.loans, work)?;

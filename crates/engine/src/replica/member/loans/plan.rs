@@ -2,14 +2,16 @@
 
 mod row;
 mod statements;
+mod steady;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use sha2::Sha256;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::ImportRow;
+use crate::ledger::rows::{ImportRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
@@ -20,6 +22,7 @@ use crate::replica::member::loans::outcome::{
 };
 use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
+use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
@@ -30,6 +33,8 @@ use crate::timeline::timeline;
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
     pub writes: Vec<LoanWrite>,
+    /// The new rows of the steady loans, each with the index of its report.
+    pub continued: Vec<(usize, LoanRow)>,
     /// Earlier statements whose loan number the node may have lost, each with the index of a report
     /// that has the number.
     pub numbered: Vec<(StatementId, usize)>,
@@ -61,6 +66,7 @@ pub(super) fn plan(
     keys: &[Vec<u8>],
     feeds: &Feeds,
     settings: &LocalSettings,
+    repeat_filter: Option<&RepeatFilter>,
     reader: EvidenceReader<'_>,
 ) -> Result<Plan, LedgerError> {
     let mut by_loan: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
@@ -105,10 +111,13 @@ pub(super) fn plan(
         feeds,
         recovery: LossRecovery::read(feeds, reader.ledger)?,
         settings,
+        repeat_filter,
+        context: steady::hash_context(reader)?,
         reader,
         plan: Plan {
             outcomes: vec![refused; batch.reports.len()],
-            writes: Vec::with_capacity(loans.len()),
+            writes: Vec::new(),
+            continued: Vec::with_capacity(loans.len()),
             numbered: Vec::new(),
         },
         undo: undo
@@ -133,6 +142,9 @@ struct Planner<'a> {
     feeds: &'a Feeds,
     recovery: LossRecovery,
     settings: &'a LocalSettings,
+    repeat_filter: Option<&'a RepeatFilter>,
+    /// See [`steady::hash_context`].
+    context: Sha256,
     reader: EvidenceReader<'a>,
     /// The import that the batch undoes.
     undo: Option<UndoScope<'a>>,
@@ -198,7 +210,15 @@ fn rank(report: Merged) -> u8 {
 impl<'a> Planner<'a> {
     /// Plans one loan. `indexes` are those of its reports.
     fn add(&mut self, number: &str, key: &[u8], indexes: &[usize]) -> Result<(), LedgerError> {
-        let stored = self.reader.packed_loan_row_at(key)?;
+        let mut stored = self.reader.packed_loan_row_at(key)?;
+        if let [index] = *indexes
+            && let Some(row) = &mut stored
+            && self.continue_steady(index, row)?
+        {
+            self.plan.continued.extend(stored.map(|row| (index, row)));
+            return Ok(());
+        }
+
         let mut loan = MergedLoan::new(stored, self.reader.now, self.batch.is_backfill);
         let accepted = self.merge(&mut loan, indexes)?;
         let highest = accepted.iter().max_by_key(|(_, merged)| rank(*merged));
@@ -249,6 +269,7 @@ impl<'a> Planner<'a> {
             if let Some(former_before) = former_before {
                 self.plan.outcomes[main].former = (former_before, self.measure(&former));
             }
+            planned.loan.row.steady = self.steady_row(&planned, &history)?;
             self.queue_write(key, planned, &history);
         }
         Ok(())

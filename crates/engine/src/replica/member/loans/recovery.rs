@@ -66,6 +66,11 @@ impl LossRecovery {
         self.is_pending
     }
 
+    /// Whether a report with this `as_of` may have been sent before the loss.
+    pub(super) fn may_be_resent(self, as_of: i64) -> bool {
+        Some(as_of) <= self.until
+    }
+
     /// Notes whether a loan's accepted reports may be resent ones. Returns the `as_of` of those that may raise flags.
     pub(super) fn screen<'a>(
         self,
@@ -77,7 +82,7 @@ impl LossRecovery {
             state, correction, ..
         } in reports
         {
-            let is_resent = Some(state.as_of) <= self.until;
+            let is_resent = self.may_be_resent(state.as_of);
             loan.is_resent |= is_resent;
             if loan.reported.contains(&state.as_of)
                 && let Some(dated) = loan.row.state_at_mut(state.as_of)

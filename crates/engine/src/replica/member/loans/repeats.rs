@@ -53,14 +53,19 @@ impl RepeatFilter {
 
     /// Whether the counter has a recent state of the loan, from which `row` differs only in its dates.
     pub(super) fn is_repeat(&self, stored: &LoanRow, row: &LoanRow) -> bool {
+        self.is_recently_sent(stored, row.latest.as_of)
+            && stored.epoch == row.epoch
+            && undated(stored) == undated(row)
+    }
+
+    /// Whether the counter has the stored loan, and needs no renewal by `as_of`.
+    pub(super) fn is_recently_sent(&self, stored: &LoanRow, as_of: i64) -> bool {
         let Some(sent) = stored.counted.and_then(|it| it.sent) else {
             return false;
         };
         self.delivered.contains(&sent.item)
-            && row.latest.as_of.saturating_sub(sent.as_of) < self.interval.micros()
+            && as_of.saturating_sub(sent.as_of) < self.interval.micros()
             && Some(stored.reported_at) > self.loss_acknowledged_at
-            && stored.epoch == row.epoch
-            && undated(stored) == undated(row)
     }
 }
 

@@ -1,6 +1,5 @@
 //! Keeps a loan's grant date and application, whether or not the loan is shared.
 
-use super::MergedLoan;
 use crate::ledger::rows::{GrantRow, LoanRow, LoanStatus, NamedApplicationRow};
 use crate::replica::step::interface::LoanReport;
 
@@ -19,37 +18,38 @@ impl LoanRow {
     pub fn application(&self) -> Option<u64> {
         self.applications.last().map(|it| it.digest)
     }
-}
 
-impl MergedLoan {
     /// Notes the grant date and the application of a merged report, if its `as_of` is new or it corrects them.
     /// Returns whether either has changed.
-    pub(super) fn note_grant(&mut self, report: &LoanReport, is_new: bool) -> bool {
-        let row = &mut self.row;
+    pub(in crate::replica::member::loans) fn note_grant(
+        &mut self,
+        report: &LoanReport,
+        is_new: bool,
+    ) -> bool {
         let as_of = report.state.as_of;
-        if row
+        if self
             .state_at(as_of)
             .is_none_or(|it| it.state.status() == LoanStatus::ReportedInError)
         {
             return false;
         }
 
-        let date = row.granted_at();
-        let application = row.application();
+        let date = self.granted_at();
+        let application = self.application();
         let counts = |differs: bool| is_new || (report.correction && differs);
         if let Some(granted_at) = report.granted_at.filter(|it| counts(Some(*it) != date)) {
             let entry = GrantRow { as_of, granted_at };
-            insert_entry(&mut row.grant_dates, entry, |it| (it.as_of, it.granted_at));
+            insert_entry(&mut self.grant_dates, entry, |it| (it.as_of, it.granted_at));
         }
         if let Some(digest) = report
             .application
             .filter(|it| counts(Some(*it) != application))
         {
             let entry = NamedApplicationRow { as_of, digest };
-            insert_entry(&mut row.applications, entry, |it| (it.as_of, it.digest));
+            insert_entry(&mut self.applications, entry, |it| (it.as_of, it.digest));
         }
 
-        (row.granted_at(), row.application()) != (date, application)
+        (self.granted_at(), self.application()) != (date, application)
     }
 }
 

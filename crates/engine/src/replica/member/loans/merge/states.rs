@@ -1,6 +1,6 @@
 //! Maintains the list of a loan's dated states.
 
-use interlock_record::Span;
+use interlock_record::{Span, Time};
 
 use super::{MergedLoan, contradicts, time};
 use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
@@ -68,24 +68,21 @@ impl MergedLoan {
         time(as_of).plus(retention) <= self.now
             || later.map(DatedState::count).sum::<usize>() >= LoanRow::MAX_STATES
     }
+}
 
+impl LoanRow {
     /// Drops the states that are past the retention or the limit.
-    pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
-        let row = &mut self.row;
-        row.drop_expired_states(retention, self.now);
-        let mut excess = row.state_count().saturating_sub(LoanRow::MAX_STATES);
-        let latest = row.latest.as_of;
-        row.drop_states(|as_of| {
+    pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span, now: Time) {
+        self.drop_expired_states(retention, now);
+        let mut excess = self.state_count().saturating_sub(Self::MAX_STATES);
+        let latest = self.latest.as_of;
+        self.drop_states(|as_of| {
             let is_dropped = excess > 0 && as_of != latest;
             excess = excess.saturating_sub(1);
             is_dropped
         });
-        row.past_corrections.drain(
-            ..row
-                .past_corrections
-                .len()
-                .saturating_sub(LoanRow::MAX_STATES),
-        );
+        self.past_corrections
+            .drain(..self.past_corrections.len().saturating_sub(Self::MAX_STATES));
     }
 }
 

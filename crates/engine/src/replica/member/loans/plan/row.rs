@@ -67,6 +67,6 @@ impl Planner<'_> {
                 .collect();
             row.derived.retain(|prefix| known.contains(prefix));
         }
-        loan.trim(self.reader.charters.limits_at(now).retention);
+        row.trim(self.reader.charters.limits_at(now).retention, now);
     }
 }

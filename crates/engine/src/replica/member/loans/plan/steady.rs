@@ -1,0 +1,304 @@
+//! The shortcut for a report that only continues a loan's stored state, as nearly all nightly ones do.
+//!
+//! If planning a report finds nothing to sign or to warn of, the loan is *steady*. Its row then keeps a
+//! hash of the evidence and the context that the plan was made from. While that hash is the same, a
+//! similar report would get the same plan, so it is only recorded. Anything in doubt is planned in full.
+
+use interlock_record::{ActivityKind, Measure, Reason, StatementId, SubjectTag};
+use sha2::{Digest as _, Sha256};
+
+use super::{PlannedLoan, Planner};
+use crate::ledger::rows::{
+    CountedLoanRow, DatedState, GrantRow, ImportMark, LoanRow, LoanState, LoanStatus, SteadyRow,
+};
+use crate::ledger::{Column, LedgerError, MetaKey, is_divided};
+use crate::local::{IdentifierTags, Profile};
+use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::replica::member::loans::counter::{UPHELD, latest_marker};
+use crate::replica::member::loans::defaults::default_date;
+use crate::replica::member::loans::merge::{is_listed, time};
+use crate::replica::member::loans::standing::LoanStanding;
+use crate::replica::replication::erasure::activity_kept;
+use crate::replica::step::heads::Heads;
+use crate::replica::step::interface::{LoanReport, LoanResult};
+
+/// Starts the hash of a plan's inputs with those that all loans share.
+pub(super) fn hash_context(reader: EvidenceReader<'_>) -> Result<Sha256, LedgerError> {
+    let mut hash = Sha256::new();
+    // Another release may plan differently.
+    hash.update(env!("CARGO_PKG_VERSION"));
+    hash.update(reader.charters.newest().id().0);
+    hash.update(reader.charters.at(reader.now).id().0);
+
+    // A restored store has a new id, and may lack case numbers that only a full plan brings back.
+    let store_id = reader.ledger.get(Column::Meta, MetaKey::StoreId.bytes())?;
+    hash.update(store_id.unwrap_or_default());
+
+    // Statements in the void part of a feed are in the evidence, but do not count.
+    let (_, voids) = Heads::read(reader.ledger)?;
+    for (feed, from) in voids {
+        hash.update(format!("{feed} {from};"));
+    }
+    Ok(hash)
+}
+
+impl Planner<'_> {
+    /// What to note in the row of a loan that was planned in full, if it is steady.
+    pub(super) fn steady_row(
+        &self,
+        planned: &PlannedLoan<'_>,
+        history: &History<'_>,
+    ) -> Result<Option<SteadyRow>, LedgerError> {
+        let PlannedLoan { loan, derived, .. } = planned;
+        let row = &loan.row;
+        let as_of = row.latest.as_of;
+        let outcome = &self.plan.outcomes[planned.reports.main];
+
+        let is_plain_report = loan.is_current()
+            && as_of > loan.stored.latest.as_of
+            && row.corrections.is_empty()
+            && row.documents.iter().all(|it| it.as_of == as_of);
+        let needs_nothing = planned.statements.is_empty()
+            && outcome.result == LoanResult::Stored
+            && outcome.caveat.is_none()
+            && outcome.similar_cases.is_empty()
+            && derived.past_caveats.is_empty();
+        let is_covered = match row.latest.status() {
+            LoanStatus::Current => !derived.is_flagged,
+            status => status.is_in_arrears() && derived.standing_flag.is_some(),
+        };
+        if !(is_plain_report && needs_nothing && is_covered) {
+            return Ok(None);
+        }
+
+        // With these, a later date alone can change the plan.
+        let is_disputed = history.has_disputes()
+            || !loan.disputes.lost.is_empty()
+            || derived.standing != LoanStanding::default();
+        let has_later_statement = history
+            .own_statements()
+            .any(|it| it.position.time >= time(as_of) && !row.has_derived(it.id));
+        let waits_or_was_sold = |it: &DatedState| it.waiting.is_some() || it.state.buyer.is_some();
+        if is_disputed || has_later_statement || row.history.iter().any(waits_or_was_sold) {
+            return Ok(None);
+        }
+
+        let inputs = self.hash_inputs(history.tags.iter().map(|on| on.tag))?;
+        Ok(inputs.map(|inputs| SteadyRow {
+            inputs,
+            standing_flag: derived
+                .standing_flag
+                .map(|id| id.0.to_vec())
+                .unwrap_or_default(),
+        }))
+    }
+
+    /// Adds a loan's only report to its row and fills in the outcome, if the report continues a steady
+    /// loan. Returns whether it did.
+    pub(super) fn continue_steady(
+        &mut self,
+        index: usize,
+        row: &mut LoanRow,
+    ) -> Result<bool, LedgerError> {
+        let report = &self.batch.reports[index];
+        let (Some(steady), Some(last)) = (&row.steady, row.history.last()) else {
+            return Ok(false);
+        };
+        let next = next_state(last, &report.state, self.batch.author.import);
+        if !self.continues(row, last, report, &next) {
+            return Ok(false);
+        }
+
+        let ledger = self.reader.ledger;
+        let borrower = row.borrower();
+        let profile = Profile::read(ledger, &borrower, None, row.epoch)?;
+        let tags = profile.subjects();
+        let is_unchanged = tags.iter().all(|tag| !self.planned.contains_key(tag))
+            && self.hash_inputs(tags.iter().copied())? == Some(steady.inputs);
+        // The answer to a dispute at the counter leaves a marker, but no evidence.
+        let upheld = || latest_marker(ledger, UPHELD, &report.loan, tags.iter().copied());
+        if !is_unchanged || (self.settings.uses_counter && upheld()?.is_some()) {
+            return Ok(false);
+        }
+
+        // The report changes no evidence, so its measure is the stored one.
+        let is_borrowers = |tag| borrower.iter().any(|it| it.all.contains(&tag));
+        let own = profile.tags.iter().filter(|it| is_borrowers(it.tag));
+        let scopes = own.filter_map(|it| it.decision.as_ref()?.consortium.as_ref());
+        let measure = scopes.map(|it| it.announced(self.reader.now)).max();
+
+        let outcome = &mut self.plan.outcomes[index];
+        outcome.result = LoanResult::Stored;
+        outcome.is_change = true;
+        outcome.before = measure.unwrap_or(Measure::None);
+        outcome.after = outcome.before;
+        outcome.standing_flag = StatementId::from_slice(&steady.standing_flag);
+        self.record(row, report, next);
+        Ok(true)
+    }
+
+    /// Whether a report says what the `last` one did, a little later.
+    fn continues(
+        &self,
+        row: &LoanRow,
+        last: &DatedState,
+        report: &LoanReport,
+        next: &DatedState,
+    ) -> bool {
+        let now = self.reader.now;
+        let as_of = report.state.as_of;
+        let policy = self.reader.policy();
+        let facts = |it: &LoanState| {
+            (
+                it.status,
+                it.severity(policy),
+                it.applied_measure,
+                it.granted_at,
+            )
+        };
+
+        let is_routine = self.batch.has_current_reports() && !self.batch.author.is_always_audited();
+        let says_more = report.correction || report.new_facts || report.lost_entry.is_some();
+        let follows_loss = self.recovery.is_pending() || self.recovery.may_be_resent(as_of);
+        let is_simulated = self.settings.simulates(Reason::Overdue) || row.simulated;
+        if !is_routine || says_more || follows_loss || is_simulated || self.reader.is_trustee() {
+            return false;
+        }
+
+        let is_same = facts(&report.state) == facts(&last.state)
+            && report.state.rule_version == last.state.rule_version
+            && report
+                .granted_at
+                .is_none_or(|it| Some(it) == row.granted_at())
+            && report
+                .application
+                .is_none_or(|it| Some(it) == row.application())
+            && row.epoch == self.reader.charters.at(now).pepper_epoch
+            && names_same_borrower(row, report);
+
+        is_same
+            && (last.state.as_of + 1..=now.micros()).contains(&as_of)
+            && !self.is_flag_due(next)
+            && !self.is_activity_due(row, last, next)
+    }
+
+    /// Whether the flag that covered the last state is too old to cover the `next` one.
+    fn is_flag_due(&self, next: &DatedState) -> bool {
+        let policy = self.reader.policy();
+        next.covered_by.map(time).is_some_and(|observed_at| {
+            let age = time(next.state.as_of).since(observed_at);
+            // Without `renew_every`, every report renews its flag.
+            let interval = self.settings.loans.renewal(policy);
+            interval.is_none_or(|it| age >= it)
+                || policy.outlived(Reason::Overdue, observed_at, self.reader.now)
+        })
+    }
+
+    /// Whether the loan's activity ends, or the counter must learn of the `next` state.
+    fn is_activity_due(&self, row: &LoanRow, last: &DatedState, next: &DatedState) -> bool {
+        let Some(grant) = row.grant else {
+            return row.counted.is_some();
+        };
+        let end = time(grant.granted_at).plus(activity_kept(ActivityKind::Granted));
+        if (row.latest.as_of + 1..=self.reader.now.micros()).contains(&end.micros()) {
+            return true;
+        }
+        if !self.settings.uses_counter {
+            return row.counted.is_some();
+        }
+
+        let counted = row.counted.unwrap_or_default();
+        let filter = self.repeat_filter;
+        let is_sent = filter.is_some_and(|it| it.is_recently_sent(row, next.state.as_of));
+        !is_sent || counted.closed_at.is_some() || may_change_default(counted, last, next)
+    }
+
+    /// Changes the row as the full plan would.
+    fn record(&self, row: &mut LoanRow, report: &LoanReport, next: DatedState) {
+        let now = self.reader.now;
+        let state = &report.state;
+        let as_of = state.as_of;
+
+        row.reported_at = now.micros();
+        row.previous = Some(std::mem::replace(&mut row.latest, state.clone()));
+        if let Some(granted_at) = state.granted_at {
+            row.grant = Some(GrantRow { as_of, granted_at });
+        }
+        if next.covered_by.is_some() {
+            row.flagged_as_of = Some(as_of);
+        }
+        for document in &mut row.documents {
+            document.as_of = as_of;
+        }
+        if next.imported.is_none() {
+            // An undo may remove a document only if nothing but imports has named it.
+            let is_named = |tag: &u32| row.documents.iter().any(|it| it.tag == *tag);
+            for mark in row.history.iter_mut().filter_map(|it| it.imported.as_mut()) {
+                mark.documents.retain(|tag| !is_named(tag));
+            }
+        }
+        row.history.push(next);
+        let is_new = true;
+        row.note_grant(report, is_new);
+        row.trim(self.reader.charters.limits_at(now).retention, now);
+    }
+
+    /// Hashes the context and the stored evidence on these tags. `None` if that is too large for one row.
+    fn hash_inputs(
+        &self,
+        tags: impl Iterator<Item = SubjectTag>,
+    ) -> Result<Option<u64>, LedgerError> {
+        let mut hash = self.context.clone();
+        for tag in tags {
+            let evidence = self.reader.ledger.get(Column::Evidence, &tag.0)?;
+            let evidence = evidence.unwrap_or_default();
+            if is_divided(&evidence) {
+                return Ok(None);
+            }
+            hash.update(tag.0);
+            hash.update(evidence);
+        }
+        Ok(hash
+            .finalize()
+            .first_chunk()
+            .copied()
+            .map(u64::from_be_bytes))
+    }
+}
+
+/// Whether the `next` state may start, backdate or end the default that the counter knows.
+fn may_change_default(counted: CountedLoanRow, last: &DatedState, next: &DatedState) -> bool {
+    match (default_date(last), default_date(next)) {
+        (None, Some(_)) => true,
+        (Some(_), Some(date)) => counted.defaulted_at.is_none_or(|began| date < began),
+        // An earlier default ends with time alone.
+        (_, None) => counted.has_defaulted,
+    }
+}
+
+/// The entry in the history for a state that continues `last`.
+fn next_state(last: &DatedState, state: &LoanState, import: Option<u64>) -> DatedState {
+    DatedState {
+        state: state.clone(),
+        flagged: last.flagged.clone(),
+        covered_by: last.covered_by,
+        imported: import.map(|id| ImportMark {
+            id,
+            documents: last.imported.clone().unwrap_or_default().documents,
+            ..ImportMark::default()
+        }),
+        ..DatedState::default()
+    }
+}
+
+/// Whether a report names the loan's preferred identifier and all of its documents, and nothing new.
+fn names_same_borrower(row: &LoanRow, report: &LoanReport) -> bool {
+    let position =
+        |given: &IdentifierTags| row.identifiers.iter().position(|it| it.includes(given));
+    let documents = || report.borrower.iter().filter(|it| it.is_document());
+    let is_named = |tag: u32| documents().any(|it| is_listed(&[tag], it));
+    report.borrower.first().and_then(position) == Some(0)
+        && report.borrower.iter().all(|it| position(it).is_some())
+        && documents().count() == row.documents.len()
+        && row.documents.iter().all(|it| is_named(it.tag))
+}

@@ -11,6 +11,7 @@ use crate::support::consortium::Consortium;
 use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
+use crate::support::stepped_clock::step;
 
 pub(super) const WHO: &str = "--id-number 11010519491231002X --travel-permit H76543210";
 
@@ -199,4 +200,23 @@ async fn a_customer_is_queued_once_for_all_documents() {
         ));
     }
     assert_eq!(length(&acme.run("review list")["items"]), 0);
+}
+
+#[tokio::test]
+async fn a_later_copy_waits_as_soon_as_its_original_has_lapsed() {
+    let acme = Lender::start("auto", "").await;
+    let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
+    acme.run(&format!(
+        "loan report L-1 --id-number 11010519491231002X --as-of 2089-12-01 {state}"
+    ));
+    let flag = report(acme.node(), "L-1", &[]);
+    acme.run(&format!("dispute open {flag}"));
+
+    // The second document gets a copy of the dispute, with a later deadline.
+    acme.on("01-02").await;
+    report(acme.node(), "L-1", &["2090-01-01"]);
+    for at in ["2090-01-20T23:59:00Z", "2090-01-21T00:01:00Z"] {
+        step(acme.node(), at).await.expect("a later time");
+        assert_eq!(overview(acme.node()).await.own_disputes, 1, "at {at}");
+    }
 }

@@ -1,5 +1,6 @@
 //! A dispute in whose scope nothing counts is no open work, and misses no deadline.
 
+use interlock_wire::v1;
 use serde_json::json;
 
 use super::Lender;
@@ -73,4 +74,31 @@ async fn a_new_flag_makes_a_moot_dispute_wait_again() {
         acme.run("report month 2090-01 --by li --why x")["dispute_counts"]["lapsed"],
         1
     );
+}
+
+#[tokio::test]
+async fn a_listed_dispute_follows_registrations_expiry_and_its_answer() {
+    let acme = Lender::start("auto", "").await;
+    let customers = async || {
+        let mut review = acme.node().review().await;
+        let listed = review.list_disputes(v1::ListDisputesRequest::default());
+        let mut disputes = listed.await.expect("a page").into_inner().disputes;
+        disputes.remove(0).customers
+    };
+    let flag = acme.flag("--id-number 11010519491231002X", "ABNORMAL_OPERATION");
+    acme.on("03-25").await;
+    acme.run(&format!("dispute open {flag}"));
+    assert!(customers().await.is_empty());
+
+    acme.register("reference,id_number\nC-1,11010519491231002X\n");
+    assert_eq!(customers().await, ["C-1"]);
+    assert_eq!(overview(acme.node()).await.own_disputes, 1);
+
+    // The flag has expired after 90 days.
+    acme.on("04-02").await;
+    assert_eq!(acme.run("dispute list")["disputes"][0]["moot"], true);
+    assert_eq!(overview(acme.node()).await.own_disputes, 0);
+
+    acme.run(&format!("dispute resolve {flag} --outcome UPHELD"));
+    assert_eq!(acme.run("dispute list")["disputes"], json!([]));
 }

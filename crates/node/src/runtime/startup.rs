@@ -269,6 +269,7 @@ impl Node {
             recent_pages: Arc::default(),
             customer_streams: watch::Sender::default(),
             first_record: Arc::default(),
+            disputes: Arc::default(),
             clock: clock.clone(),
             country: config.country(),
             is_country_set: config.country.is_some(),

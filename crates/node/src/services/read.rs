@@ -83,6 +83,8 @@ pub(crate) struct ReadState {
     pub customer_streams: watch::Sender<()>,
     /// When the consortium's history begins.
     pub first_record: Arc<FirstRecord>,
+    /// What is known about the open disputes.
+    pub disputes: Arc<super::review::EvaluatedDisputes>,
     /// The clock.
     pub clock: Clock,
     /// The time zone of the dates that borrowers are told.

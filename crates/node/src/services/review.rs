@@ -3,6 +3,7 @@
 
 pub(super) mod actions;
 mod backlog;
+mod evaluated;
 mod open_disputes;
 pub(super) mod pages;
 mod queue;
@@ -22,6 +23,7 @@ use prost::Message;
 use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
+pub(crate) use self::evaluated::EvaluatedDisputes;
 use super::borrower::{Borrower, Names, Timing};
 use super::common::{person, requests, responses};
 use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};

@@ -110,6 +110,7 @@ impl StoppedNode {
             recent_pages: Arc::default(),
             customer_streams: watch::Sender::default(),
             first_record: Arc::default(),
+            disputes: Arc::default(),
             country: Country::CHINA,
             is_country_set: true,
             time_zone: jiff::tz::TimeZone::UTC,

@@ -246,6 +246,11 @@ pub(in crate::services) fn dispute_counts(
     Ok(position_of(&context.evidence_with(id)?, &id.0).is_some())
 }
 
+/// The whole seconds from `at` to a deadline in µs.
+pub(in crate::services) const fn seconds_left(deadline: i64, at: Time) -> i64 {
+    (deadline - at.micros()).div_euclid(MICROS_PER_SECOND)
+}
+
 /// An entry of the list of open disputes. Blocks.
 pub(in crate::services) fn listed_dispute(
     context: &ReadContext,
@@ -259,7 +264,7 @@ pub(in crate::services) fn listed_dispute(
         reason: i32::try_from(row.reason).unwrap_or(0),
         since: Time::from_micros(row.since).map(timestamp),
         deadline: Time::from_micros(row.deadline).map(timestamp),
-        left_seconds: (row.deadline - at.micros()).div_euclid(MICROS_PER_SECOND),
+        left_seconds: seconds_left(row.deadline, at),
         own: row.issuer == context.me.as_str(),
         subject: row.subject,
         issuer: row.issuer,

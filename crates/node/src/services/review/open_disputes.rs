@@ -2,14 +2,13 @@
 
 use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
 use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
-use interlock_engine::replica::{DisputeRole, counter_disputes, subject_of};
+use interlock_engine::replica::{counter_disputes, subject_of};
 use interlock_engine::timeline::Disputes;
-use interlock_record::{Reason, StatementId, SubjectTag, Time};
+use interlock_record::{Reason, StatementId, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::approvals::add_pending_answers;
-use super::super::common::disputes::listed_dispute;
 use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{ANY_PAGE, filtered_page, page};
 
@@ -81,11 +80,10 @@ impl ReviewService {
     ) -> Result<v1::ListDisputesResponse, LedgerError> {
         let keep = |row: Option<DisputeRow>| {
             let row = row.filter(|row| filter.matches(row, self));
-            row.map(|row| role_of(self, &row).map(|role| (row, role)))
-                .transpose()
+            row.map(|row| self.evaluate_dispute(row)).transpose()
         };
         let (rows, next_page) = if let Some(flag) = filter.flag {
-            let rows = keep(self.dispute_row_of(flag, at)?)?.into_iter().collect();
+            let rows: Vec<_> = keep(self.dispute_row_of(flag, at)?)?.into_iter().collect();
             (rows, String::new())
         } else {
             let (from, to) = match filter.whose {
@@ -94,15 +92,12 @@ impl ReviewService {
                 Some(DisputeOf::Others) => (from.max(OF_OTHERS), &KEYS_END[..]),
             };
             let select = |_: &[u8], value: &[u8]| {
-                Ok(keep(Some(decode_row(value)?))?.filter(|(_, role)| !role.is_copy))
+                Ok(keep(Some(decode_row(value)?))?.filter(|it| !it.role.is_copy))
             };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
 
-        let listed = rows
-            .into_iter()
-            .map(|(row, role)| listed_dispute(self, row, role, at));
-        let mut disputes = listed.collect::<Result<Vec<_>, _>>()?;
+        let mut disputes: Vec<_> = rows.iter().map(|it| it.listed(at)).collect();
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
         add_pending_answers(self, &mut disputes, at)?;
@@ -158,14 +153,4 @@ impl ReadContext {
         };
         Ok(rows.find(is_wanted))
     }
-}
-
-/// Whether an open dispute is a copy of another, and whether it is moot. Blocks.
-pub(super) fn role_of(context: &ReadContext, row: &DisputeRow) -> Result<DisputeRole, LedgerError> {
-    let named = SubjectTag::from_slice(&row.subject).zip(StatementId::from_slice(&row.flag));
-    named.map_or(Ok(DisputeRole::default()), |(subject, flag)| {
-        context
-            .evidence_reader(&context.charters.now())
-            .open_dispute_role(subject, flag)
-    })
 }

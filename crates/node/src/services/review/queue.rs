@@ -116,19 +116,19 @@ fn queued(
 pub(super) fn document_queued_earlier(
     context: &ReadContext,
     subject: SubjectTag,
+    local: &LocalRow,
 ) -> Result<Option<SubjectTag>, LedgerError> {
-    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
     let [only] = &local.customers[..] else {
         return Ok(None);
     };
     let customer = context.customer(&only.reference)?.unwrap_or_default();
     let tags: Vec<_> = customer.documents().collect();
-    let Some((since, measure)) = queued(&context.store, subject, &local)? else {
-        return Ok(None);
-    };
-    if !tags.contains(&subject) {
+    if tags.len() < 2 || !tags.contains(&subject) {
         return Ok(None);
     }
+    let Some((since, measure)) = queued(&context.store, subject, local)? else {
+        return Ok(None);
+    };
 
     for tag in tags.into_iter().filter(|tag| *tag != subject) {
         let other = context.row::<LocalRow>(tag)?.unwrap_or_default();
@@ -146,7 +146,8 @@ fn is_listed_earlier(
     subject: SubjectTag,
     at: Time,
 ) -> Result<bool, LedgerError> {
-    let Some(other) = document_queued_earlier(context, subject)? else {
+    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
+    let Some(other) = document_queued_earlier(context, subject, &local)? else {
         return Ok(false);
     };
     Ok(context.queue_item_of(other, at)?.is_some())

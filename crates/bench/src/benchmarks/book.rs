@@ -2,6 +2,7 @@
 
 mod lender;
 mod loans;
+mod recommended;
 mod table;
 
 use std::path::PathBuf;
@@ -9,7 +10,7 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::{Args, ValueEnum, value_parser};
 
-use self::lender::{Lender, RENEW_EVERY_DAYS, Setup};
+use self::lender::{Lender, RENEW_EVERY_DAYS, Sender, Setup};
 use self::loans::Loans;
 use self::table::Table;
 use crate::benchmarks::counter::Database;
@@ -31,6 +32,9 @@ pub(crate) struct Book {
     /// The program that the part `shared` compares with. It needs `renew_every`.
     #[arg(long, value_name = "FILE")]
     shared_reference: Option<PathBuf>,
+    /// The program whose imports the part `recommended` compares with.
+    #[arg(long, value_name = "FILE")]
+    import_reference: Option<PathBuf>,
     /// The number of loans. Default: 2000 for `age`, 10 for `release`, 20000 for `shared`, otherwise 1000000.
     #[arg(long, value_parser = value_parser!(u64).range(10..))]
     subjects: Option<u64>,
@@ -50,6 +54,8 @@ enum Part {
     Large,
     /// Like `large`, without a counter.
     Feeds,
+    /// Shared loans, through the API and as a list.
+    Recommended,
 }
 
 impl Book {
@@ -75,6 +81,7 @@ impl Book {
                     )
                     .await?
                 }
+                Part::Recommended => Box::pin(self.recommended()).await?,
                 Part::Feeds => self.large("feeds", [Setup::Feeds; 2], schedule).await?,
             });
         }
@@ -147,7 +154,9 @@ impl Book {
             .await?;
         let [last, first] = months.map(|it| it.cpu_per_turn("").mean());
         let name = format!("a night after {nights} nights, to the first month");
-        Ok(vec![Row::of(name, last, "CPU ms").over(first).aim("<= 2")])
+        Ok(vec![
+            Row::of(name, last, "CPU ms").over(first).aim("<= 1.5"),
+        ])
     }
 
     /// Shared loans, in turns with unshared ones and with the reference. Checks would hide the differences.
@@ -178,7 +187,9 @@ impl Book {
         let mut log_bytes: [Vec<f64>; 3] = Default::default();
         for _ in 0..=nights {
             for (index, lender) in lenders.iter().enumerate() {
-                cpu_micros[index].push(lender.night_without_checks().await? * 1e6);
+                let cpu = lender.night_without_checks(Sender::Api).await?.cpu;
+                let before = cpu_micros[index].last().copied().unwrap_or(0.0);
+                cpu_micros[index].push(before + cpu.as_secs_f64() * 1e6);
                 log_bytes[index].push(servers[index].checkpoint()?);
             }
         }
@@ -193,7 +204,7 @@ impl Book {
                 .aim("<= 0.1"),
             Row::of("node CPU, to unshared loans", cpu, "µs/report")
                 .over(unshared_cpu)
-                .aim("<= 1.3"),
+                .aim("<= 1.2"),
             Row::of("node CPU, to the other program", cpu, "µs/report").over(other_cpu),
         ])
     }
@@ -236,13 +247,13 @@ impl Book {
             nights
                 .rate(format!("{count} unshared loans, {name}"), "loans/s")
                 .beside(&upserts)
-                .aim(">= 0.25"),
+                .aim(">= 0.4"),
             upserts,
             nights
                 .p99("p99 of a check during the batch, to idle")
                 .beside(&idle.p99(""))
                 .aim("<= 15"),
-            cpu.beside(&tenth.cpu_per_turn("")).aim("<= 12"),
+            cpu.beside(&tenth.cpu_per_turn("")).aim("<= 11"),
             memory.over(small.peak_memory_mib()?).aim("<= 2"),
         ])
     }

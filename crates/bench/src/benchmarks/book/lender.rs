@@ -1,14 +1,16 @@
 //! A lender's node with a stepped clock, which follows real time under load and then skips a day.
 
 use std::cell::Cell;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use anyhow::ensure;
+use anyhow::{Context as _, ensure};
 use interlock_node::system::clock;
-use interlock_test_support::process::Process;
+use interlock_record::{Span, Time};
+use interlock_test_support::process::{self, Process};
+use interlock_test_support::program;
 use interlock_torture::consortium::settled;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::loans_client::LoansClient;
@@ -29,6 +31,8 @@ use crate::harness::own_node::{Notice, OwnNode, Tcp, found};
 
 /// The recommended `[loans] renew_every`.
 pub(super) const RENEW_EVERY_DAYS: u32 = 14;
+/// How old the first imported list is.
+const FIRST_LIST_AGE_DAYS: u16 = 20;
 const DAY: Duration = Duration::from_secs(86_400);
 /// A check starts this often, whether or not the last one has been answered.
 const CHECK_EVERY: Duration = Duration::from_millis(10);
@@ -50,13 +54,33 @@ pub(super) enum Setup<'a> {
     Sharing(&'a str),
 }
 
+/// How a night's reports reach the node.
+#[derive(Clone, Copy)]
+pub(super) enum Sender {
+    Api,
+    /// A CSV file, through `interlock loan import`.
+    Import,
+}
+
+/// What one night has cost.
+#[derive(Clone, Copy)]
+pub(super) struct NightCost {
+    /// Until the last report was answered.
+    pub took: Duration,
+    /// The node's, including that day's timers and sending to the counter.
+    pub cpu: Duration,
+}
+
 pub(super) struct Lender {
     node: OwnNode,
+    program: PathBuf,
+    token: String,
     _counter: Option<Process>,
     loans: Loans,
     reports: Reports,
     /// Checks and the clock do not share the nightly job's connection.
     online: Link,
+    started_at: Time,
     night: Cell<u32>,
     now: Cell<SystemTime>,
 }
@@ -78,7 +102,7 @@ impl Lender {
     ) -> anyhow::Result<Self> {
         let consortium = found(program, directory, 1, Notice::Default)?;
         let file = consortium.nodes[0].home.join("node.toml");
-        let now = clock::now();
+        let started_at = clock::now();
         let settings = match setup {
             Setup::Minimal => String::new(),
             _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
@@ -86,7 +110,7 @@ impl Lender {
         let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
         std::fs::write(
             file,
-            format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"),
+            format!("{config}\n[clock]\nstands_at = \"{started_at}\"\n{settings}"),
         )?;
 
         let mut counter = None;
@@ -106,7 +130,7 @@ impl Lender {
             channel: node.tcp.connect().await?,
             token: Some(format!("Bearer {token}").parse()?),
         };
-        let now: SystemTime = timestamp(now).try_into()?;
+        let now: SystemTime = timestamp(started_at).try_into()?;
         let reports = Reports {
             link: Link {
                 channel: node.tcp.connect().await?,
@@ -118,10 +142,13 @@ impl Lender {
 
         let this = Self {
             node,
+            program: program.canonicalize()?,
+            token,
             _counter: counter,
             loans,
             reports,
             online,
+            started_at,
             night: Cell::new(0),
             now: Cell::new(now),
         };
@@ -129,15 +156,66 @@ impl Lender {
         Ok(this)
     }
 
-    /// Reports the book without checks, and returns the node's CPU seconds since its start.
-    pub(super) async fn night_without_checks(&self) -> anyhow::Result<f64> {
-        tokio::select! {
-            turn = self.send_book() => turn?,
+    /// Reports the book without checks.
+    pub(super) async fn night_without_checks(&self, sender: Sender) -> anyhow::Result<NightCost> {
+        let cpu_before = self.node.process().cpu_time()?;
+        let send = async {
+            match sender {
+                Sender::Api => Ok(self.send_book().await?.took),
+                Sender::Import => self.import_book().await,
+            }
+        };
+        let took = tokio::select! {
+            took = send => took?,
             error = self.run_clock() => return Err(error),
         };
         self.advance(DAY).await?;
         self.settle().await?;
-        Ok(self.node.process().cpu_time()?.as_secs_f64())
+        let cpu = self.node.process().cpu_time()?.saturating_sub(cpu_before);
+        Ok(NightCost { took, cpu })
+    }
+
+    /// Lets days pass without reports, until the first night's flags and entries are due for renewal.
+    pub(super) async fn skip_to_renewal(&self) -> anyhow::Result<()> {
+        let skipped = RENEW_EVERY_DAYS.saturating_sub(self.night.get());
+        self.night.set(self.night.get() + skipped);
+        self.advance(DAY * skipped).await?;
+        self.settle().await
+    }
+
+    /// Imports the night's list. The command refuses a date after the system's, so the lists begin in the past.
+    async fn import_book(&self) -> anyhow::Result<Duration> {
+        let night = self.night.replace(self.night.get() + 1);
+        let date = |days_ago: u16| {
+            self.started_at.minus(Span::from_days(days_ago)).to_string()[..10].to_owned()
+        };
+        let days_ago = FIRST_LIST_AGE_DAYS.checked_sub(night.try_into()?);
+        let as_of = date(days_ago.context("too many nights for an import")?);
+        let list = self.node.home().join("loans.csv");
+        self.loans.write_list(&list, night, &date(365))?;
+
+        let mut command = program::command(&self.program);
+        command
+            .env("INTERLOCK_TOKEN", &self.token)
+            .args([
+                "loan",
+                "import",
+                "--applied-measure",
+                "FREEZE",
+                "--record-activity",
+                "--yes",
+                "--output=json",
+            ])
+            .args(["--as-of", &as_of, "--node", &self.node.url()])
+            .arg(list);
+        let begun = Instant::now();
+        let output = tokio::task::spawn_blocking(move || process::run(&mut command)).await??;
+        let import: serde_json::Value = serde_json::from_str(&output)?;
+        ensure!(
+            import["rows"]["applied"] == self.loans.count,
+            "not every row was applied: {output}"
+        );
+        Ok(begun.elapsed())
     }
 
     /// Waits until the counter has everything, and the node is idle.

@@ -1,5 +1,8 @@
 //! The generated loans, and the nightly job that sends them.
 
+use std::fs::File;
+use std::io::{BufWriter, Write as _};
+use std::path::Path;
 use std::time::{Instant, SystemTime};
 
 use tokio::task::JoinSet;
@@ -75,6 +78,35 @@ impl Loans {
             ended??;
         }
         Ok(Turn::of(self.count, begun.elapsed()))
+    }
+
+    /// Writes the night's list as a CSV file.
+    pub(super) fn write_list(
+        self,
+        path: &Path,
+        night: u32,
+        granted_on: &str,
+    ) -> std::io::Result<()> {
+        let mut file = BufWriter::new(File::create(path)?);
+        writeln!(
+            file,
+            "loan,id_number,days_overdue,balance,overdue_amount,granted_at"
+        )?;
+        for loan in (0..self.count).map(|number| self.loan(number, night)) {
+            let Loan {
+                borrower,
+                days_overdue,
+                balance,
+                overdue_amount,
+            } = loan;
+            let number = borrower.case_ref();
+            let id_number = borrower.id_number();
+            writeln!(
+                file,
+                "{number},{id_number},{days_overdue},{balance},{overdue_amount},{granted_on}"
+            )?;
+        }
+        file.flush()
     }
 
     /// Arrears start at 1 to 113 days and grow daily. Other loans pay an instalment every 30 days.

@@ -120,16 +120,16 @@ impl ReadContext {
             inputs: ledger.inputs.take(),
         });
 
-        // A copy needs its own answer as soon as the original lapses, which changes no evidence.
         let mut cache = self.dispute_cache();
-        if !role.is_copy && cache.evaluations.len() < MAX_KEPT {
+        if cache.evaluations.len() < MAX_KEPT {
             cache.evaluations.insert(key, evaluation.clone());
         }
         Ok(evaluation)
     }
 }
 
-/// A hash of the evidence and the local state on a tag. `None` if the evidence is too large for one row.
+/// A hash of the evidence and the local state on a tag, which changes when a dispute lapses. `None` if the
+/// evidence is too large for one row.
 fn fingerprint(store: &Store, tag: SubjectTag) -> Result<Option<u64>, LedgerError> {
     let evidence = store.get(Column::Evidence, &tag.0)?.unwrap_or_default();
     if is_divided(&evidence) {

@@ -1,5 +1,24 @@
 # What the scripts share; to be sourced. Sets ROOT, CARGO_TARGET_DIR and INTERLOCK.
+
+# With this variable, `cd` may choose another directory, and prints its name.
+unset CDPATH
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+
+# The scripts, cargo and the tests change directory, so relative paths in the environment are resolved once, here.
+resolve_paths() {
+    local name value
+    for name in CARGO_TARGET_DIR CARGO_HOME XDG_CACHE_HOME TMPDIR LIBCLANG_PATH ROCKSDB_LIB_DIR INTERLOCK_RELEASED; do
+        value=${!name:-}
+        case $value in '' | /*) ;; *) export "$name=$PWD/$value" ;; esac
+    done
+    # A program without a slash is found in PATH. It may have arguments.
+    for name in CC CXX AR INTERLOCK INTERLOCK_PROGRAM; do
+        value=${!name:-}
+        case ${value%% *} in /*) ;; */*) export "$name=$PWD/$value" ;; esac
+    done
+}
+resolve_paths
+
 # Dependencies take minutes to build: one directory outside the checkout serves every clone.
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/interlock/target}
 # The program that scripts run: the development build, unless the environment names another.
@@ -17,6 +36,10 @@ note_skip() {
     [ -z "${INTERLOCK_SKIPPED:-}" ] || echo "$1: $2" >>"$INTERLOCK_SKIPPED"
 }
 
+# run_tool TOOL ARGUMENT...: runs the value of CC, CXX or AR as cargo's build scripts do. It is either a file, whose path
+# may have spaces, or a command with arguments, as in CXX='ccache g++'.
+run_tool() { if [ -f "$1" ]; then "$@"; else $1 "${@:2}"; fi; }
+
 # need_tools [COMMAND]...: makes sure that everything is there that a build needs, and these commands: installs it where
 # it can, else says what is missing.
 need_tools() {
@@ -29,24 +52,38 @@ need_tools() {
         install_missing libclang-dev
     fi
     # RocksDB's own minimum. An older compiler would fail only after minutes.
-    ${CXX:-c++} -std=c++20 -fsyntax-only -x c++ - 2>/dev/null <<'END' && return
+    run_tool "${CXX:-c++}" -std=c++20 -fsyntax-only -x c++ - 2>/dev/null <<'END' && return
 #include <version>
 #if defined(__clang__) ? __clang_major__ < 10 : __GNUC__ < 11
 #error
 #endif
 END
-    die "RocksDB needs GCC 11 or Clang 10, or newer, but ${CXX:-c++} is: $(${CXX:-c++} --version 2>&1 | head -n 1)
+    die "RocksDB needs GCC 11 or Clang 10, or newer, but ${CXX:-c++} is: $(run_tool "${CXX:-c++}" --version 2>&1 | head -n 1)
 Install a newer compiler and set CC and CXX to it, or run scripts/package, which downloads its own."
+}
+
+# The oldest version of Rust that builds the workspace.
+oldest_rust() { sed -n 's/^rust-version = "\(.*\)"/\1/p' "$ROOT/Cargo.toml"; }
+
+# Makes sure that cargo is there, and new enough. An old one would only say that it cannot read Cargo.toml.
+need_cargo() {
+    local oldest advice found
+    oldest=$(oldest_rust)
+    advice="install Rust $oldest or newer (https://rustup.rs)"
+    command -v cargo >/dev/null || die "cargo is missing: $advice"
+    found=$(cargo --version) || die "cargo does not run: $advice"
+    if [[ $found =~ ^cargo\ 1\.([0-9]+) ]] && ((BASH_REMATCH[1] < ${oldest#1.})); then
+        die "$found is too old: $advice"
+    fi
 }
 
 # need_compilers [COMMAND]...: makes sure that the compilers for Rust, C and C++ are there, and these commands.
 need_compilers() {
-    command -v cargo >/dev/null || die "cargo is missing: install Rust 1.88 or newer (https://rustup.rs)"
+    need_cargo
     local name tool pairs=()
     for name in CC CXX AR; do
-        # It may have arguments, as in CXX='ccache g++'.
         tool=${!name:-}
-        [ -z "$tool" ] || command -v "${tool%% *}" >/dev/null || die "there is no program at $name=$tool"
+        [ -z "$tool" ] || [ -f "$tool" ] || command -v "${tool%% *}" >/dev/null || die "there is no program at $name=$tool"
     done
     for tool; do pairs+=("$tool=$tool"); done
     [ -n "${CC:-}" ] || pairs+=('cc=gcc')
@@ -241,7 +278,7 @@ use_portable_toolchain() {
 use_linker() {
     local compiler=${CXX:-${CC:-}} variable
     # The last word of `ccache g++`.
-    compiler=${compiler##* }
+    [ -f "$compiler" ] || compiler=${compiler##* }
     command -v -- "$compiler" >/dev/null || return 0
     variable=$(linker_variable)
     export "$variable=${!variable:-$compiler}"
@@ -255,8 +292,21 @@ use_rocksdb() {
     # Its first words are where the library will be. Ctrl-C ends it too.
     read -r ROCKSDB_LIB_DIR < <(trap - INT && exec "$ROOT/scripts/build/rocksdb") || exit 1
     export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1 CARGO_BUILD_RUSTC_WRAPPER=$ROOT/scripts/build/rustc
-    # Where the user has a wrapper of their own, cargo does not take ours.
-    [ -z "${RUSTC_WRAPPER:-}" ] || "$ROOT/scripts/build/rocksdb" >/dev/null || exit 1
+    # Cargo waits from the start if the user has a wrapper of their own, which replaces ours, or has limited the jobs.
+    [ -z "${RUSTC_WRAPPER:-}${CARGO_BUILD_JOBS:-}" ] || "$ROOT/scripts/build/rocksdb" >/dev/null || exit 1
+}
+
+# use_jobs_option ARGUMENT...: if these arguments of cargo limit its jobs, that limit applies to RocksDB too.
+use_jobs_option() {
+    while [ $# -gt 0 ]; do
+        case $1 in
+            --) break ;;
+            -j | --jobs) export CARGO_BUILD_JOBS=${2:-} ;;
+            -j*) export CARGO_BUILD_JOBS=${1#-j} ;;
+            --jobs=*) export CARGO_BUILD_JOBS=${1#*=} ;;
+        esac
+        shift
+    done
 }
 
 # Removes our own crates from what was built for another checkout or with another RocksDB. Cargo takes packages
@@ -284,6 +334,7 @@ run_cargo() (
     [ $portable = no ] || use_portable_toolchain
     need_tools
     use_linker
+    use_jobs_option "$@"
     use_rocksdb
     own_target
     # librdkafka's Makefile ignores cargo's profile. CFLAGS would also reach the C code that must stay optimised.

@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::future::Future;
+use std::io::{self, IsTerminal as _};
 
 use anyhow::Context as _;
 use clap::error::ErrorKind;
@@ -33,6 +34,9 @@ pub(crate) struct Cli {
     options: ProgramOptions,
     #[command(subcommand)]
     command: Command,
+    /// Shown at a terminal before the command runs.
+    #[arg(skip)]
+    note: Option<&'static str>,
 }
 
 #[derive(Debug, Args)]
@@ -75,11 +79,15 @@ impl Cli {
     /// # Errors
     /// When it is not understood, or help is asked for.
     pub(crate) fn read(words: impl Iterator<Item = OsString>) -> Result<Self, clap::Error> {
-        let words = commands::with_current_names(words.collect());
+        let typed: Vec<OsString> = words.collect();
+        let note = commands::note_on_name(&typed);
+        let words = commands::with_current_names(typed);
+
         // Building every command and its help takes longer than many commands run, and only an
         // error can show the difference.
-        Self::parse_with(Self::command_for(&words), &words)
-            .or_else(|_| Self::parse_with(Self::command_with_help(), &words))
+        let cli = Self::parse_with(Self::command_for(&words), &words)
+            .or_else(|_| Self::parse_with(Self::command_with_help_for(&words), &words))?;
+        Ok(Self { note, ..cli })
     }
 
     /// The command tree with only the group of commands that `words` needs.
@@ -95,6 +103,16 @@ impl Cli {
     pub(crate) fn command_with_help() -> clap::Command {
         let program = Self::command().help_template(commands::template());
         commands::with_whole_lines(program, screen::window())
+    }
+
+    /// The same tree, with a first page of one screen unless `words` ask for all of it.
+    fn command_with_help_for(words: &[OsString]) -> clap::Command {
+        let program = Self::command_with_help();
+        if words.iter().any(|word| word == "--help" || word == "help") {
+            program
+        } else {
+            program.help_template(commands::short_template())
+        }
     }
 
     fn parse_with(mut program: clap::Command, words: &[OsString]) -> Result<Self, clap::Error> {
@@ -117,6 +135,13 @@ impl Cli {
         {
             say(&format!("interlock: {why}: times are shown in UTC"));
         }
+        if let Some(note) = self.note
+            && screen::is_for_people()
+            && io::stderr().is_terminal()
+        {
+            say(note);
+        }
+
         let mut output = Output::new(self.options.format);
         if let Some(address) = self.options.node {
             ask_by_default(address);

@@ -215,6 +215,21 @@ fn help_has_examples_and_exit_codes() {
 }
 
 #[test]
+fn short_help_fits_one_screen_and_leads_to_the_rest() {
+    let short = run(&["-h"]);
+    let page = short.ended(0);
+    // The prompt takes the last line.
+    assert!(page.lines().count() < 24, "{page}");
+    assert!(page.lines().all(|line| line.len() <= 80), "{page}");
+    assert!(page.contains("interlock --help"), "{page}");
+
+    let bare = run(&[]);
+    assert_eq!((bare.code, bare.stderr.as_str()), (Some(2), page));
+    assert_eq!(run(&["help"]).ended(0), run(&["--help"]).ended(0));
+    assert!(run(&["lookup", "-h"]).ended(0).contains("--device"));
+}
+
+#[test]
 fn the_manual_and_the_completions_have_every_command() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let pages = dir.path().join("man1");

@@ -221,6 +221,23 @@ async fn a_table_fits_the_terminal() {
 }
 
 #[tokio::test]
+async fn only_people_are_told_that_check_records_no_application() {
+    const ADVICE: &str = "use `interlock activity check`";
+    let node = FakeNode::start(&Shared::default(), "acme").await;
+    let check = ["check", "--device", "d1"];
+    let seen = at_terminal(&node, &check, "").await;
+    assert!(seen.ended(0).contains(ADVICE), "{seen:?}");
+
+    let json = [&check[..], &["-o", "json"]].concat();
+    for words in [&["lookup", "--device", "d1"], &json[..]] {
+        let seen = at_terminal(&node, words, "").await;
+        assert!(!seen.ended(0).contains(ADVICE), "{seen:?}");
+    }
+    let piped = ask(&node, &check).await;
+    assert!(!piped.ended(0).contains(ADVICE), "{piped:?}");
+}
+
+#[tokio::test]
 async fn only_people_are_asked_before_what_cannot_be_undone() {
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "bolt").await;

@@ -1,5 +1,5 @@
-//! The page of `interlock --help`, with the commands under a heading for each group: clap itself can
-//! only give headings to options.
+//! The pages of `interlock -h` and `interlock --help`. The second has the commands under a heading for
+//! each group: clap itself can only give headings to options.
 
 use std::fmt::Write as _;
 
@@ -88,7 +88,12 @@ pub(crate) fn with_group_of(name: &str, program: Command) -> Command {
     }
 }
 
-/// The template of the page: clap fills in what is in braces.
+/// The template of `interlock -h`: clap fills in what is in braces.
+pub(crate) fn short_template() -> String {
+    first_screen() + "More:       interlock --help lists all commands, options and exit codes\n"
+}
+
+/// The template of `interlock --help`.
 pub(crate) fn template() -> String {
     let styles = Styles::styled();
     let header = styles.get_header();
@@ -99,10 +104,7 @@ pub(crate) fn template() -> String {
         .map(|command| command.get_name().len())
         .max()
         .unwrap_or(0);
-    let mut page = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
-    page.push_str(OVERVIEW);
-    let _ = writeln!(page, "Tutorial:   {}", manual::TUTORIAL.file().display());
-    let _ = writeln!(page, "Go live:    {}", manual::PRODUCTION.file().display());
+    let mut page = first_screen();
     for (heading, commands) in &groups {
         let _ = write!(page, "\n{header}{heading}{header:#}\n");
         for command in commands {
@@ -119,6 +121,15 @@ pub(crate) fn template() -> String {
         page,
         "\n{header}Options{header:#}\n{{options}}{{after-help}}"
     );
+    page
+}
+
+/// What both pages begin with.
+fn first_screen() -> String {
+    let mut page = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    page.push_str(OVERVIEW);
+    let _ = writeln!(page, "Tutorial:   {}", manual::TUTORIAL.file().display());
+    let _ = writeln!(page, "Go live:    {}", manual::PRODUCTION.file().display());
     page
 }
 

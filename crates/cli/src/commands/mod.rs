@@ -14,10 +14,10 @@ mod spellings;
 
 pub(crate) use examples::with_whole_lines;
 pub(crate) use governance::GovernanceCommand;
-pub(crate) use help::{template, with_group_of};
+pub(crate) use help::{short_template, template, with_group_of};
 pub(crate) use operator::OperatorCommand;
 pub(crate) use platform::PlatformCommand;
 pub(crate) use program::ProgramCommand;
 pub(crate) use review::ReviewerCommand;
 pub(crate) use simulation::SimulationCommand;
-pub(crate) use spellings::{first_command_word, with_current_names};
+pub(crate) use spellings::{first_command_word, note_on_name, with_current_names};

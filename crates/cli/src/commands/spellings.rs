@@ -63,6 +63,14 @@ pub(crate) fn with_current_names(mut words: Vec<OsString>) -> Vec<OsString> {
     words
 }
 
+/// What to tell a person who has typed a released name that suggests another command.
+pub(crate) fn note_on_name(words: &[OsString]) -> Option<&'static str> {
+    (first_command_word(words) == Some("check")).then_some(
+        "note: `interlock check` only looks up, and records no application. \
+         Before you lend, use `interlock activity check`.",
+    )
+}
+
 /// The word that names the command or its group.
 pub(crate) fn first_command_word(words: &[OsString]) -> Option<&str> {
     words[*command_words(words).first()?].to_str()

@@ -211,6 +211,15 @@ test("an import of activity and its undo say why they show no measures", async (
   await checkAllWidths(page);
 });
 
+test("the demo runs the policy that is recommended for five lenders, and has a review queue", async (t) => {
+  const page = await enter(t, "li.na");
+  await page.goto("/policy/preview");
+  // Of the samples, only `cautious` asks for proof after loans from three lenders.
+  assert.match(await page.locator("#text").inputValue(), /kind = "GRANTED"\nlenders = 3\nmeasure = "REVIEW"/);
+  await search(page, examples.find(({ about }) => about.includes("review queue")).search);
+  assert.match(await text(page), /is proposed and awaits approval/);
+});
+
 test("a policy preview says what the stored checks cover, and whom they cannot judge", async (t) => {
   const page = await enter(t, "li.na");
   await page.goto("/policy/preview");

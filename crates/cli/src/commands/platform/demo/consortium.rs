@@ -1,5 +1,6 @@
 //! The lenders of the demo: a new consortium in a directory that goes with it.
 
+use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -11,11 +12,15 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
 use crate::commands::platform::local_counter::LocalCounter;
+use crate::commands::simulation::policy::show::Sample;
 use crate::founding::nodes::Nodes;
 use crate::founding::{configure, found};
 
 /// The lenders.
 pub(super) const LENDERS: [&str; 5] = ["lender-1", "lender-2", "lender-3", "lender-4", "lender-5"];
+
+/// The policy that the manual recommends for so few lenders.
+const POLICY: Sample = Sample::Cautious;
 
 /// How long the nodes may take until they are connected.
 const START_LIMIT: Duration = Duration::from_secs(60);
@@ -38,12 +43,27 @@ pub(super) struct Members {
 
 impl Consortium {
     /// Founds it. `terms` are appended to each `--member` of `charter init`.
-    pub(super) async fn found(policy_text: &str, terms: &PerLender) -> anyhow::Result<Self> {
+    pub(super) async fn found(terms: &PerLender) -> anyhow::Result<Self> {
         let directory = tempfile::Builder::new().prefix("interlock-demo-").tempdir();
         let directory = directory.context("cannot make a directory for the demo")?;
         let members: Vec<_> = LENDERS.into_iter().zip(terms.clone()).collect();
-        found(directory.path(), policy_text, &["--name", "demo"], &members).await?;
+        found(
+            directory.path(),
+            POLICY.text(),
+            &["--name", "demo"],
+            &members,
+        )
+        .await?;
         Ok(Self { directory })
+    }
+
+    /// Writes a file into each lender's directory, for its settings to name.
+    pub(super) fn write_for_each(&self, name: &str, text: &str) -> anyhow::Result<()> {
+        for lender in LENDERS {
+            let path = self.directory.path().join(lender).join(name);
+            fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
+        }
+        Ok(())
     }
 
     /// Starts a counter in memory, which keeps its entries while the nodes restart.

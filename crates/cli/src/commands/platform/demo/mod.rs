@@ -15,7 +15,6 @@ use interlock_node::system::clock::Clock;
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;
 use super::local_runtime::{self, stop_signal};
-use crate::commands::simulation::policy::show::Sample;
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
@@ -67,7 +66,7 @@ impl Demo {
         let consortium = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Interrupted),
-            founded = Consortium::found(Sample::Cautious.text(), &defaults) => founded?,
+            founded = Consortium::found(&defaults) => founded?,
         };
         let counter = consortium.start_counter(Clock::system()).await?;
         let settings: PerLender = std::array::from_fn(|_| counter.settings.clone());

@@ -24,15 +24,17 @@ use self::report::Report;
 use self::staff::Staff;
 use super::consortium::{Consortium, LENDERS, Members, PerLender};
 use crate::clock::now;
-use crate::commands::simulation::policy::show::Sample;
 use crate::founding::console;
 use crate::output::Output;
 
 /// The time zone of all lenders.
 const TIME_ZONE: &str = "Asia/Shanghai";
-/// Added to the sample policy, so that there is a review queue while locks remain automatic.
-const MANUAL_MEASURES: &str =
-    "[measure.ZERO_LIMIT]\nconfirm = \"manual\"\n[measure.FREEZE]\nconfirm = \"manual\"\n";
+/// Each lender's own changes to the policy, so that it has a review queue while locks remain automatic.
+const OVERLAY: &str = r#"
+version = 1
+measure.ZERO_LIMIT.confirm = "manual"
+measure.FREEZE.confirm = "manual"
+"#;
 /// Each lender's quota. The last one exceeds it today.
 const QUOTAS: [&str; LENDERS.len()] = ["500/1h", "500/1h", "300/1h", "300/1h", "40/1d"];
 /// An interval that turns a periodic task off.
@@ -52,13 +54,13 @@ pub(super) async fn run(
         output.flush()?;
     }
 
-    let policy = Sample::Automatic.text().to_owned() + MANUAL_MEASURES;
     let terms = terms(language);
     let consortium = tokio::select! {
         biased;
         () = &mut stop => return Ok(()),
-        founded = Consortium::found(&policy, &terms) => founded?,
+        founded = Consortium::found(&terms) => founded?,
     };
+    consortium.write_for_each("overlay.toml", OVERLAY)?;
 
     let mut history = History::new(language, seed, now())?;
     let clock = Clock::standing_at(history.start());
@@ -150,7 +152,7 @@ fn terms(language: Language) -> PerLender {
 fn settings(more: &str) -> PerLender {
     std::array::from_fn(|_| {
         format!(
-            "time_zone = \"{TIME_ZONE}\"\napi.tokens = \"tokens.toml\"\nlookups.log = \"lookups\"\nlocal.four_eyes = true\n{more}"
+            "time_zone = \"{TIME_ZONE}\"\napi.tokens = \"tokens.toml\"\nlookups.log = \"lookups\"\nlocal.four_eyes = true\nlocal.overlay = \"overlay.toml\"\n{more}"
         )
     })
 }

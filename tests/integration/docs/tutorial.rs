@@ -162,6 +162,34 @@ fn every_page_with_examples_is_run() {
 }
 
 #[test]
+fn both_readmes_show_the_answer_to_a_check() {
+    let example = |name: &str| {
+        let text = fs::read_to_string(format!("{ROOT}/{name}")).expect("it exists");
+        let (_, rest) = text.split_once("```console\n").expect("it has an example");
+        let (block, _) = rest.split_once("```").expect("the block ends");
+        block.to_owned()
+    };
+    let check = example("README.md");
+    assert_eq!(check, example("README.zh.md"));
+
+    // The reader has a sandbox, and has run the `export` line that it prints.
+    let address = crate::support::process::reserve_address();
+    let page = format!(
+        r#"```console
+$ interlock dev --production --listen {address} >log 2>&1 &
+```
+```console retry
+$ grep -q '^Ctrl-C' log
+$ eval "$(grep '^export' log)"
+```
+```console
+{check}```
+"#
+    );
+    assert_passed(&run_pages(&[("README", page)]));
+}
+
+#[test]
 fn the_rust_guide_shows_the_examples_that_are_compiled() {
     let read = |path: &str| fs::read_to_string(format!("{ROOT}/{path}")).expect("it exists");
     let page = read("docs/guides/rust.md");
@@ -197,7 +225,10 @@ fn check_edited(names: &[&str], edit: impl Fn(String) -> String) {
             edit(text.expect("the page exists").replace("127.0.0.1", &host)),
         )
     });
-    let output = run_pages(&pages.collect::<Vec<_>>());
+    assert_passed(&run_pages(&pages.collect::<Vec<_>>()));
+}
+
+fn assert_passed(output: &Output) {
     let [transcript, errors] =
         [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
     assert!(output.status.success(), "{transcript}\n{errors}");

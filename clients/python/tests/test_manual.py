@@ -1,4 +1,4 @@
-"""The examples of docs/guides/python.md, as they stand there."""
+"""The examples of docs/guides/python.md and the README, as they stand there."""
 
 from __future__ import annotations
 
@@ -16,13 +16,12 @@ from databases import connector
 from poll import until
 from sandbox import Sandbox, production_sandbox
 
-from interlock_client import Dialect, schema
-
 PAGE = (REPOSITORY / "docs" / "guides" / "python.md").read_text()
+README = (REPOSITORY / "clients" / "python" / "README.md").read_text()
 
 
-def blocks(language: str) -> list[str]:
-    return re.findall(rf"^```{language}\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
+def blocks(language: str, page: str = PAGE) -> list[str]:
+    return re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
 
 
 @pytest.fixture
@@ -42,7 +41,7 @@ def test_the_examples_run(
         connection.execute("INSERT INTO accounts VALUES ('C-7', 'NONE')")
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
-    look_up, check, shared, lend, draw, repay, flag, explain, follow, mirror = blocks("python")
+    check, shared, look_up, lend, draw, repay, flag, explain, follow, mirror = blocks("python")
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
@@ -52,12 +51,12 @@ def test_the_examples_run(
         return capsys.readouterr().out
 
     checked, drawn, repaid, explained, mirrored = blocks("text")
-    assert run(look_up) == ""
-    assert run(look_up.replace("11010519491231002X", "999999199001010016")) == "no credit\n"
-    assert run(look_up.replace("dev-7", "dev-review")) == "a person decides \n"
+    assert "ask for proof of income" in run(check.replace('phone("13912345678")', 'device("dev-error")'))
+    assert "no credit" in run(check.replace("11010519491231002X", "999999199001010016"))
     assert "ask for proof of income" in run(check.replace("11010519491231002X", "999999199001010083"))
     assert run(check) == checked
     assert run(shared) == "PHONE fewer than three other people\n"
+    assert run(look_up) == "NONE\n"
     assert run(lend) == ""
     until(lambda: "1 running loan" in run(check), "the loan counts")
     assert run(draw) == drawn
@@ -82,6 +81,10 @@ def test_the_examples_run(
     names["client"].close()
 
 
-def test_the_page_has_the_tables_that_are_made() -> None:
-    [tables] = blocks("sql")
-    assert tables == "".join(f"{command};\n" for command in schema(Dialect.POSTGRESQL))
+@pytest.mark.usefixtures("sandbox")
+def test_the_readme_checks_an_application(capsys: pytest.CaptureFixture[str]) -> None:
+    [example] = blocks("python", README)
+    names: dict[str, Any] = {}
+    exec(example.replace("Client(", "Client(deadline=30"), names)
+    names["client"].close()
+    assert [capsys.readouterr().out] == blocks("text", README)

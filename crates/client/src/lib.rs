@@ -1,12 +1,20 @@
 //! The Rust client for a node's API, used by the `interlock` program and by lenders' backends.
 //!
 //! ```no_run
-//! use interlock_client::{Client, IdType, Measure, Options, identifier};
+//! use interlock_client::{Client, IdType, Measure, Options, identifier, v1};
 //!
 //! # async fn example() -> Result<(), interlock_client::Error> {
 //! let client = Client::connect(&"http://127.0.0.1:7200".parse()?, Options::default()).await?;
-//! let account = client.explain(identifier(IdType::Device, "dev-locked"), None).await?;
-//! let may_draw_down = account.decision.apply < Measure::Freeze;
+//! let request = v1::CheckApplicationRequest {
+//!     applicant: Some(v1::Applicant {
+//!         identifiers: vec![identifier(IdType::IdNumber, "999999199001010091")],
+//!         ..Default::default()
+//!     }),
+//!     case_ref: "A-1".to_owned(),
+//!     ..Default::default()
+//! };
+//! let checked = client.check_application(request).await?;
+//! let is_restricted = checked.applicant.apply >= Measure::Review;
 //! # Ok(())
 //! # }
 //! ```

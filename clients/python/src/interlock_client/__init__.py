@@ -1,4 +1,4 @@
-"""Client of an Interlock node: look borrowers up, report loans, follow decisions with your own database."""
+"""Client of an Interlock node: check applications, report loans, follow decisions with your own database."""
 
 from .activities import Activity, ActivityCounts, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio import AsyncClient

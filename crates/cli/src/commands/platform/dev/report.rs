@@ -112,8 +112,8 @@ impl Report {
         )?;
         writeln!(f, "export INTERLOCK_NODE={address} INTERLOCK_TOKEN={token}")?;
         for (device, command) in [
-            ("dev-locked", "lookup"),
             ("dev-owes", "activity check --case-ref A-1"),
+            ("dev-locked", "lookup"),
         ] {
             if let Some(row) = self.row(device) {
                 writeln!(

@@ -21,6 +21,7 @@ class ManualTest {
           List.of(
               "NONE, asked 1 lender",
               "decide as usual",
+              "\nNONE\n",
               "NONE, asked 1 lender within 7 days, 1 running loan",
               "SETTLED as of",
               "OVERDUE by you",

@@ -39,6 +39,12 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
             number = grouped(group.count)
         );
         let name = msg!(sim_assumed_group, name = group.name, people);
+        if let Some(every) = group.draws_every {
+            let lines = weighted(&group.lenders);
+            let habit = msg!(sim_assumed_regulars, lines, every = spread(every));
+            return sentences([Some(name), Some(habit), weights(&group.lenders)]);
+        }
+
         let onset = msg!(sim_assumed_onset, after = spread(group.onset));
         sentences([name, onset, applications(group)].map(Some))
     }));
@@ -78,12 +84,15 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     if scenario.has_applications() {
         main.push(msg!(sim_assumed_no_scoring));
     }
-    if scenario.applicants.iter().any(|group| group.line.is_some()) {
+    if scenario.has_regulars() || scenario.applicants.iter().any(|group| group.line.is_some()) {
         main.push(if scenario.platforms.checks_drawdowns {
             msg!(sim_assumed_drawdown_check)
         } else {
             msg!(sim_assumed_no_drawdown_check)
         });
+        if let Some(validity) = scenario.platforms.accepts_proof_for {
+            main.push(msg!(sim_assumed_recent_proof, duration = span(validity)));
+        }
     }
 
     if causes(scenario)

@@ -2,7 +2,7 @@
 
 use interlock_i18n::Message;
 use interlock_sim::cascade::scenario::{Assumption, Setting};
-use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, all_columns};
+use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, scenario_columns};
 
 use crate::samples::{FigureMean, FigureSamples, PairedRuns};
 
@@ -82,7 +82,7 @@ impl Outcome {
     pub fn add(&mut self, run: &Run) {
         self.stated
             .sharing
-            .add(all_columns(self.scenario.topic()), &self.scenario, run);
+            .add(scenario_columns(&self.scenario), &self.scenario, run);
         if self.runs == 0 {
             self.examples = run.tally.harm.examples;
         }

@@ -108,6 +108,15 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
             ),
         ]);
     }
+    if scenario.has_regulars() {
+        let people = ["regular_asked", "regular_persons"];
+        let drawdowns = ["regular_proofs", "regular_drawdowns"];
+        rows.extend([
+            (msg!(sim_regulars), Vec::new()),
+            row(msg!(sim_regulars_asked), outcomes, &people),
+            row(msg!(sim_regulars_proofs), outcomes, &drawdowns),
+        ]);
+    }
 
     let titles = outcomes.iter().map(Outcome::title).collect();
     Table {

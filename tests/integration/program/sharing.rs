@@ -395,6 +395,26 @@ fn the_sensitivity_shows_locks_spreading_when_lenders_err_together() {
 }
 
 #[test]
+fn the_cost_to_regulars_is_reported_separately_and_can_be_swept() {
+    let workspace = Workspace::new();
+    let options = "credit-lines --reps 1 --set regulars.count=2 --set regulars.every=20d";
+    let ended = workspace.sim(&format!(
+        "run {options} --lang en --set platforms.accepts_proof_for=56d"
+    ));
+    let expected = [
+        "People asked for proof / all 2 † / 2 †",
+        "Drawdowns that needed proof / all 6 † / 18 †",
+        "credit lines at 3 lenders, draw on each every 20 days",
+        "does not ask again for their drawdowns for 56 days",
+    ];
+    assert_contains(&one_line(ended.ended(0)), &expected);
+
+    let sweep = format!("sweep {options} --wrongful regular_proofs --out sweep");
+    workspace.sim(&sweep).ended(0);
+    assert_contains(&workspace.read("sweep/rows.csv"), &["regular_proofs"]);
+}
+
+#[test]
 fn no_two_figures_have_the_same_name() {
     let mut names = std::collections::BTreeSet::new();
     for column in all_columns(Topic::Locks) {

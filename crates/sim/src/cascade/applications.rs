@@ -5,8 +5,11 @@ use interlock_record::{Span, Time};
 
 use super::draw::{Stream, dice, happens};
 use super::plan::different_lenders;
-use super::scenario::{Applicants, Numbers, Repayment, Scenario};
+use super::scenario::{Applicants, Numbers, Repayment, Scenario, Spread};
 use interlock_trials::dice::Dice;
+
+/// A regular repays a drawdown this long after the next one, so that the line is never empty.
+const OVERLAP: Span = Span::from_days(1);
 
 /// Somebody who asks for money.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,13 +70,56 @@ impl Applicant {
         };
         // Whoever is in other groups changes nothing for this one.
         let dice = dice(seed, Stream::Applicant, number as u64, u64::from(in_group));
-        Some(Self::draw(
-            scenario,
+        Some(match group.draws_every {
+            Some(every) => Self::regular(scenario, borrower, (number, group), every, dice),
+            None => Self::draw(scenario, borrower, (number, group), scenario.start, dice),
+        })
+    }
+
+    /// Somebody who draws on each of their credit lines at a fixed interval, until the scenario ends.
+    fn regular(
+        scenario: &Scenario,
+        borrower: u32,
+        (number, group): (usize, &Applicants),
+        every: Spread,
+        mut dice: Dice,
+    ) -> Self {
+        let every = every.draw(&mut dice);
+        let lines = dice.weighted(&group.lenders);
+
+        let mut applications = Vec::new();
+        for platform in different_lenders(&scenario.platforms, lines, &mut dice) {
+            let gossip = scenario.delays.of(platform).gossip;
+            // Trying again does not change the result of a request for proof.
+            let review = (
+                scenario.review.after.draw(&mut dice),
+                happens(&mut dice, scenario.review.confirms_false_ppm),
+            );
+            let mut at = scenario.start.plus(part_of(every, &mut dice));
+            while at <= scenario.end() && at < Time::MAX {
+                applications.push(Application {
+                    kind: RequestKind::Drawdown,
+                    at,
+                    platform,
+                    amount: group.amount.draw(&mut dice),
+                    gossip: (gossip.draw(&mut dice), gossip.draw(&mut dice)),
+                    review,
+                    rank: 0,
+                });
+                at = at.plus(every);
+            }
+        }
+
+        applications.sort_by_key(|application| application.at);
+        let repays_after = Span::from_micros(every.micros() + OVERLAP.micros());
+        Self {
             borrower,
-            (number, group),
-            scenario.start,
-            dice,
-        ))
+            group: number,
+            applications,
+            is_one_journey: false,
+            takes: 0,
+            repays_after: Some(repays_after.unwrap_or(Span::MAX)),
+        }
     }
 
     /// Somebody who applies as `group` says, whose onset is counted from `start`.

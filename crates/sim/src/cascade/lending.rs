@@ -202,7 +202,7 @@ impl Lending<'_> {
             RequestKind::Drawdown => Measure::None,
         };
         let offer = self.world.scenario.payable(measure, amount);
-        if self.world.scenario.asks_for_proof(measure) {
+        if self.world.scenario.asks_for_proof(measure) && !self.has_recent_proof(index, now) {
             return self.asks(index, measure, offer, now);
         }
         Answer {
@@ -211,6 +211,25 @@ impl Lending<'_> {
             measure,
             offer,
         }
+    }
+
+    /// Whether this is a drawdown for which its lender still accepts an earlier proof.
+    fn has_recent_proof(&self, index: usize, now: Time) -> bool {
+        let Some(validity) = self.world.scenario.platforms.accepts_proof_for else {
+            return false;
+        };
+        let requests = &self.applicant.applications;
+        if requests[index].kind != RequestKind::Drawdown {
+            return false;
+        }
+
+        requests
+            .iter()
+            .zip(&self.answers)
+            .filter(|(earlier, _)| earlier.platform == requests[index].platform)
+            .filter_map(|(_, answer)| *answer)
+            .filter(|answer| answer.is_asked && answer.offer > 0)
+            .any(|proof| (proof.at..proof.at.plus(validity)).contains(&now))
     }
 
     /// Somebody at a lender looks before it offers so much.

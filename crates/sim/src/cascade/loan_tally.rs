@@ -22,6 +22,19 @@ pub struct Lost {
     pub borrowers: u64,
 }
 
+/// What the rules cost regulars, who only draw on their credit lines and always repay.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct RegularTally {
+    /// How many they are.
+    pub persons: u64,
+    /// Those whom any lender asked for proof.
+    pub asked: u64,
+    /// The drawdowns that they requested.
+    pub drawdowns: u64,
+    /// Those for which they were asked for proof.
+    pub proofs: u64,
+}
+
 /// What came of applications.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LoanTally {
@@ -41,6 +54,8 @@ pub struct LoanTally {
     pub honest_refused: u64,
     /// Those who got no loan at all.
     pub honest_without: u64,
+    /// The regulars, who also count among the people who pay back.
+    pub regulars: RegularTally,
     /// What was lent in each minute to people who never pay back: where every lender is alone, and where they share
     /// what they see. The key is the minute's end.
     pub minutes: BTreeMap<Time, [u64; 2]>,
@@ -70,6 +85,16 @@ impl LoanTally {
         let refused = answers().any(|(asked, answer)| answer.offer < asked.amount);
         tally.honest_refused = u64::from(refused);
         tally.honest_without = u64::from(together.loans.is_empty());
+
+        let is_regular = tally.applications == 0;
+        if is_regular {
+            tally.regulars = RegularTally {
+                persons: 1,
+                asked: tally.honest_asked,
+                drawdowns: together.answers.len() as u64,
+                proofs: together.answers.iter().filter(|it| it.is_asked).count() as u64,
+            };
+        }
         tally
     }
 
@@ -83,11 +108,21 @@ impl LoanTally {
         self.honest_asked += other.honest_asked;
         self.honest_refused += other.honest_refused;
         self.honest_without += other.honest_without;
+        self.regulars.add(other.regulars);
         for (minute, lent) in other.minutes {
             let sums = self.minutes.entry(minute).or_default();
             sums[0] += lent[0];
             sums[1] += lent[1];
         }
+    }
+}
+
+impl RegularTally {
+    const fn add(&mut self, other: Self) {
+        self.persons += other.persons;
+        self.asked += other.asked;
+        self.drawdowns += other.drawdowns;
+        self.proofs += other.proofs;
     }
 }
 

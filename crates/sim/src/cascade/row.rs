@@ -139,7 +139,7 @@ pub const fn columns(topic: Topic) -> &'static [Column] {
     }
 }
 
-/// Every figure of a topic, beginning with its basic [`columns`]. Those of locks include those of loans.
+/// The figures that every scenario of a topic has, beginning with its basic [`columns`]. Those of locks include those of loans.
 pub fn all_columns(topic: Topic) -> impl Iterator<Item = &'static Column> {
     let of_loans = loans::COLUMNS
         .iter()
@@ -151,18 +151,34 @@ pub fn all_columns(topic: Topic) -> impl Iterator<Item = &'static Column> {
         .chain(further.into_iter().flatten())
 }
 
-/// The columns of a scenario's rows: all of them if it states `[effects]`, and otherwise the basic ones.
+/// Every figure of a scenario: [`all_columns`] of its topic, and then those of any regulars.
+pub fn scenario_columns(scenario: &Scenario) -> impl Iterator<Item = &'static Column> + use<> {
+    all_columns(scenario.topic()).chain(regular_columns(scenario))
+}
+
+/// The columns of a scenario's rows. Without `[effects]`, it has only the basic ones and those of any regulars.
 pub fn row_columns(scenario: &Scenario) -> Vec<&'static Column> {
     if scenario.effects.is_some() {
-        all_columns(scenario.topic()).collect()
+        scenario_columns(scenario).collect()
     } else {
-        columns(scenario.topic()).iter().collect()
+        let basic = columns(scenario.topic()).iter();
+        basic.chain(regular_columns(scenario)).collect()
     }
 }
 
 /// The column of a name, whatever the scenario is about.
 pub fn column(name: &str) -> Option<&'static Column> {
-    all_columns(Topic::Locks).find(|column| column.name == name)
+    all_columns(Topic::Locks)
+        .chain(loans::REGULAR_COLUMNS)
+        .find(|column| column.name == name)
+}
+
+fn regular_columns(scenario: &Scenario) -> &'static [Column] {
+    if scenario.has_regulars() {
+        loans::REGULAR_COLUMNS
+    } else {
+        &[]
+    }
 }
 
 fn applicants(scenario: &Scenario) -> impl Iterator<Item = &Applicants> {

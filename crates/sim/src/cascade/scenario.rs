@@ -121,6 +121,8 @@ pub struct Platforms {
     pub checks_payout: bool,
     /// Whether lenders check each drawdown on a [`CreditLine`].
     pub checks_drawdowns: bool,
+    /// How long a lender that has accepted a person's proof pays their drawdowns without asking again.
+    pub accepts_proof_for: Option<Span>,
 }
 
 /// Whose receipts a platform counts.
@@ -258,6 +260,11 @@ impl Scenario {
     /// Whether anybody applies for loans.
     pub fn has_applications(&self) -> bool {
         !self.applicants.is_empty() || self.causes.iter().any(|cause| cause.applies.is_some())
+    }
+
+    /// Whether it states `[regulars]`, even with a count of zero.
+    pub fn has_regulars(&self) -> bool {
+        self.applicants.iter().any(|it| it.draws_every.is_some())
     }
 
     /// Whether any flagged borrower tries to draw money.

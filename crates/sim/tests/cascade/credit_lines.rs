@@ -1,9 +1,9 @@
 //! Drawdowns on a credit line, with and without a check, in cases that can be worked out by hand.
 
 use interlock_record::{ActivityKind, Measure, Span};
-use interlock_sim::cascade::{LoanTally, Scenario};
+use interlock_sim::cascade::{LoanTally, RegularTally, Scenario};
 
-use crate::cascade::{runs, settings};
+use crate::cascade::{row, runs, settings, shipped, value};
 
 const FAST: &str = include_str!("../../../../node-config/policy-fast.toml");
 const CAUTIOUS: &str = include_str!("../../../../node-config/policy-cautious.toml");
@@ -90,6 +90,69 @@ fn a_drawdown_is_not_one_of_the_offers_that_are_compared() {
     assert_eq!(loans(CAUTIOUS, &["applicants.0.lenders=4"]).alone.lent, 104);
 }
 
+/// A regular draws on three lines every 27 days, ten times on each.
+fn regular(policy: &str, set: &[&str]) -> RegularTally {
+    let habit = ["horizon=270d", "regulars.count=1", "regulars.every=27d"];
+    loans(policy, &[&habit, set].concat()).regulars
+}
+
+#[test]
+fn a_regular_needs_proof_for_every_drawdown_once_three_lines_are_in_use() {
+    let expected = RegularTally {
+        persons: 1,
+        asked: 1,
+        drawdowns: 30,
+        proofs: 27,
+    };
+    assert_eq!(regular(CAUTIOUS, &[]), expected);
+    assert_eq!(regular(CAUTIOUS, &["regulars.lines=2"]).proofs, 0);
+    assert_eq!(regular(CAUTIOUS, &[UNCHECKED]).proofs, 0);
+}
+
+#[test]
+fn a_shorter_window_or_a_higher_threshold_spares_only_some_regulars() {
+    let shorter = "policy.activity.2.within=21d";
+    assert_eq!(regular(CAUTIOUS, &[shorter]).proofs, 0);
+    let more_often = regular(CAUTIOUS, &[shorter, "regulars.every=18d"]);
+    assert_eq!(more_often.proofs, more_often.drawdowns - 3);
+
+    assert_eq!(regular(FAST, &[]).proofs, 0);
+    assert_eq!(regular(FAST, &["regulars.lines=4"]).proofs, 36);
+}
+
+#[test]
+fn each_lender_accepts_its_own_proof_until_it_is_too_old() {
+    // Each of the three lenders would ask nine times, 27 days apart.
+    for (validity, proofs) in [("26d", 27), ("28d", 15), ("56d", 9), ("270d", 3)] {
+        let accepts = format!("platforms.accepts_proof_for={validity}");
+        let tally = regular(CAUTIOUS, &[&accepts, "review.after=1h"]);
+        assert_eq!(tally.proofs, proofs, "{validity}");
+    }
+}
+
+#[test]
+fn a_failed_proof_is_not_accepted_later() {
+    let set = [
+        "platforms.accepts_proof_for=56d",
+        "applicants.0.line.drawdowns=5",
+        "applicants.0.line.after=['6d','20d']",
+    ];
+    assert_eq!(loans(CAUTIOUS, &set).together.lent, 3);
+}
+
+#[test]
+fn regulars_add_their_columns_and_change_nothing_for_other_people() {
+    let without = row(&shipped("credit-lines", &[]));
+    let with = row(&shipped("credit-lines", &["regulars.count=10"]));
+    assert_eq!(without.value("regular_persons"), None);
+    assert_eq!(value(&with, "regular_persons"), 10.0);
+    assert_eq!(value(&with, "ring_lent"), value(&without, "ring_lent"));
+    assert_eq!(
+        value(&with, "honest_asked") - value(&with, "regular_asked"),
+        value(&without, "honest_asked")
+    );
+}
+
 #[test]
 fn drawdowns_are_bounded_in_number_and_time() {
     for (setting, expected) in [
@@ -98,6 +161,10 @@ fn drawdowns_are_bounded_in_number_and_time() {
             "the last drawdown within the horizon",
         ),
         ("applicants.0.line.drawdowns=65", "line.drawdowns: expected"),
+        ("regulars={count=1,every='0s'}", "1 to 64 drawdowns"),
+        ("regulars={count=1,every='22h'}", "1 to 64 drawdowns"),
+        ("regulars={count=1,every='61d'}", "1 to 64 drawdowns"),
+        ("regulars={count=1,lines=5}", "regulars.lines: expected"),
     ] {
         let error = read(CAUTIOUS, &[setting]).expect_err(setting);
         assert!(error.contains(expected), "{error}");

@@ -126,3 +126,31 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .modelled_if(has_honest_applicants),
 ];
+
+/// The further columns of a scenario with `[regulars]`.
+pub(super) const REGULAR_COLUMNS: &[Column] = &[
+    loans!(
+        "regular_persons",
+        "persons",
+        "people who regularly draw on credit lines and pay back",
+        regulars.persons
+    ),
+    loans!(
+        "regular_asked",
+        "persons",
+        "of those, asked for proof by any lender",
+        regulars.asked
+    ),
+    loans!(
+        "regular_drawdowns",
+        "drawdowns",
+        "the drawdowns that they requested",
+        regulars.drawdowns
+    ),
+    loans!(
+        "regular_proofs",
+        "drawdowns",
+        "of those, the ones that needed proof",
+        regulars.proofs
+    ),
+];

@@ -1,9 +1,9 @@
-//! `[[applicants]]` of the scenario file: people who ask lenders for money, and the lenders that they ask.
+//! `[[applicants]]` and `[regulars]` of the scenario file: people who ask lenders for money, and the lenders that they ask.
 
 use interlock_engine::text::{Item, Table};
 use interlock_record::Span;
 
-use super::read::{Files, Read};
+use super::read::{Files, Read, span};
 use super::read_cause::{MAX_AMOUNT, name};
 use super::read_parts::{numbers, overlays, sizes, small, spread};
 use super::{
@@ -20,6 +20,19 @@ const MAX_DRAWDOWNS: u64 = 64;
 /// The most entries of a list of weighted numbers.
 const MAX_WEIGHTED: usize = 64;
 const MAX_WEIGHT: u64 = 1_000_000;
+
+/// How many credit lines a regular has, unless the scenario says otherwise or has fewer lenders.
+const DEFAULT_LINES: u64 = 3;
+/// The time between a regular's drawdowns on one line, unless the scenario says otherwise.
+const DEFAULT_EVERY: Spread = Spread {
+    least: Span::from_days(7),
+    most: Span::from_days(30),
+};
+/// What regulars draw. They always repay, so no figure depends on it.
+const REGULAR_AMOUNT: Numbers = Numbers {
+    least: 1_000,
+    most: 1_000,
+};
 
 /// People who ask lenders for money.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,6 +57,9 @@ pub struct Applicants {
     pub repays: Repayment,
     /// The credit line that each of them already has.
     pub line: Option<CreditLine>,
+    /// Set for *regulars*, who apply nowhere. They have a credit line at each of their `lenders`, draw on
+    /// it at this interval, and repay each drawdown a day after the next one.
+    pub draws_every: Option<Spread>,
 }
 
 /// A credit line that is too old for any activity rule. Each drawdown is reported as a new loan.
@@ -143,6 +159,37 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
         takes: table.optional("takes", |item| numbers(item, 1..=most))?,
         repays: repays(&table.require("repays")?)?,
         line: None,
+        draws_every: None,
+    })
+}
+
+/// `[regulars]`, as a further group.
+pub(super) fn regulars(table: &mut Table<'_>, platforms: u32, horizon: Span) -> Read<Applicants> {
+    let most = u64::from(platforms).min(MAX_ASKED);
+    let count = small(&table.require("count")?, 0..=MAX_BORROWERS)?;
+    let lines = table.optional("lines", |item| lenders(item, most))?;
+    let every = table.optional("every", spread)?.unwrap_or(DEFAULT_EVERY);
+
+    let drawdowns = horizon.micros().checked_div(every.least.micros());
+    let is_bounded = drawdowns.is_some_and(|it| it.unsigned_abs() < MAX_DRAWDOWNS);
+    if !is_bounded || every.most > horizon {
+        return Err(table.error(format!(
+            "expected `every` to give each line 1 to {MAX_DRAWDOWNS} drawdowns within the horizon of {horizon}"
+        )));
+    }
+
+    Ok(Applicants {
+        name: "regulars".to_owned(),
+        count,
+        onset: Spread::fixed(Span::ZERO),
+        lenders: lines.unwrap_or_else(|| vec![(DEFAULT_LINES.min(most), 1)]),
+        within: Spread::fixed(Span::ZERO),
+        marketplace_ppm: 0,
+        amount: REGULAR_AMOUNT,
+        takes: None,
+        repays: Repayment::After(every),
+        line: None,
+        draws_every: Some(every),
     })
 }
 
@@ -204,6 +251,7 @@ pub(super) fn asked_platforms(
         checks_drawdowns: table
             .optional("checks_drawdowns", Item::boolean)?
             .unwrap_or(false),
+        accepts_proof_for: table.optional("accepts_proof_for", |item| span(item, Span::ZERO))?,
     })
 }
 

@@ -7,7 +7,7 @@ use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::text::{FileError, Item, Table, parse_toml};
 use interlock_record::{Measure, Span, Time};
 
-use super::applicants::{applicants, asked_platforms, everybody};
+use super::applicants::{applicants, asked_platforms, everybody, regulars};
 use super::borrowers::borrowers;
 use super::delays::delays;
 use super::effects::{cut_off, effects};
@@ -177,7 +177,10 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
             if let Some(other) = table.take("borrowers").or_else(|| table.take("cause")) {
                 return Err(other.key_error("expected none of these beside applicants"));
             }
-            let groups = applicants(&item, platforms.count, horizon)?;
+            let mut groups = applicants(&item, platforms.count, horizon)?;
+            groups.extend(table.optional("regulars", |item| {
+                item.table(|table| regulars(table, platforms.count, horizon))
+            })?);
             (everybody(&item, &groups)?, groups)
         }
     };

@@ -51,6 +51,7 @@ pub(super) fn platforms(table: &mut Table<'_>, files: &Files<'_>) -> Read<Platfo
         reduced_ppm: 0,
         checks_payout: false,
         checks_drawdowns: false,
+        accepts_proof_for: None,
     })
 }
 

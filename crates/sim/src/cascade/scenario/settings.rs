@@ -72,7 +72,7 @@ fn value(text: &str) -> Value {
 }
 
 /// The tables that a setting adds if the file lacks them.
-const OPTIONAL_TABLES: [&str; 4] = ["cut_off", "delays", "effects", "review"];
+const OPTIONAL_TABLES: [&str; 5] = ["cut_off", "delays", "effects", "regulars", "review"];
 
 /// The item that `key` leads to; its last key may be new.
 fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {

@@ -9,8 +9,8 @@ use clap::Args;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
 use interlock_sim::cascade::{
-    Column, Logged, Runs, SweepError, Topic, all_columns, columns as basic_columns, row_columns,
-    run_sweep,
+    Column, Logged, Runs, SweepError, Topic, columns as basic_columns, row_columns, run_sweep,
+    scenario_columns,
 };
 
 use self::files::SweepFiles;
@@ -80,7 +80,7 @@ impl Sweep {
         // This also reports a mistake at the last point before the first is run.
         for point in &grid {
             let scenario = read(point)?;
-            for column in all_columns(first.topic()) {
+            for column in scenario_columns(&first) {
                 if column.is_modelled(&scenario) && !modelled.contains(&column) {
                     modelled.push(column);
                 }
@@ -107,7 +107,7 @@ impl Sweep {
             jobs: self.args.jobs(),
             logged: Logged::None,
         };
-        let columns: Vec<_> = all_columns(first.topic()).collect();
+        let columns: Vec<_> = scenario_columns(&first).collect();
         run_sweep(&grid, &columns, &runs, done, read, |rows| {
             files.add(rows)?;
             bar.inc(1);

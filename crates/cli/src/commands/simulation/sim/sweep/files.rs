@@ -7,7 +7,7 @@ use std::path::Path;
 
 use anyhow::Context as _;
 use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
-use interlock_sim::cascade::{Column, Scenario, SweepRows, all_columns, row_columns};
+use interlock_sim::cascade::{Column, Scenario, SweepRows, row_columns, scenario_columns};
 
 use super::super::directory::{ROWS, SHARING, check_unused};
 use super::super::manifest::Manifest;
@@ -52,7 +52,7 @@ impl SweepFiles {
             RowFile::open(&path, columns, keys)
                 .with_context(|| format!("{}: cannot resume", path.display()))
         };
-        let all: Vec<_> = all_columns(scenario.topic()).collect();
+        let all: Vec<_> = scenario_columns(scenario).collect();
         let [sharing, sharing_events, alone, alone_events] = COMPARED.map(|name| open(name, &all));
         Ok(Self {
             main: open(ROWS, &row_columns(scenario))?,

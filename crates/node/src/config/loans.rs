@@ -35,6 +35,9 @@ pub struct LoansConfig {
 }
 
 impl LoansConfig {
+    /// The `report_interval` of a nightly job, with time for a late one.
+    pub const NIGHTLY_INTERVAL: Span = Span::from_secs(36 * 3_600);
+
     /// Checks that the node can recognise a person, if `confirm_reinstatement` requires that.
     pub(crate) fn check_tokens(self, access: &Access) -> anyhow::Result<()> {
         ensure!(

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
-use interlock_node::config::RequiredField;
+use interlock_node::config::{LoansConfig, RequiredField};
 use interlock_record::Country;
 use toml_edit::{DocumentMut, Value};
 
@@ -15,8 +15,6 @@ use crate::exit::Failure;
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
 pub(super) const BRAKE_CUSTOMERS: i64 = 200;
-/// The interval for a nightly job, with time for a late one.
-pub(super) const REPORT_INTERVAL: &str = "36h";
 
 /// How much the absence of a setting matters.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -125,7 +123,7 @@ pub(super) static SETTINGS: &[Setting] = &[
     Setting {
         table: "loans",
         key: "report_interval",
-        value: |_| REPORT_INTERVAL.into(),
+        value: |_| LoansConfig::NIGHTLY_INTERVAL.to_string().into(),
         is_met: |it| it.loans.report_interval.is_some(),
         risk: || msg!(production_risk_report_interval),
     },

@@ -2,14 +2,11 @@
 
 use interlock_engine::ledger::rows::{MAX_REFUSED_LOANS, RefusedReports};
 use interlock_engine::replica::{LoanOutcome, LoanResult};
-use interlock_record::Span;
 use interlock_wire::v1;
 use tonic::Status;
 
 use super::{LoansService, ValidationNotes};
-
-/// The reporting interval that is assumed without the setting: a night, and time for a late job.
-const DEFAULT_INTERVAL: Span = Span::from_secs(36 * 3_600);
+use crate::config::LoansConfig;
 
 impl LoansService {
     /// Notes the refusals of a committed call.
@@ -55,7 +52,9 @@ impl LoansService {
                 .map(|it| key.hash(it))
                 .collect()
         };
-        let interval = self.report_interval.unwrap_or(DEFAULT_INTERVAL);
+        let interval = self
+            .report_interval
+            .unwrap_or(LoansConfig::NIGHTLY_INTERVAL);
         let refused = RefusedReports {
             loans: hashes(loans),
             unchanged: hashes(unchanged),

@@ -4,6 +4,7 @@
 use interlock_client::Client;
 use interlock_engine::local::LoanSettings;
 use interlock_i18n::{Message, msg};
+use interlock_node::config::LoansConfig;
 use interlock_record::Span;
 use interlock_wire::v1;
 use tonic::Code;
@@ -12,7 +13,6 @@ use super::finding::{Finding, see};
 use super::site::Site;
 use crate::chain::Chain;
 use crate::clock::now;
-use crate::commands::operator::production::REPORT_INTERVAL;
 use crate::manual;
 use crate::output::{printable, quoted};
 use crate::view::time;
@@ -108,7 +108,7 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
 }
 
 fn no_interval(site: &Site<'_>) -> Finding {
-    let line = format!("report_interval = {REPORT_INTERVAL:?}");
+    let line = format!(r#"report_interval = "{}""#, LoansConfig::NIGHTLY_INTERVAL);
     let config = quoted(site.path);
     Finding::note(
         "REPORT_INTERVAL",

@@ -38,6 +38,11 @@ struct ProblemPage {
 }
 
 impl Problem {
+    /// A request that no page of the console sends.
+    pub(crate) fn bad_request() -> Self {
+        Self::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request))
+    }
+
     /// The problem behind a response: a handler's, or a plain-text rejection by the framework.
     pub(crate) fn take(response: &mut Response) -> Option<Self> {
         let status = response.status();

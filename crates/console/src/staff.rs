@@ -13,7 +13,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::{self, Role};
 use interlock_client::view::DegradedReason;
-use interlock_client::{Client, Country, Error};
+use interlock_client::{Client, Country, Error, Rpc};
 use interlock_i18n::{Message, msg};
 use interlock_report::Source;
 use tonic::Code;
@@ -65,6 +65,20 @@ pub(crate) struct Staff {
 }
 
 impl Staff {
+    /// An empty response without a request, or if the node is too old to know the call.
+    pub(crate) async fn call_optional<Q: Rpc<Response: Default>>(
+        &self,
+        request: Option<Q>,
+    ) -> Result<Q::Response, Error> {
+        let Some(request) = request else {
+            return Ok(Q::Response::default());
+        };
+        match self.client.call(&request).await {
+            Err(error) if error.code() == Some(Code::Unimplemented) => Ok(Q::Response::default()),
+            result => result,
+        }
+    }
+
     /// Whether the person has one of these roles, or a role that includes it. This only decides what is
     /// shown: the node checks every call.
     pub(crate) fn may(&self, roles: &[Role]) -> bool {

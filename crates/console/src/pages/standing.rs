@@ -2,8 +2,7 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use interlock_client::Error;
-use interlock_client::v1::{self, Role};
+use interlock_client::v1::Role;
 use interlock_client::view::{LoanStandingView, LoanView};
 use interlock_i18n::{Message, msg};
 
@@ -48,14 +47,4 @@ pub(crate) fn task(loan: &str) -> Task {
     let mut hasher = DefaultHasher::new();
     loan.hash(&mut hasher);
     Task::Reinstate(hasher.finish())
-}
-
-/// The loans that need a decision. An older node lists none.
-pub(crate) async fn listed(staff: &Staff) -> Result<v1::ListDisputedLoansResponse, Error> {
-    match staff.client.call(&v1::ListDisputedLoansRequest {}).await {
-        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
-            Ok(v1::ListDisputedLoansResponse::default())
-        }
-        result => result,
-    }
 }

@@ -24,7 +24,7 @@ pub(super) use self::changes::pending_reinstatements;
 pub(super) use self::changes::pending_statements;
 use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;
-use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
+use super::borrower::{Borrower, MAX_IDENTIFIERS};
 use super::common::{person, requests, responses};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
@@ -73,13 +73,9 @@ impl Approvals for ApprovalsService {
         let caller = Caller::require()?;
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let borrower = match request.borrower.as_mut() {
-            None => None,
-            named => {
-                self.resolve((None, named), Usage::Read, &mut violations)
-                    .await?
-            }
-        };
+        let borrower = self
+            .resolve_optional(request.borrower.as_mut(), &mut violations)
+            .await?;
         let limit = requests::page_limit(request.limit, ANY_PAGE, &mut violations);
         let after = match request.page.as_str() {
             "" => Ok(0),

@@ -89,7 +89,7 @@ impl RequestEffect {
         let parsed = field
             .map(|it| it.parse::<ApprovedEffect>().map(Into::into))
             .transpose();
-        parsed.map_err(|_| Problem::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request)))
+        parsed.map_err(|_| Problem::bad_request())
     }
 }
 

@@ -97,10 +97,7 @@ pub(super) async fn submit(
         "HAND_OVER" if !entries.colleague.is_empty() => entries.colleague,
         "RELEASE" => String::new(),
         _ => {
-            return Err(Problem::Other(
-                StatusCode::BAD_REQUEST,
-                msg!(ui_problem_bad_request),
-            ));
+            return Err(Problem::bad_request());
         }
     };
 

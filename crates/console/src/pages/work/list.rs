@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_client::term::wire;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
-use interlock_client::{Error, Measure, Reason, Rpc};
+use interlock_client::{Error, Measure, Reason};
 
 use super::complaint::{Part, merge};
 use super::item::WorkItem;
@@ -111,19 +111,17 @@ impl ListReader<'_> {
         let has_cases = self.staff.may(CASE_ROLES);
         let has_loans = staff.may(standing::LIST_ROLES) && self.lists(Kind::Loans);
         let (overview, untold, own, all, disputes, loans, owners) = tokio::try_join!(
-            optional(staff, has_cases.then_some(v1::GetOverviewRequest {})),
-            optional(
-                staff,
+            staff.call_optional(has_cases.then_some(v1::GetOverviewRequest {})),
+            staff.call_optional(
                 (has_cases && self.lists(Kind::Tell)).then_some(v1::ListUntoldRequest {})
             ),
-            optional(
-                staff,
+            staff.call_optional(
                 self.lists(Kind::Approvals)
                     .then_some(v1::ListOwnRequestsRequest {})
             ),
             self.all_requests(),
             self.disputes(),
-            optional(staff, has_loans.then_some(v1::ListDisputedLoansRequest {})),
+            staff.call_optional(has_loans.then_some(v1::ListDisputedLoansRequest {})),
             Owners::read(staff),
         )?;
         let imports = self.imports(&own.decided).await?;
@@ -200,11 +198,11 @@ impl ListReader<'_> {
                 .iter()
                 .filter_map(|it| it.request.as_ref()?.change.as_ref())
                 .any(|it| it.act == "IMPORT");
-        Ok(
-            optional(self.staff, is_needed.then(v1::ListImportsRequest::default))
-                .await?
-                .imports,
-        )
+        Ok(self
+            .staff
+            .call_optional(is_needed.then(v1::ListImportsRequest::default))
+            .await?
+            .imports)
     }
 
     /// Everybody's pending requests, if they are listed.
@@ -291,22 +289,6 @@ impl ListReader<'_> {
         is_theirs
             && self.lists(item.kind)
             && [Stage::All, item.stage()].contains(&self.position.state)
-    }
-}
-
-/// An empty response without a request, or if the node is too old to know the call.
-pub(super) async fn optional<Q: Rpc<Response: Default>>(
-    staff: &Staff,
-    request: Option<Q>,
-) -> Result<Q::Response, Error> {
-    let Some(request) = request else {
-        return Ok(Q::Response::default());
-    };
-    match staff.client.call(&request).await {
-        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
-            Ok(Q::Response::default())
-        }
-        result => result,
     }
 }
 

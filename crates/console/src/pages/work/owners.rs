@@ -9,7 +9,6 @@ use interlock_i18n::{Message, msg};
 use interlock_record::hex;
 
 use super::item::WorkItem;
-use super::list::optional;
 use super::{CASE_ROLES, PATH, Position};
 use crate::filters;
 use crate::pages::action::Task;
@@ -68,7 +67,7 @@ impl Assignable {
 impl Owners {
     pub(crate) async fn read(staff: &Staff) -> Result<Self, Error> {
         let request = staff.may(CASE_ROLES).then_some(v1::ListOwnersRequest {});
-        let mut listed = optional(staff, request).await?;
+        let mut listed = staff.call_optional(request).await?;
         let by_item = listed.owners.drain(..).map(|it| {
             let task = match it.approval {
                 0 => Task::Answer(hex(&it.disputed)),

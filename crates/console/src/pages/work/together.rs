@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use axum::Form;
 use axum::extract::Query;
-use axum::http::StatusCode;
 use interlock_client::v1::{self, preview_action_request::Action};
 use interlock_i18n::{Message, msg};
 
@@ -27,10 +26,7 @@ pub(super) async fn decide(
     let back = |tone, notice| Ok(staff.redirect(&position.path(), tone, notice));
     let [choice, why] = ["choice", "why"].map(|name| selected.remove(name).unwrap_or_default());
     if selected.len() > PAGE_SIZE {
-        return Err(Problem::Other(
-            StatusCode::BAD_REQUEST,
-            msg!(ui_problem_bad_request),
-        ));
+        return Err(Problem::bad_request());
     }
     let why = match action::reason(&staff, &why) {
         _ if selected.is_empty() => return back(Tone::Warning, msg!(ui_together_needs_items)),

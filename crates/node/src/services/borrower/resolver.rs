@@ -135,6 +135,19 @@ impl ReadContext {
             .await?;
         Ok(resolver.either("", (subject, borrower), usage, violations))
     }
+
+    /// Resolves the field `borrower` of a request that only reads, and need not name anybody.
+    pub(in crate::services) async fn resolve_optional(
+        &self,
+        borrower: Option<&mut v1::Borrower>,
+        violations: &mut Violations,
+    ) -> Result<Option<Borrower>, Status> {
+        if borrower.is_none() {
+            return Ok(None);
+        }
+        self.resolve((None, borrower), Usage::Read, violations)
+            .await
+    }
 }
 
 /// The fields `subject` and `borrower` of a message.

@@ -17,12 +17,11 @@ use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::colleagues::{Colleagues, author, caller_name, deciding_role};
 use super::owners::Item;
+use super::records::REFERENCE_BYTES;
 use crate::access::Caller;
 
 /// The most items in one call.
 const MAX_ITEMS: usize = 1_000;
-/// The bytes of an id that make its record reference.
-const REFERENCE_BYTES: usize = 4;
 
 impl CaseworkService {
     pub(super) async fn assign(

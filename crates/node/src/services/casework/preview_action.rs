@@ -17,7 +17,7 @@ use super::View;
 use crate::access::{Caller, require_role_of};
 use crate::services::activities::{disputes_in_feeds, read_dispute};
 use crate::services::approvals::borrower_of_approval;
-use crate::services::borrower::{Borrower, Names, Usage};
+use crate::services::borrower::{Borrower, Names};
 use crate::services::common::person::{self, Origin};
 use crate::services::common::requests::{self, Draft, FlagRules};
 use crate::services::governance::check_revives_nothing;
@@ -49,13 +49,9 @@ impl CaseworkService {
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
 
         let mut violations = Violations::default();
-        let shown = match request.borrower.as_mut() {
-            None => None,
-            named => {
-                self.resolve((None, named), Usage::Read, &mut violations)
-                    .await?
-            }
-        };
+        let shown = self
+            .resolve_optional(request.borrower.as_mut(), &mut violations)
+            .await?;
         if !caller.has_any(&[
             Role::Lookup,
             Role::Review,

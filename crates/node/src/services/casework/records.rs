@@ -9,12 +9,12 @@ use interlock_wire::{Violations, v1};
 use tonic::Status;
 
 use super::super::activities::entries_with;
-use super::super::borrower::{Borrower, Usage};
+use super::super::borrower::Borrower;
 use super::super::{CaseworkService, decode_row, read_store};
 use crate::counter::UnsealedEntry;
 
 /// A record reference is this many bytes from the start of a statement's id.
-const REFERENCE_BYTES: usize = 4;
+pub(super) const REFERENCE_BYTES: usize = 4;
 /// A reference of this many digits is too long to match by a guess or a typing error.
 const UNGUESSABLE_DIGITS: usize = 12;
 const ID_DIGITS: usize = 64;
@@ -26,13 +26,9 @@ impl CaseworkService {
         mut request: v1::FindRecordsRequest,
     ) -> Result<v1::FindRecordsResponse, Status> {
         let mut violations = Violations::default();
-        let borrower = match request.borrower.as_mut() {
-            None => None,
-            named => {
-                self.resolve((None, named), Usage::Read, &mut violations)
-                    .await?
-            }
-        };
+        let borrower = self
+            .resolve_optional(request.borrower.as_mut(), &mut violations)
+            .await?;
         let digits = request.reference.to_ascii_lowercase();
         let is_hex = digits.len() <= ID_DIGITS && digits.bytes().all(|it| it.is_ascii_hexdigit());
         let prefix = if is_hex {

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use axum::extract::{Path, Query};
-use axum::http::StatusCode;
 use axum::response::Response;
 use axum::{Extension, Form};
 use interlock_client::term::wire;
@@ -57,7 +56,7 @@ pub(super) async fn answer(
     let mut outcomes = outcomes(&complaint).into_iter();
     let outcome = outcomes
         .find(|it| it.name() == form.choice)
-        .ok_or_else(bad_request)?;
+        .ok_or_else(Problem::bad_request)?;
 
     let mut is_finished = true;
     for dispute in &complaint.disputes {
@@ -128,10 +127,6 @@ fn here((Path(reference), Query(position)): &Address) -> String {
     path(&digits, position)
 }
 
-fn bad_request() -> Problem {
-    Problem::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request))
-}
-
 impl<'a> Submission<'a> {
     fn read(staff: &'a Staff, mut fields: BTreeMap<String, String>) -> Result<Self, Message> {
         let choice = fields.remove("choice").unwrap_or_default();
@@ -167,7 +162,7 @@ impl<'a> Submission<'a> {
                 idempotency_key,
                 ..Default::default()
             })),
-            _ => Err(bad_request()),
+            _ => Err(Problem::bad_request()),
         }
     }
 

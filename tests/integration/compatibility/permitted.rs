@@ -42,6 +42,16 @@ pub(super) const PERMITTED: &[Permitted] = &[
         extent: Extent::Answer,
     },
     Permitted {
+        corrects: "a settled loan that was reported as running again gave no warning",
+        run: "*",
+        call: "*",
+        path: "/body/*",
+        released: "*",
+        today: "*the loan runs again, although it was reported as settled*",
+        // The warning also sets the outcome's diagnostic.
+        extent: Extent::Answer,
+    },
+    Permitted {
         corrects: "loan show did not say that a dispute blocks the loan, or keeps it from counting",
         run: "*",
         call: "* loan show *",

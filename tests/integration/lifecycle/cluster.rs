@@ -193,7 +193,7 @@ impl<'a> Cluster<'a> {
             crate::support::tokens::create(
                 &self.nodes[lender as usize],
                 name,
-                &["--role", "review,lookup"],
+                &["--role", "review,lookup,dispute"],
             )
         };
         self.clerks.insert(

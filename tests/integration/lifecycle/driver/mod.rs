@@ -22,6 +22,7 @@ mod owners;
 mod people;
 mod previews;
 mod quota;
+mod refusals;
 mod renewal;
 mod reports;
 mod restore;

@@ -54,19 +54,6 @@ impl Driver<'_> {
         Ok(())
     }
 
-    pub(super) async fn check_warns_of_refusal(&self, lender: Lender) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
-        let mut operator = OperatorClient::new(self.channel(lender));
-        let list = operator.get_protection(v1::GetProtectionRequest {}).await?;
-        let conditions = list.into_inner().conditions;
-        let is_listed = conditions.iter().any(|it| it.code == "REFUSED_REPORTS");
-        let what = format!("whether {conditions:?} at {lender:?} has the refusal");
-        self.compare(Check::UnreportedArrears, what, &is_listed, &true);
-        Ok(())
-    }
-
     fn check_stale_loans(&self, lender: Lender, stale: &[v1::StaleLoan], now: i64, waited: i64) {
         for (loan, account) in self
             .model

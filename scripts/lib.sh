@@ -14,7 +14,8 @@ resolve_paths() {
     # A program without a slash is found in PATH. It may have arguments.
     for name in CC CXX AR INTERLOCK INTERLOCK_PROGRAM; do
         value=${!name:-}
-        case ${value%% *} in /*) ;; */*) export "$name=$PWD/$value" ;; esac
+        [ -f "$value" ] || value=${value%% *}
+        case $value in /*) ;; */*) export "$name=$PWD/${!name}" ;; esac
     done
 }
 resolve_paths
@@ -302,8 +303,8 @@ use_jobs_option() {
         case $1 in
             --) break ;;
             -j | --jobs) export CARGO_BUILD_JOBS=${2:-} ;;
+            -j=* | --jobs=*) export CARGO_BUILD_JOBS=${1#*=} ;;
             -j*) export CARGO_BUILD_JOBS=${1#-j} ;;
-            --jobs=*) export CARGO_BUILD_JOBS=${1#*=} ;;
         esac
         shift
     done

@@ -86,8 +86,16 @@ impl Cli {
         // Building every command and its help takes longer than many commands run, and only an
         // error can show the difference.
         let cli = Self::parse_with(Self::command_for(&words), &words)
-            .or_else(|_| Self::parse_with(Self::command_with_help_for(&words), &words))?;
-        Ok(Self { note, ..cli })
+            .or_else(|_| Self::parse_with(Self::command_with_help_for(&words), &words));
+
+        // Somebody who meant the other command has probably used its options.
+        if let Some(note) = note
+            && cli.is_err()
+            && io::stderr().is_terminal()
+        {
+            say(note);
+        }
+        Ok(Self { note, ..cli? })
     }
 
     /// The command tree with only the group of commands that `words` needs.

@@ -4,13 +4,19 @@
 //! use interlock_client::{Client, IdType, Measure, Options, identifier, v1};
 //!
 //! # async fn example() -> Result<(), interlock_client::Error> {
-//! let client = Client::connect(&"http://127.0.0.1:7200".parse()?, Options::default()).await?;
+//! let options = Options {
+//!     token: std::env::var("INTERLOCK_TOKEN").ok(),
+//!     ..Options::default()
+//! };
+//! let client = Client::connect(&"http://127.0.0.1:7200".parse()?, options).await?;
 //! let request = v1::CheckApplicationRequest {
 //!     applicant: Some(v1::Applicant {
 //!         identifiers: vec![identifier(IdType::IdNumber, "999999199001010091")],
 //!         ..Default::default()
 //!     }),
 //!     case_ref: "A-1".to_owned(),
+//!     purpose: "loan application".to_owned(),
+//!     consent: "K-1".to_owned(),
 //!     ..Default::default()
 //! };
 //! let checked = client.check_application(request).await?;

@@ -228,6 +228,10 @@ async fn only_people_are_told_that_check_records_no_application() {
     let seen = at_terminal(&node, &check, "").await;
     assert!(seen.ended(0).contains(ADVICE), "{seen:?}");
 
+    let application = [&check[..], &["--case-ref", "A-1"]].concat();
+    let seen = at_terminal(&node, &application, "").await;
+    assert!(seen.ended(2).contains(ADVICE), "{seen:?}");
+
     let json = [&check[..], &["-o", "json"]].concat();
     for words in [&["lookup", "--device", "d1"], &json[..]] {
         let seen = at_terminal(&node, words, "").await;

@@ -152,7 +152,6 @@ impl Report {
             format!(" --node {address}")
         };
         writeln!(f, "export INTERLOCK_TOKEN={token}")?;
-        writeln!(f, "interlock lookup --device dev-locked{node}")?;
         if let Some(Identifiers {
             id_number, device, ..
         }) = self.row(COUNTER_IDENTIFIERS[0].device)
@@ -162,6 +161,7 @@ impl Report {
                 "interlock activity check --id-number {id_number} --device {device} --case-ref A-1{node}"
             )?;
         }
+        writeln!(f, "interlock lookup --device dev-locked{node}")?;
         writeln!(
             f,
             "curl {address}/interlock.v1.Platform/Lookup {HEADERS} \\\n    -d '{QUESTION}'"

@@ -62,6 +62,7 @@ sim_honest_refused = Honest, but refused or offered less
 sim_honest_without_loan = Honest, but left without a loan
 sim_regulars = Of those, regular users of credit lines
 sim_regulars_asked = People asked for proof / all
+sim_regulars_refused = People refused or offered less
 sim_regulars_proofs = Drawdowns that needed proof / all
 sim_not_modelled = not modelled
 sim_no_case = none

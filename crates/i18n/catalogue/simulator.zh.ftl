@@ -60,6 +60,7 @@ sim_honest_refused = 正常客户被拒绝或降额
 sim_honest_without_loan = 正常客户未获得任何贷款
 sim_regulars = 其中经常使用授信额度的客户
 sim_regulars_asked = 被要求补充证明的人数 / 总人数
+sim_regulars_refused = 被拒绝或降额的人数
 sim_regulars_proofs = 需要补充证明的提款 / 全部提款
 sim_not_modelled = 未模拟
 sim_no_case = 未发生

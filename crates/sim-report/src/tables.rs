@@ -114,6 +114,7 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
         rows.extend([
             (msg!(sim_regulars), Vec::new()),
             row(msg!(sim_regulars_asked), outcomes, &people),
+            row(msg!(sim_regulars_refused), outcomes, &["regular_refused"]),
             row(msg!(sim_regulars_proofs), outcomes, &drawdowns),
         ]);
     }

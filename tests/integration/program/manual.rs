@@ -209,16 +209,29 @@ fn api_errors_match_the_source() {
 #[test]
 #[ignore = "slow: runs in `scripts/test full`"]
 fn the_readmes_have_the_simulated_gains() {
-    let mut command = std::process::Command::new(root().join("scripts/gains"));
-    let output = interlock_test_support::process::run(
-        command.env("INTERLOCK", crate::support::node::PROGRAM),
-    );
-    let output = output.expect("the script succeeds");
+    let output = run_gains(&[]);
     let (table, _variations) = output.split_once("\n\n").expect("two groups of rows");
     for name in ["README.md", "README.zh.md"] {
         let page = fs::read_to_string(root().join(name)).expect("the page exists");
         assert_eq!(gains(&page), gains(table), "{name}");
     }
+}
+
+#[test]
+#[ignore = "slow: runs in `scripts/test full`"]
+fn the_stacking_guide_has_the_simulated_cost_to_regulars() {
+    let guide = root().join("docs/guides/stacking.md");
+    let guide = fs::read_to_string(guide).expect("the page exists");
+    let output = run_gains(&["regulars", "--seed=8001", "--reps=100"]);
+    for table in output.split("\n\n") {
+        assert!(guide.contains(table), "{table}");
+    }
+}
+
+fn run_gains(arguments: &[&str]) -> String {
+    let mut command = std::process::Command::new(root().join("scripts/gains"));
+    command.env("INTERLOCK", crate::support::node::PROGRAM);
+    interlock_test_support::process::run(command.args(arguments)).expect("the script succeeds")
 }
 
 /// The figures in each row of a table of gains, without any words.

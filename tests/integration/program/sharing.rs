@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use interlock_sim::cascade::{Topic, all_columns};
+use interlock_sim::cascade::known_columns;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -403,6 +403,7 @@ fn the_cost_to_regulars_is_reported_separately_and_can_be_swept() {
     ));
     let expected = [
         "People asked for proof / all 2 † / 2 †",
+        "People refused or offered less 1 †",
         "Drawdowns that needed proof / all 6 † / 18 †",
         "credit lines at 3 lenders, draw on each every 20 days",
         "does not ask again for their drawdowns for 56 days",
@@ -412,12 +413,15 @@ fn the_cost_to_regulars_is_reported_separately_and_can_be_swept() {
     let sweep = format!("sweep {options} --wrongful regular_proofs --out sweep");
     workspace.sim(&sweep).ended(0);
     assert_contains(&workspace.read("sweep/rows.csv"), &["regular_proofs"]);
+
+    let misspelt = workspace.sim(&sweep.replace("regular_proofs", "regular_proof"));
+    assert_contains(&misspelt.stderr, &["regular_proofs"]);
 }
 
 #[test]
 fn no_two_figures_have_the_same_name() {
     let mut names = std::collections::BTreeSet::new();
-    for column in all_columns(Topic::Locks) {
+    for column in known_columns() {
         assert!(names.insert(column.name), "{column:?}");
     }
 }

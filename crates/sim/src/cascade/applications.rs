@@ -17,6 +17,8 @@ pub(super) struct Applicant {
     pub borrower: u32,
     /// The index of its group, or of the cause for which it applies.
     pub group: usize,
+    /// Whether it is one of the scenario's `[regulars]`.
+    pub is_regular: bool,
     /// Its applications and drawdowns, in order of time.
     pub applications: Vec<Application>,
     /// Whether it reaches all its lenders through one marketplace, which tells them so.
@@ -115,6 +117,7 @@ impl Applicant {
         Self {
             borrower,
             group: number,
+            is_regular: true,
             applications,
             is_one_journey: false,
             takes: 0,
@@ -195,6 +198,7 @@ impl Applicant {
         Self {
             borrower,
             group: number,
+            is_regular: false,
             applications,
             is_one_journey,
             takes,

@@ -29,6 +29,8 @@ pub struct RegularTally {
     pub persons: u64,
     /// Those whom any lender asked for proof.
     pub asked: u64,
+    /// Those whom any lender refused, or offered less.
+    pub refused: u64,
     /// The drawdowns that they requested.
     pub drawdowns: u64,
     /// Those for which they were asked for proof.
@@ -86,11 +88,11 @@ impl LoanTally {
         tally.honest_refused = u64::from(refused);
         tally.honest_without = u64::from(together.loans.is_empty());
 
-        let is_regular = tally.applications == 0;
-        if is_regular {
+        if applicant.is_regular {
             tally.regulars = RegularTally {
                 persons: 1,
                 asked: tally.honest_asked,
+                refused: tally.honest_refused,
                 drawdowns: together.answers.len() as u64,
                 proofs: together.answers.iter().filter(|it| it.is_asked).count() as u64,
             };
@@ -121,6 +123,7 @@ impl RegularTally {
     const fn add(&mut self, other: Self) {
         self.persons += other.persons;
         self.asked += other.asked;
+        self.refused += other.refused;
         self.drawdowns += other.drawdowns;
         self.proofs += other.proofs;
     }

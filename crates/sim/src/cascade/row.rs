@@ -166,11 +166,14 @@ pub fn row_columns(scenario: &Scenario) -> Vec<&'static Column> {
     }
 }
 
+/// The figures that any scenario can have.
+pub fn known_columns() -> impl Iterator<Item = &'static Column> {
+    all_columns(Topic::Locks).chain(loans::REGULAR_COLUMNS)
+}
+
 /// The column of a name, whatever the scenario is about.
 pub fn column(name: &str) -> Option<&'static Column> {
-    all_columns(Topic::Locks)
-        .chain(loans::REGULAR_COLUMNS)
-        .find(|column| column.name == name)
+    known_columns().find(|column| column.name == name)
 }
 
 fn regular_columns(scenario: &Scenario) -> &'static [Column] {

@@ -101,12 +101,19 @@ fn a_regular_needs_proof_for_every_drawdown_once_three_lines_are_in_use() {
     let expected = RegularTally {
         persons: 1,
         asked: 1,
+        refused: 0,
         drawdowns: 30,
         proofs: 27,
     };
     assert_eq!(regular(CAUTIOUS, &[]), expected);
     assert_eq!(regular(CAUTIOUS, &["regulars.lines=2"]).proofs, 0);
     assert_eq!(regular(CAUTIOUS, &[UNCHECKED]).proofs, 0);
+}
+
+#[test]
+fn a_regular_who_fails_a_proof_counts_as_refused() {
+    let failing = regular(CAUTIOUS, &["review.confirms_false_ppm=1000000"]);
+    assert_eq!((failing.asked, failing.refused), (1, 1));
 }
 
 #[test]
@@ -163,7 +170,7 @@ fn drawdowns_are_bounded_in_number_and_time() {
         ("applicants.0.line.drawdowns=65", "line.drawdowns: expected"),
         ("regulars={count=1,every='0s'}", "1 to 64 drawdowns"),
         ("regulars={count=1,every='22h'}", "1 to 64 drawdowns"),
-        ("regulars={count=1,every='61d'}", "1 to 64 drawdowns"),
+        ("regulars={count=1,every='61d'}", "but it is 61d to 61d"),
         ("regulars={count=1,lines=5}", "regulars.lines: expected"),
     ] {
         let error = read(CAUTIOUS, &[setting]).expect_err(setting);

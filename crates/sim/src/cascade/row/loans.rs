@@ -142,6 +142,12 @@ pub(super) const REGULAR_COLUMNS: &[Column] = &[
         regulars.asked
     ),
     loans!(
+        "regular_refused",
+        "persons",
+        "of those, refused or offered less by any lender",
+        regulars.refused
+    ),
+    loans!(
         "regular_drawdowns",
         "drawdowns",
         "the drawdowns that they requested",

@@ -174,7 +174,7 @@ pub(super) fn regulars(table: &mut Table<'_>, platforms: u32, horizon: Span) -> 
     let is_bounded = drawdowns.is_some_and(|it| it.unsigned_abs() < MAX_DRAWDOWNS);
     if !is_bounded || every.most > horizon {
         return Err(table.error(format!(
-            "expected `every` to give each line 1 to {MAX_DRAWDOWNS} drawdowns within the horizon of {horizon}"
+            "expected `every` to give each line 1 to {MAX_DRAWDOWNS} drawdowns within the horizon of {horizon}, but it is {} to {}", every.least, every.most
         )));
     }
 

@@ -1,6 +1,6 @@
 //! Which figures a sweep or a plot weighs: those that were named, or the scenario's defaults.
 
-use interlock_sim::cascade::{Column, Scenario, Topic, all_columns, column};
+use interlock_sim::cascade::{Column, Scenario, Topic, column, known_columns};
 use serde::{Deserialize, Serialize};
 
 use crate::exit::Failure;
@@ -61,7 +61,7 @@ impl TradeOff {
 pub(super) fn column_name(name: &str) -> Result<String, String> {
     column(name)
         .map(|_| name.to_owned())
-        .ok_or_else(|| expected(all_columns(Topic::Locks)))
+        .ok_or_else(|| expected(known_columns()))
 }
 
 pub(super) fn includes(columns: &[&Column], name: &str) -> bool {

@@ -47,7 +47,7 @@ pub(super) const PERMITTED: &[Permitted] = &[
         call: "*",
         path: "/body/*",
         released: "*",
-        today: "*the loan runs again, although it was reported as settled*",
+        today: "*the loan runs again, although it was*settled*",
         // The warning also sets the outcome's diagnostic.
         extent: Extent::Answer,
     },

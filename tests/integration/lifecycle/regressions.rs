@@ -439,4 +439,22 @@ mod ci {
         ])
         .await;
     }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn a_letter_says_no_restriction_below_a_dispute_and_a_similar_report() {
+        let loan = Loan(Acme, Ann, 1);
+        check(&[
+            UseReports(Acme),
+            Report(loan, Overdue(30)),
+            Dispute(loan, Acme),
+            Apply(Coil, Ann),
+            DisputeApplications(Acme, Ann, Rejected),
+            WaitDays(20),
+            Delay(loan, Overdue(60)),
+            Report(loan, Settled),
+            Deliver(loan, 0),
+        ])
+        .await;
+    }
 }

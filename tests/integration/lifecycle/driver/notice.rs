@@ -32,10 +32,12 @@ impl Driver<'_> {
             .into_inner();
         let notice = response.borrower.unwrap_or_default();
         self.compare(Check::Notice, &who, &notice.measure(), &applied);
+        let is_about_dispute =
+            |line: &str| line.contains(" dispute") || line.contains("another report of this kind");
         let opening = response
             .text
             .lines()
-            .position(|it| !it.contains(" dispute"))
+            .position(|it| !is_about_dispute(it))
             .unwrap_or(0);
         if !self.cluster.target.is_release() {
             let open = notice

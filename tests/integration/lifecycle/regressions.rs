@@ -457,4 +457,17 @@ mod ci {
         ])
         .await;
     }
+
+    #[tokio::test]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn the_flag_of_a_disputed_loan_can_be_erased() {
+        let loan = Loan(Acme, Ann, 1);
+        check(&[
+            UseReports(Acme),
+            Report(loan, Overdue(89)),
+            DisputeActivity(Acme, Ann),
+            Erase(loan),
+        ])
+        .await;
+    }
 }

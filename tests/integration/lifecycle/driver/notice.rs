@@ -61,10 +61,13 @@ impl Driver<'_> {
         let expected = applied == Measure::None && !has_locked && notice.last_check.is_none();
         // A rotation under rules 2 can leave a replaced flag on the old tag.
         let is_split = self.model.split.contains(&person);
-        // A suppressed report shows the lender's lock too, until the disputed flags are erased.
+        // A suppressed report shows the lender's lock too, for as long as a dispute leads to its loan.
         let mut accounts = self.model.accounts.iter();
-        let may_have_locked =
-            accounts.any(|(loan, it)| loan.0 == lender && it.suppresses_arrears_of(person));
+        let may_have_locked = accounts.any(|(loan, it)| {
+            loan.0 == lender
+                && (it.suppresses_arrears_of(person)
+                    || it.has_unflagged_arrears_under_dispute(person))
+        });
         if has_locked || !(is_split || may_have_locked) {
             self.compare(Check::Notice, what, &is_free, &expected);
         }

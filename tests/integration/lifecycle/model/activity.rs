@@ -24,6 +24,15 @@ pub(crate) struct ActivityDisputes {
 }
 
 impl Account {
+    /// Whether this person's stored arrears have no flag, but a dispute of the loan still leads to them.
+    pub(crate) fn has_unflagged_arrears_under_dispute(&self, person: Person) -> bool {
+        let disputes = &self.activity_disputes;
+        let is_disputed =
+            disputes.open.is_some() || disputes.is_rejected || disputes.winners.contains(&person);
+        let stored = self.stored().filter(|it| it.borrower == person);
+        is_disputed && self.flag.is_none() && stored.is_some_and(|it| it.flag().is_some())
+    }
+
     pub(super) fn set_running(&mut self, borrower: Option<Person>) {
         if self.running != borrower {
             let disputes = &mut self.activity_disputes;

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use interlock_engine::local::{ID_PREFERENCE, IdentifierTags, preference_key};
+use interlock_engine::local::{IdentifierTags, preference_key};
 use interlock_record::{
     Country, IdType, NEWEST_RULES, Normalised, Placeholders, SubjectTag, normalise,
 };
 use interlock_tables::{Cause, cause};
+use interlock_types::identifiers::ID_PREFERENCE;
 
 /// An identifier without its text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

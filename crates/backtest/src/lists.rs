@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use interlock_engine::ledger::rows::LoanStatus;
 use interlock_import::loans::LoanState;
 use interlock_record::{MemberId, Span, Time};
 use interlock_tables::Mistakes;
+use interlock_types::loans::LoanStatus;
 
 use crate::identifiers::{Identifier, IdentifierGroups, Identifiers};
 

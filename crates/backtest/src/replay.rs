@@ -4,13 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::{Evidence, Flag};
-use interlock_engine::ledger::rows::LoanState;
 use interlock_engine::replica::{
     LoanCaveat, LoanReplay, LoanReport, LoanResult, ReplayError, SubjectEvidence,
 };
-use interlock_engine::timeline::EvaluationContext;
 use interlock_record::{MemberId, StatementId, Time};
+use interlock_rules::evidence::{Evidence, Flag};
+use interlock_rules::timeline::EvaluationContext;
+use interlock_types::loans::LoanState;
 
 use crate::identifiers::Identifier;
 use crate::lists::{MonthlyLists, Row};
@@ -155,10 +155,10 @@ fn report(row: &Row) -> LoanReport {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::ledger::rows::LoanStatus;
-    use interlock_engine::policy::{Policy, Schedule};
-    use interlock_engine::timeline::Perspective;
     use interlock_record::{IdType, Measure};
+    use interlock_rules::policy::{Policy, Schedule};
+    use interlock_rules::timeline::Perspective;
+    use interlock_types::loans::LoanStatus;
 
     use super::*;
     use crate::identifiers::Identifiers;

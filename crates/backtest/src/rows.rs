@@ -2,9 +2,9 @@
 
 use std::io;
 
-use interlock_engine::timeline::Attributes;
 use interlock_record::Severity;
 use interlock_report::export::as_text;
+use interlock_rules::timeline::Attributes;
 
 use crate::loans::Loan;
 use crate::score::Score;

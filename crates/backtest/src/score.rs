@@ -4,12 +4,12 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use interlock_engine::evidence::{Evidence, Flag};
-use interlock_engine::policy::Schedule;
 use interlock_engine::replica::ReplayError;
-use interlock_engine::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
 use interlock_report::{ComparedMeasures, LoanGain};
+use interlock_rules::evidence::{Evidence, Flag};
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{Coverage, EvaluationContext, Perspective, attributes, timeline};
 use interlock_tables::clean;
 use serde::Serialize;
 

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use interlock_client::Client;
-use interlock_engine::charter::{Charter, Charters, SignedCharter, Signers, file};
 use interlock_record::{ConsortiumId, Digest};
+use interlock_rules::charter::{Charter, Charters, SignedCharter, Signers, file};
 
 use crate::draft_file::DraftFile;
 use crate::exit::Failure;

@@ -3,8 +3,7 @@
 
 use std::path::Path;
 
-use interlock_engine::charter::Charter;
-use interlock_engine::charter::file::ChainFile;
+use interlock_rules::charter::{Charter, file::ChainFile};
 use serde::{Deserialize, Serialize};
 
 use crate::chain::Chain;

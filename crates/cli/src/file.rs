@@ -7,11 +7,11 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
-use interlock_engine::limits::MAX_POLICY_BYTES;
-use interlock_engine::text::{FileError, check_toml_limits};
 pub(crate) use interlock_files::directory_of;
 use interlock_files::{TextFormat, read_checked};
+use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_tables::{MAX_BYTES, decode, decode_start};
+use interlock_text::{FileError, check_toml_limits};
 
 use crate::exit::Failure;
 

@@ -6,9 +6,6 @@
     clippy::disallowed_types
 )]
 
-pub use interlock_rules::{breaker, charter, evidence, finality, limits, policy, timeline};
-pub use interlock_text as text;
-
 pub mod ledger;
 pub mod local;
 pub mod mailbox;

@@ -7,14 +7,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use interlock_record::{ActivityKind, Measure, Span, Time};
-pub use interlock_types::loans::BadLoanCriteria;
+use interlock_rules::limits::activity_kept;
+use interlock_types::loans::{BadLoanCriteria, LoanState, LoanStatus};
 
 use self::applications::{ApplicationBatch, MAX_APPLICATIONS};
-use crate::ledger::rows::{
-    CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow, LoanState, LoanStatus,
-};
+use crate::ledger::rows::{CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow};
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::activity_kept;
 
 /// How long after the end of its window a report still shows that a loan was good. It allows for monthly lists.
 const MAX_REPORT_DELAY: Span = Span::from_days(35);

@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use interlock_engine::charter::{CharterSignature, Charters, Role, SignedCharter};
-use interlock_engine::replica::{ClockSample, HeadClaim, MAX_ROUND_TRIP, RequestedRange};
+use interlock_engine::replica::{ClockSample, MAX_ROUND_TRIP};
+use interlock_rules::charter::{CharterSignature, Charters, Role, SignedCharter};
 use interlock_trials::consortium::governance_key;
+use interlock_types::claims::{HeadClaim, RequestedRange};
 use interlock_wire::peer::{self, Head, push_frame::Kind};
 use interlock_wire::{BadFrame, charter_claim, frame_times, frontier_heads, signed_header, time};
 use prost::Message;
@@ -132,7 +133,7 @@ pub fn pull_response(bytes: &[u8]) {
 ///
 /// Signed by everybody it is taken in once, or refused by name.
 pub fn fetched_charter(bytes: &[u8]) {
-    let most = 2 * interlock_engine::charter::MAX_CHARTER_BYTES;
+    let most = 2 * interlock_rules::charter::MAX_CHARTER_BYTES;
     let Some(answer) = message::<peer::FetchChartersResponse>(bytes, most) else {
         return;
     };

@@ -2,14 +2,13 @@
 
 mod bundles;
 
-use interlock_engine::charter::file::ChainFile;
-use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_record::{
     Activity, ActivityKind, Cure, CureKind, Digest, Dispute, Domain, Erase, EraseGround, FeedHead,
     FeedId, Flag, ForkProof, IdType, Measure, Outcome, Reason, Recall, Receipt, RecordId, Release,
     Resolve, SealContext, Seen, SeenHead, Severity, Statement, StatementId, SubjectTag, Time,
     VerifiedRecord, Withdraw, WithdrawCause, seal,
 };
+use interlock_rules::charter::{Charter, SignedCharter, file::ChainFile};
 use interlock_sim::events::{FlagContent, Op, PlayedEvent, to_csv};
 use interlock_trials::consortium::{Consortium, POLICY};
 use interlock_wire::peer::{self, push_frame, reply_frame};

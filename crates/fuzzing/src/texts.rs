@@ -3,17 +3,19 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::file::{self, ChainFile};
-use interlock_engine::charter::{Charter, Charters, MAX_CHARTER_BYTES, SignedCharter};
-use interlock_engine::evidence::jsonl::{EvidenceFile, SubjectEvidence};
-use interlock_engine::limits::MAX_POLICY_BYTES;
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::text::FileError;
 use interlock_record::{
     Country, IdType, Measure, Pepper, Reason, Severity, Span, Time, find_identifier, normalise, tag,
 };
+use interlock_rules::charter::{
+    Charter, Charters, MAX_CHARTER_BYTES, SignedCharter,
+    file::{self, ChainFile},
+};
+use interlock_rules::evidence::jsonl::{EvidenceFile, SubjectEvidence};
+use interlock_rules::limits::MAX_POLICY_BYTES;
+use interlock_rules::policy::{Policy, Schedule};
 use interlock_sim::events::{self, Event, Events, FlagContent, Op, PlayedEvent, Purpose, Reading};
 use interlock_tables::UtcOffset;
+use interlock_text::FileError;
 use interlock_wire::signer::{MAX_LINE_BYTES, SignerRequest, SignerResponse, read_line};
 
 use crate::world::{CONSORTIUM, decide, decide_by};

@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use interlock_engine::evidence::Evidence;
-use interlock_engine::evidence::jsonl::EvidenceFile;
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{FeedId, MemberId, PublicKey, SigningKey};
+use interlock_rules::evidence::{Evidence, jsonl::EvidenceFile};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
 /// Evidence that uses every kind of line.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
+use interlock_rules::charter::Charters;
 use tokio::sync::watch;
 
 use crate::transport::Roster;

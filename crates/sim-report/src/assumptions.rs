@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::policy::{Confirm, Policy};
 use interlock_i18n::{Message, msg};
 use interlock_record::{Reason, Span};
 use interlock_report::gain::{Figure, grouped};
+use interlock_rules::policy::{Confirm, Policy};
 use interlock_sim::cascade::Scenario;
 use interlock_sim::cascade::scenario::{
     Applicants, Cause, DrawsAt, EchoOrigin, Follows, Lenders, Numbers, Observers, PPM, Receipts,

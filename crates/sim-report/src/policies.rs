@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::policy::{ActivityRule, Confirm, Policy, Rule};
 use interlock_i18n::{Message, msg};
 use interlock_record::{Measure, Reason};
+use interlock_rules::policy::{ActivityRule, Confirm, Policy, Rule};
 
 use crate::Outcome;
 use crate::answer::joined;

@@ -7,9 +7,9 @@
 //! account's state is seen by its first lender in that month, by the second a week later if it is
 //! at least two months overdue, and by the third a week after that if it is at least three.
 
-use interlock_engine::text::FileError;
 use interlock_record::{Measure, Reason, Severity, Span, Time};
 use interlock_tables::{Column, FileErrors, Mistakes, Row, Table, month};
+use interlock_text::FileError;
 
 use crate::events::{FlagContent, Op, PlayedEvent};
 use interlock_trials::dice::Dice;

@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::{Cure, Evidence, Flag, Origin};
-use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{CureKind, FeedNumber, Measure, MemberId, Position, Time};
+use interlock_rules::evidence::{Cure, Evidence, Flag, Origin};
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use crate::events::{FlagContent, Op};
 use crate::plain;
@@ -179,7 +179,7 @@ impl LogEvidence {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::policy::Policy;
+    use interlock_rules::policy::Policy;
 
     use super::*;
 

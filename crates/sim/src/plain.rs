@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Flag, Hold, Origin};
 use interlock_record::{FeedNumber, IdType, Measure, MemberId, Position, Reason, Severity, Time};
+use interlock_rules::evidence::{Evidence, Flag, Hold, Origin};
 
 use crate::events::FlagContent;
 use interlock_trials::network::START_MICROS;

@@ -4,10 +4,11 @@
 //! is flushed, compacted or purged, so a store that has a lower one than before has lost commits.
 
 use interlock_engine::ledger::rows::{
-    CountersRow, JournalFloorRow, JournalRow, LossRow, RestoreRow, StoredRow,
+    CountersRow, JournalFloorRow, JournalRow, RestoreRow, StoredRow,
 };
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key};
 use interlock_record::Time;
+use interlock_types::loss::LossRow;
 use rocksdb::WriteBatch;
 
 use crate::{STORE_ID_BYTES, Store, StoreError};

@@ -8,10 +8,11 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use interlock_engine::charter::SignedCharter;
-use interlock_engine::ledger::rows::{CharterRow, LossRow, StoredRow};
+use interlock_engine::ledger::rows::{CharterRow, StoredRow};
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_record::Time;
+use interlock_rules::charter::SignedCharter;
+use interlock_types::loss::LossRow;
 use rocksdb::{DB, IteratorMode, Options, ReadOptions};
 use rustix::fs::FlockOperation;
 

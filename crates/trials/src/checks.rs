@@ -11,8 +11,8 @@ use interlock_engine::ledger::{Column, Ledger, MemoryLedger, decision_of, eviden
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, LocalEvent, Replica, read_journal, subject_evidence,
 };
-use interlock_engine::timeline::{EvaluationContext, timeline};
 use interlock_record::{Measure, MemberId, SubjectTag, Time, VerifiedRecord};
+use interlock_rules::timeline::{EvaluationContext, timeline};
 
 use crate::network::Network;
 

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
 use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::{BatchLimits, ReplicaConfig, SigningPrecondition};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, Pepper, SigningKey, Time, hex};
+use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter};
 
 /// A policy under which little is needed to see every measure: two of three hard flags lock.
 pub const POLICY: &str = r#"

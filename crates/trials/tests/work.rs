@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::{CheckRow, Encoding, LoanRow, LoanState, LoanStatus};
+use interlock_engine::ledger::rows::{CheckRow, Encoding, LoanRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{
     Actor, CounterUse, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
@@ -17,6 +17,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::network::START_MICROS;
 use interlock_trials::random_statements::hard_flag;
 use interlock_trials::raw_signer::RawSigner;
+use interlock_types::loans::{LoanState, LoanStatus};
 use sha2::{Digest as _, Sha256};
 
 const ITEMS: usize = 1_000;

@@ -1,5 +1,5 @@
 //! Values that the engine shares with the protocols and clients, so that those need not depend on it.
-//! Nothing here reads a ledger or decides a measure. The engine re-exports these types.
+//! Nothing here reads a ledger or decides a measure.
 #![deny(
     clippy::float_arithmetic,
     clippy::disallowed_methods,

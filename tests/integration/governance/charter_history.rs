@@ -1,10 +1,9 @@
 //! When the signatures of a charter version are verified: before it is stored, and not at a start.
 
-use interlock_engine::charter::file::ChainFile;
-use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::ledger::rows::{CharterRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _};
 use interlock_record::Time;
+use interlock_rules::charter::{Charter, SignedCharter, file::ChainFile};
 use interlock_store::Store;
 use interlock_trials::consortium::{self as generated, governance_key};
 

@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 
 use interlock_client::view::ErrorReason;
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature, MAX_CHARTER_BYTES, MAX_SIGNATURES};
-use interlock_engine::mailbox::{MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE};
 use interlock_node::transport::Dial as _;
+use interlock_rules::charter::{
+    Charter, CharterSignature, MAX_CHARTER_BYTES, MAX_SIGNATURES, file::SignatureEntry,
+};
+use interlock_types::drafts::{MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE};
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::{peer, v1};
 

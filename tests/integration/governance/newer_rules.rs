@@ -1,10 +1,10 @@
 //! Programs that know different versions of the charter's rules: what nodes tell each other of it, and
 //! what a node does under a charter that its program cannot read.
 
-use interlock_engine::charter::{
+use interlock_record::{SigningKey, hex, unhex};
+use interlock_rules::charter::{
     CharterSignature, DEFAULT_CHARTER_RULES, NEWEST_CHARTER_RULES, Role,
 };
-use interlock_record::{SigningKey, hex, unhex};
 use interlock_wire::v1::{ApplyCharterRequest, Measure, Severity};
 use serde_json::Value;
 

@@ -21,7 +21,7 @@ async fn start(members: &[&str]) -> Consortium {
         let text = text.replace("max_clock_skew = ", "min_keep = \"1ms\"\nmax_clock_skew = ");
         let rules = format!(
             "rules = {}",
-            interlock_engine::charter::DEFAULT_CHARTER_RULES
+            interlock_rules::charter::DEFAULT_CHARTER_RULES
         );
         text.replace(&rules, "rules = 1")
     });

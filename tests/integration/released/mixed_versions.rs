@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_engine::ledger::Feature;
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
 
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, subject};

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use serde_json::Value;
 
 use super::differences;

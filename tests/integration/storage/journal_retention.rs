@@ -3,9 +3,9 @@
 use std::cell::Cell;
 use std::path::PathBuf;
 
-use interlock_engine::charter::DEFAULT_CHARTER_RULES;
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_record::{Span, SubjectTag, Time, unhex};
+use interlock_rules::charter::DEFAULT_CHARTER_RULES;
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use sha2::{Digest as _, Sha256};

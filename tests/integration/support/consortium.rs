@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charter, Charters};
 use interlock_node::CharterWatch;
 use interlock_record::ConsortiumId;
+use interlock_rules::charter::{Charter, Charters};
 use interlock_test_support::process;
 use interlock_test_support::program::{distribute, found};
 use tempfile::TempDir;

@@ -4,10 +4,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{CharterSignature, SignedCharter};
 use interlock_node::transport::Dial as _;
 use interlock_record::{FeedId, Time};
+use interlock_rules::charter::{CharterSignature, SignedCharter, file::SignatureEntry};
 use interlock_wire::peer::OfferChartersRequest;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Votes that take days: late admissions, new peppers and overtaken drafts.
 
-use interlock_engine::charter::Charter;
+use interlock_rules::charter::Charter;
 use serde_json::json;
 
 use super::MEMBERS;

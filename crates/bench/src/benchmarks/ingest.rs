@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use clap::Args;
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::Column;
 use interlock_engine::replica::Input;
 use interlock_node::custody::last_commit::LastCommitFile;
@@ -25,6 +24,7 @@ use interlock_node::writer::commit::{self, StoreDisk};
 use interlock_record::{
     ConsortiumId, FeedId, SignedRecord, Time, VerifiedRecord, peek_header, verify,
 };
+use interlock_rules::charter::Charter;
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 

@@ -7,7 +7,6 @@ use anyhow::{Context as _, ensure};
 use clap::Args;
 use interlock_engine::ledger::rows::{
     CheckRow, CheckSummary, DatedState, GrantRow, LoanCheckRow, LoanIdentifierRow, LoanRow,
-    LoanState, LoanStatus,
 };
 use interlock_engine::ledger::{Column, Draft, loan_key};
 use interlock_engine::local::IdentifierTags;
@@ -15,6 +14,7 @@ use interlock_node::Config;
 use interlock_record::{IdType, Measure, Span, SubjectTag, Time, normalise, tag};
 use interlock_store::Store;
 use interlock_torture::node::Node;
+use interlock_types::loans::{LoanState, LoanStatus};
 use interlock_wire::v1;
 use interlock_wire::v1::reports_client::ReportsClient;
 use tonic::transport::Channel;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use clap::Args;
-use interlock_engine::policy::Policy;
 use interlock_record::{Flag, Severity, Span, Statement, SubjectTag};
+use interlock_rules::policy::Policy;
 use interlock_sim::graph::{Chance, Graph, erdos_renyi};
 use interlock_sim::plain;
 use interlock_sim::spread::{Spread, Thresholds};

@@ -1,10 +1,11 @@
 //! A ledger with the changes of the current step on top.
 
 use interlock_record::SubjectTag;
+use interlock_types::audit::AuditFacts;
 
 use super::changes::PendingChanges;
 use super::layers::{merged, merged_values};
-use super::rows::{AuditFacts, Encoding, StatementRow, StoredRow};
+use super::rows::{Encoding, StatementRow, StoredRow};
 use super::{Changes, Column, KEYS_END, Ledger, LedgerError, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.

@@ -329,15 +329,15 @@ pub fn dispute_day_key(position: Position) -> Vec<u8> {
 
 /// The keys of a member's disputes from the start of the day of `at` on, and up to its end.
 pub fn dispute_day(member: MemberId, at: Time) -> (Vec<u8>, Vec<u8>) {
-    let day = crate::charter::day_of(at);
+    let day = interlock_rules::charter::day_of(at);
     let key = |at: i64| {
         let mut key = member.padded().to_vec();
         key.extend(ordered(Time::from_micros(at).unwrap_or(Time::MAX)));
         key
     };
     (
-        key(day * crate::charter::DAY_MICROS),
-        key((day + 1) * crate::charter::DAY_MICROS),
+        key(day * interlock_rules::charter::DAY_MICROS),
+        key((day + 1) * interlock_rules::charter::DAY_MICROS),
     )
 }
 

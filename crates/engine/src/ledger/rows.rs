@@ -24,6 +24,8 @@ mod retention;
 mod trust;
 mod upkeep;
 
+use interlock_types::audit::AuditHeadRow;
+use interlock_types::loss::LossRow;
 use prost::Message;
 
 pub use approvals::{ApprovalRow, UnapprovedRow};
@@ -34,23 +36,20 @@ pub use customers::{
     IdentifierRow, MembershipRow, PepperId,
 };
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
-pub use effects::{AuditLinkRow, EffectLimit, EffectRow};
+pub use effects::{AuditLinkRow, EffectLimit};
 pub use entry_copies::{CopyChanges, CopyKey, ErasedLoan};
 pub use evidence::{
     AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
 };
-pub use imports::{
-    ImportFile, ImportKind, ImportRow, ImportState, ImportedRecord, MeasureChangeRow,
-};
+pub use imports::{ImportRow, ImportState, ImportedRecord};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loan_checks::{LoanCheckRow, NamedApplicationRow};
 pub use loans::{
-    DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LoanState,
-    LoanStatus, LostActivity, LostDispute, PackedLoanRow, RepeatedStates, SteadyRow, WaitingFlag,
+    DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LostActivity,
+    LostDispute, PackedLoanRow, RepeatedStates, SteadyRow, WaitingFlag,
 };
 pub use local::{
-    ActRow, AuditFacts, AuditHeadRow, AuditRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow,
-    NoticeRow, QueueRow, SealedRow, SettingsRow,
+    ActRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow, QueueRow, SealedRow, SettingsRow,
 };
 pub use outbox::{
     CountedLoanRow, CounterWrite, CounterWriteItem, FeedActivityRef, MovedActivity, OutboxItem,
@@ -65,9 +64,8 @@ pub use trust::{
     CharterRow, CharterSignatureRow, MailboxRow, MissingContentRow, SeenMark, SeenRow, VoteRow,
 };
 pub use upkeep::{
-    ClockRow, DestroyingRow, JumpRow, LastBackupRow, LossRow, PurgeRow, PurgedColumnRow,
-    RecallTaskRow, RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow,
-    loss_awaiting_replay,
+    ClockRow, DestroyingRow, JumpRow, LastBackupRow, PurgeRow, PurgedColumnRow, RecallTaskRow,
+    RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow, loss_awaiting_replay,
 };
 
 use super::{Column, LedgerError};

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
+use interlock_rules::policy::{Confirm, Schedule};
 
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow, TransitionRow, measure};
-use crate::policy::{Confirm, Schedule};
 
 /// The greatest measure of an override. `CLOSE` is only ever confirmed.
 pub const MAX_OVERRIDE: Measure = Measure::Lock;

@@ -6,12 +6,11 @@
 //! new chain: operators should copy the head elsewhere from time to time.
 
 use interlock_record::{SubjectTag, Time};
-use interlock_types::audit::hash_of;
-pub use interlock_types::audit::{AuditBroken, AuditChain, AuditHead};
+use interlock_types::audit::{AuditFacts, AuditHead, AuditHeadRow, AuditRow, hash_of};
 use prost::Message as _;
 
 use super::Actor;
-use crate::ledger::rows::{AuditFacts, AuditHeadRow, AuditRow, SealedRow};
+use crate::ledger::rows::SealedRow;
 use crate::ledger::{Draft, LedgerError, MetaKey, number_key};
 
 /// An entry to write.

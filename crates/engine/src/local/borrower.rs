@@ -5,9 +5,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Position, Reason, Time};
-
-use crate::evidence::{Cure, Evidence, Flag, ReceiptBasis};
-use crate::timeline::{
+use interlock_rules::evidence::{Cure, Evidence, Flag, ReceiptBasis};
+use interlock_rules::timeline::{
     DisputeState, Disputes, EvaluationContext, Explanation, FlagScore, FlagStatus, Period, explain,
     periods, scored_arrears, timeline,
 };

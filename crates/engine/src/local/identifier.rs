@@ -1,7 +1,7 @@
 //! An identifier as the engine sees it: its type, and its tag under each pepper.
 
 use interlock_record::{IdType, Normalised, SubjectTag};
-pub use interlock_types::identifiers::ID_PREFERENCE;
+use interlock_types::identifiers::ID_PREFERENCE;
 
 /// All tags of one identifier.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -22,15 +22,13 @@ pub use act::{ActKind, ActTarget, ActionError, ActionOutcome, ManualAction};
 pub(crate) use apply::LEAST_GUARDED;
 pub use apply::{Applied, AppliedReason, ApplyInputs, LEAST_BRAKED, MAX_OVERRIDE, Proposal};
 pub use approval::{APPROVAL_LIFETIME, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS};
-pub use audit::{AuditBroken, AuditChain, AuditDetail, AuditEntry, AuditHead, append_audit};
+pub use audit::{AuditDetail, AuditEntry, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
-pub use identifier::{ID_PREFERENCE, IdentifierTags, preference_key};
+pub use identifier::{IdentifierTags, preference_key};
 pub(crate) use moves::Account;
 pub use moves::{MAX_MOVE_EXAMPLES, MeasureMoves, MoveGroup};
 pub use overlay::Overlay;
-pub use person::{
-    Actor, InvalidActor, MAX_BY_BYTES, MAX_WHY_BYTES, identifier_in, refused_identifier,
-};
+pub use person::{Actor, InvalidActor};
 pub use profile::{Profile, TagRows};
 pub use registration::{
     ActionFate, ActionMove, ActionMoves, Registration, RegistrationKind, RegistrationWarning,

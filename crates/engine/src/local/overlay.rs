@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Measure, MemberId};
-
-use crate::limits::{MAX_POLICY_BYTES, MAX_TRUST_PERCENT};
-use crate::policy::{Confirm, MeasurePolicy, PeerReceipts, Policy, Rule, read_members, read_rules};
-use crate::text::{FileError, Item, Table, parse_toml};
+use interlock_rules::limits::{MAX_POLICY_BYTES, MAX_TRUST_PERCENT};
+use interlock_rules::policy::{
+    Confirm, MeasurePolicy, PeerReceipts, Policy, Rule, read_members, read_rules,
+};
+use interlock_text::{FileError, Item, Table, parse_toml};
 
 const FORMAT: u64 = 1;
 

@@ -2,10 +2,8 @@
 //! contain a borrower's identifier.
 
 use interlock_record::{Country, IdType};
-pub use interlock_types::audit::{MAX_BY_BYTES, MAX_WHY_BYTES};
-pub use interlock_types::identifiers::{identifier_in, refused_identifier};
-
-use crate::ledger::rows::AuditRow;
+use interlock_types::audit::{AuditRow, MAX_BY_BYTES, MAX_WHY_BYTES};
+use interlock_types::identifiers::{identifier_in, refused_identifier};
 
 /// The reason recorded when the caller gave none.
 const NO_REASON: &str = "(no reason given)";

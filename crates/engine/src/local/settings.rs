@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Digest, Measure, Reason, Span, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::policy::{Policy, Schedule};
 use jiff::tz::TimeZone;
 use sha2::{Digest as _, Sha256};
 
 use super::Overlay;
-use crate::charter::Charters;
 use crate::ledger::rows::{MembershipRow, RefusalKey};
-use crate::policy::{Policy, Schedule};
 
 /// A member's own settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

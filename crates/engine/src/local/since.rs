@@ -7,10 +7,10 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
+use interlock_rules::policy::Schedule;
 
 use super::{ActKind, ApplyInputs, LocalSettings, Mode, Profile, TagRows};
 use crate::ledger::rows::{DecisionRow, LocalRow, measure};
-use crate::policy::Schedule;
 
 impl Profile {
     /// The start of the uninterrupted period in which the measure at `at` has applied; `None` if no

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId, MemberId, Time};
+use interlock_rules::charter::{Charter, CharterSignature, Charters, SignerKey, Signers, Status};
+use interlock_types::drafts::OfferedDraft;
 
-use super::{Mailbox, OfferedDraft, check_open, expires_at, may_govern};
-use crate::charter::{Charter, CharterSignature, Charters, SignerKey, Signers, Status};
+use super::{Mailbox, check_open, expires_at, may_govern};
 
 /// A draft that has not expired, and could be applied if it had enough signatures.
 #[derive(Debug, Clone)]

@@ -12,12 +12,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId, MemberId, Span, Time};
-pub use interlock_types::drafts::{MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE};
+use interlock_rules::charter::{
+    BadCharter, Charter, CharterSignature, Charters, Status, UnreadableCharter,
+};
+use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE, OfferedDraft};
 
 pub use list::{MailboxGaps, OpenDraft};
-pub use offer::{DraftOffer, OfferedDraft};
-
-use crate::charter::{BadCharter, Charter, CharterSignature, Charters, Status, UnreadableCharter};
 
 /// How long after its `effective_from` a draft expires.
 pub const DRAFT_EXPIRY: Span = Span::from_days(14);

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use interlock_record::FeedId;
-pub use interlock_types::drafts::{DraftOffer, OfferedDraft};
+use interlock_rules::charter::Charters;
+use interlock_types::drafts::DraftOffer;
 
 use super::{Mailbox, OwnDraft, may_govern};
-use crate::charter::Charters;
 
 impl Mailbox {
     /// The offer for the node of a feed.

@@ -7,6 +7,8 @@ use interlock_record::{
     Digest, Entry, FeedId, Position, Statement, SubjectTag, Time, VerifiedRecord, inclusion_proof,
     inclusion_proofs, leaf_hash,
 };
+use interlock_rules::breaker;
+use interlock_rules::charter::Charters;
 
 use super::check;
 use super::countersign;
@@ -15,8 +17,6 @@ use super::file;
 use super::moment::{self, Snapshot};
 use super::verdict::{VerifyError, verify};
 use super::{OptionalContent, proto};
-use crate::breaker;
-use crate::charter::Charters;
 use crate::ledger::rows::{ForkRow, IndexRow, StoredRow as _};
 use crate::ledger::{
     Column, Ledger, LedgerError, decision_of, evidence_of, fork_key, index_key, row,
@@ -459,7 +459,7 @@ fn forks_of(
     Ok(proofs)
 }
 
-fn charter(signed: &crate::charter::SignedCharter) -> proto::Charter {
+fn charter(signed: &interlock_rules::charter::SignedCharter) -> proto::Charter {
     let signatures = signed
         .signatures
         .iter()

@@ -7,18 +7,18 @@ use interlock_record::{
     ConsortiumId, Digest, FeedId, ForkProof, PublicKey, RecordId, Signature, Statement, SubjectTag,
     Time, statement_id,
 };
+use interlock_rules::charter::{
+    Charter, CharterSignature, Charters, MAX_CHARTER_BYTES, MAX_SIGNATURES, Role, SignedCharter,
+};
+use interlock_rules::timeline::Explanation;
 
 use super::evaluate::{self, BundleRow};
 use super::feeds::{self, FeedRecords, feed_id};
 use super::proto;
 use super::record_status::{FinalityCheck, check_hold_and_day};
 use super::verdict::{BundleStatement, DecidingEntry, DecisionMoment, VerifyError};
-use crate::charter::{
-    Charter, CharterSignature, Charters, MAX_CHARTER_BYTES, MAX_SIGNATURES, Role, SignedCharter,
-};
 use crate::ledger::rows::{ScopeRow, StatementRow, measure};
 use crate::replica::{ForkPoint, ForkPoints, frontier_digest};
-use crate::timeline::Explanation;
 
 /// The kinds of journal entries about decisions, with their numbers.
 pub(super) const KINDS: [(u32, &str); 3] = [(3, "ANNOUNCED"), (4, "EFFECTIVE"), (5, "REVISED")];

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, Statement, VerifiedRecord};
+use interlock_rules::finality::{last_counted, needed, witnesses};
 
 use super::OptionalContent;
 use super::moment::Snapshot;
-use crate::finality::{last_counted, needed, witnesses};
 use crate::ledger::rows::{IndexRow, SeenRow};
 use crate::ledger::{Ledger, LedgerError, index_key, row, seen_key};
 use crate::replica::{ForkPoints, SEEN_EVERY, default_seen_every, on_line, record_at};

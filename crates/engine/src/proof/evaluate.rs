@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedHead, FeedId, Measure, StatementId, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::assemble;
+use interlock_rules::timeline::{EvaluationContext, Explanation, explain, timeline};
 
 use super::proto;
 use super::verdict::VerifiedDecision;
-use crate::charter::Charters;
-use crate::evidence::assemble;
 use crate::ledger::rows::{
     HeadRow, PositionedStatement, ScopeRow, StatementRow, TransitionRow, measure,
 };
 use crate::ledger::{Draft, LedgerError, MemoryLedger, feed_key};
 use crate::replica::{Ineligible, check_eligibility, scope_row};
-use crate::timeline::{EvaluationContext, Explanation, explain, timeline};
 
 /// A statement of a bundle, as a ledger would store it.
 #[derive(Debug)]

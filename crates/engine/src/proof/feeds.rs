@@ -7,10 +7,10 @@ use interlock_record::{
     ConsortiumId, Digest, Entry, FeedId, FeedNumber, Header, RecordId, Signature, leaf_hash,
     record_id, verify_header, verify_inclusion,
 };
+use interlock_rules::charter::Charters;
 
 use super::VerifyError;
 use super::proto;
-use crate::charter::Charters;
 
 /// A record with a valid header.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! The file of a bundle: magic bytes, the canonical encoding of the bundle, and a digest over both.
 
-pub use interlock_types::proof::MAX_BUNDLE_BYTES;
+use interlock_types::proof::MAX_BUNDLE_BYTES;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 

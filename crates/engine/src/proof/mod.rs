@@ -16,9 +16,11 @@ mod recompute;
 mod record_status;
 mod verdict;
 
+use interlock_types::proof::MAX_BUNDLE_BYTES;
+
 pub use assemble::{DecisionSelector, ExportError, export};
-pub use file::{DIGEST_BYTES, MAGIC, MAX_BUNDLE_BYTES};
-pub use recompute::{Difference, Recomputed, Scratch, recompute};
+pub use file::{DIGEST_BYTES, MAGIC};
+pub use recompute::{Recomputed, Scratch, recompute};
 pub use verdict::{
     BundleStatement, CANNOT_SHOW, Countersigned, DecidingEntry, DecisionMoment, Verdict,
     VerifiedDecision, VerifyError, verify,

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Digest, FeedId, RecordId, SubjectTag, Time};
+use interlock_rules::charter::{Charter, Charters, SignedCharter};
 
 use super::assemble::{DecisionSelector, ExportError};
 use super::proto;
-use crate::charter::{Charter, Charters, SignedCharter};
 use crate::ledger::rows::{
     CharterRow, CountersRow, HeadRow, IndexRow, JournalFloorRow, JournalRow, JournaledStateRow,
     StoredRow as _,

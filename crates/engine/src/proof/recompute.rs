@@ -7,9 +7,9 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{FeedHead, FeedId, SignedRecord, SubjectTag, Time, VerifiedRecord};
-pub use interlock_types::proof::Difference;
+use interlock_rules::charter::{Charter, Charters};
+use interlock_types::proof::Difference;
 
-use crate::charter::{Charter, Charters};
 use crate::ledger::rows::{
     EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
 };
@@ -361,7 +361,9 @@ fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, Led
         .iter()
         .map(StatementRow::placed)
         .collect::<Result<Vec<_>, _>>()?;
-    let orphans: BTreeSet<_> = crate::evidence::orphans(&placed).map(|it| it.id).collect();
+    let orphans: BTreeSet<_> = interlock_rules::evidence::orphans(&placed)
+        .map(|it| it.id)
+        .collect();
     row.statements
         .retain(|statement| !orphans.contains(&statement.id));
     Ok(row)

@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, FeedNumber, MAX_STATEMENTS, Position, Span};
+use interlock_rules::breaker::{self, Window};
+use interlock_rules::charter::{Charters, day_of};
+use interlock_rules::finality::{NamedHeights, last_counted, needed, other_groups};
 
 use super::check::{Heads, SeenAt};
 use super::evaluate::BundleRow;
 use super::feeds::FeedRecords;
 use super::verdict::{Countersigned, VerifyError};
-use crate::breaker::{self, Window};
-use crate::charter::{Charters, day_of};
-use crate::finality::{NamedHeights, last_counted, needed, other_groups};
 use crate::replica::ForkPoints;
 
 /// The most statements that this many records can have.

@@ -10,11 +10,11 @@ use interlock_record::{
     FeedHead, FeedId, FeedNumber, Flag, IdType, Measure, Reason, SealContext, Seen, SeenHead,
     Severity, SigningKey, TAG_SCHEME, VerifiedRecord, hex, seal as seal_record,
 };
+use interlock_rules::charter::{Charter, Charters};
 use prost::Message as _;
 
 use super::file::{open, seal};
 use super::*;
-use crate::charter::{Charter, Charters};
 use crate::ledger::MemoryLedger;
 use crate::replica::{Input, Replica, ReplicaConfig, SigningPrecondition};
 use interlock_record::{Domain, Signature, Statement, SubjectTag, Time};

@@ -3,11 +3,11 @@
 use interlock_record::{
     ConsortiumId, Digest, FeedId, Measure, Position, Statement, StatementId, SubjectTag, Time,
 };
+use interlock_rules::timeline::Explanation;
 
 use super::evaluate::{claim_of, decided_as};
 use super::{check, file};
 use crate::replica::Ineligible;
-use crate::timeline::Explanation;
 
 /// What no bundle can prove.
 pub const CANNOT_SHOW: [&str; 4] = [

@@ -23,10 +23,9 @@ pub use evidence::index::{
 };
 pub(crate) use evidence::index::{check_eligibility, disputes_counted_before};
 pub use evidence::known::{EvidenceReader, is_case, is_history_of};
-pub use evidence::voided::{MAX_VOIDED_RECORDS, VoidedRecord, voided_records};
+pub use evidence::voided::{VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
-pub use interlock_types::not_signing::NotSigning;
 pub use member::loans::{
     FeedActivity, LoanReplay, LoanStanding, ReplayError, StoredLoan, listed_loans,
 };
@@ -46,8 +45,8 @@ pub(crate) use replication::accept::corrupt_charter;
 pub use replication::accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
 pub use replication::content::{ContentProgress, PeerProgress};
 pub use replication::erasure::{
-    ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, activity_kept, destruction_begun,
-    flags_revived_by, has_unqueued_destruction,
+    ExpiredStatements, ROUNDS_TO_A_DAYS_LIMIT, RetentionRound, destruction_begun, flags_revived_by,
+    has_unqueued_destruction,
 };
 pub use replication::forks::{
     BranchReader, MAX_FORKS_PER_FEED, MAX_HEADS_NAMED, SEEN_EVERY, default_seen_every,
@@ -61,25 +60,23 @@ pub use replication::gossip::{
 };
 pub use review::{
     AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, CharterReview, ComparedTag,
-    CustomerEffect, PolicyToday, ReviewBudget, ReviewCaveat, ReviewError, ReviewedNode, VoidedFeed,
+    CustomerEffect, PolicyToday, ReviewBudget, ReviewError, ReviewedNode, VoidedFeed,
 };
 pub use start::{OpenError, ReplicaConfig, with_stored_charters};
 pub use step::clock::{
-    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus, FrameTimes,
-    JUMP_DOUBTED, LastFrame, LastFrames, MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST,
-    SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
+    CLOCK_MARGIN, ClockEvidence, ClockSample, ClockState, ClockStatus, JUMP_DOUBTED, LastFrames,
+    MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST, SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
 };
 pub(crate) use step::heads::on_line;
 pub use step::heads::{frontier_digest, head_of, record_at};
 pub use step::interface::{
-    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, CharterClaim, ContentAnswer,
-    CountedLoan, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction,
-    Effect, EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause,
-    Ending, FrontierCompleteness, HeadClaim, IdempotencyKey, Input, LoanBatch, LoanCaveat,
-    LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, MissingContent,
-    MissingHead, NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview,
-    PublishOptions, PublishRefused, Published, PullEnd, PullRange, QuotaUse, REQUEST_MARK_BYTES,
-    Repeated, RequestedRange, RetentionMark, SaltedDraft, Seed, SignedHead, StatementOutcome, Step,
+    ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, ContentAnswer, CountedLoan,
+    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
+    EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause, Ending,
+    IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
+    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, OBSERVED_WHEN_SIGNED, Oversight,
+    PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused, Published, PullEnd, QuotaUse,
+    REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed, StatementOutcome, Step,
     UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
     WriteWarning, WrongfulMeasure,
 };
@@ -92,8 +89,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
+use interlock_rules::charter::Charter;
+use interlock_types::claims::SignedHead;
 
-use crate::charter::Charter;
 use crate::ledger::rows::{CountersRow, Encoding, LastBackupRow, RefusalsRow};
 use crate::ledger::{Changes, Column, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, CounterUse, append_audit};

@@ -6,17 +6,19 @@ use std::sync::Arc;
 use interlock_record::{
     Digest, FeedHead, FeedId, Measure, MemberId, Span, Statement, SubjectTag, Time,
 };
+use interlock_rules::charter::{Charters, UnreadableCharter};
+use interlock_types::claims::{MissingHead, SignedHead};
+use interlock_types::loss::LossRow;
 use interlock_types::not_signing::NotSigning;
 
-use crate::charter::{Charters, UnreadableCharter};
-use crate::ledger::rows::{CountersRow, CustomerCountsRow, LossRow};
+use crate::ledger::rows::{CountersRow, CustomerCountsRow};
 use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
 use crate::mailbox::Mailbox;
 use crate::replica::Replica;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::gossip::{FeedGap, PeerView, Withholding, WithholdingSign};
 use crate::replica::step::clock::{ClockSample, ClockStatus};
-use crate::replica::step::interface::{BrakeState, MissingHead, QuotaUse, SignedHead};
+use crate::replica::step::interface::{BrakeState, QuotaUse};
 
 impl Replica {
     /// The commits that the ledger has lost, until an operator acknowledges it.

@@ -1,10 +1,11 @@
 //! Loans and applications whose results can be worked out by hand.
 
-use super::LoanOutcome::{Bad, Good, Immature, Unknown};
-use super::*;
-use crate::ledger::rows::LoanStatus::{
+use interlock_types::loans::LoanStatus::{
     Current, Overdue, ReportedInError, Settled, Sold, WrittenOff,
 };
+
+use super::LoanOutcome::{Bad, Good, Immature, Unknown};
+use super::*;
 use crate::ledger::rows::{DatedState, GrantRow};
 use crate::ledger::{Draft, MemoryLedger};
 

@@ -4,7 +4,7 @@
 //! stored in comment lines, so that after a rollback a token merely loses them.
 
 use anyhow::ensure;
-use interlock_engine::text::check_toml_limits;
+use interlock_text::check_toml_limits;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u32 = 1;

@@ -1,8 +1,8 @@
 //! Converts between the answers to checks and their stored rows.
 
 use interlock_engine::ledger::rows::{CheckRow, CheckSummary, measure};
-use interlock_engine::replica::activity_kept;
 use interlock_record::{ActivityKind, Time};
+use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
 use prost::Message as _;

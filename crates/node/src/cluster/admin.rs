@@ -6,11 +6,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_cluster::{Database, Error, Head, Keys, LEASE};
-use interlock_engine::ledger::rows::{LossRow, StoredRow};
+use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_engine::replica::{SigningPrecondition, has_unqueued_destruction, head_of};
 use interlock_record::{Time, hex};
 use interlock_store::Store;
+use interlock_types::loss::LossRow;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
 

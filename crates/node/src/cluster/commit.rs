@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use interlock_cluster::{Error, Lease, RENEW_EVERY};
 use interlock_engine::ledger::{CUSTOMER_CHANGES, Changes, Column, MetaKey};
-use interlock_engine::replica::SignedHead;
 use interlock_record::FeedId;
+use interlock_types::claims::SignedHead;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
 use tokio::sync::Mutex;

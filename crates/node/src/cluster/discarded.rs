@@ -12,13 +12,14 @@ use std::io::{BufWriter, ErrorKind, Write as _};
 use std::path::PathBuf;
 
 use anyhow::Context as _;
-use interlock_engine::charter::Charters;
-use interlock_engine::ledger::rows::{JournalRow, LoanRow, LossRow, StoredRow};
+use interlock_engine::ledger::rows::{JournalRow, LoanRow, StoredRow};
 use interlock_engine::ledger::{CUSTOMER_CHANGES, Column, Draft, Ledger as _, MetaKey};
 use interlock_engine::replica::with_stored_charters;
 use interlock_files::{draft_of, replace};
 use interlock_record::{Time, hex};
+use interlock_rules::charter::Charters;
 use interlock_store::{BackupError, ContentKeys, Store};
+use interlock_types::loss::LossRow;
 use interlock_wire::sibling::Step;
 use interlock_wire::v1;
 use prost::Message as _;

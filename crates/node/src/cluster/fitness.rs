@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use interlock_cluster::Node;
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
 use interlock_record::{Digest, FeedId, hex};
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::v1::DegradedReason;
 use jiff::civil::date;
 use jiff::tz::TimeZone;

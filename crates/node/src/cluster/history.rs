@@ -11,13 +11,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Context as _;
 use interlock_cluster::{Database, Head, Keys, Position};
 use interlock_engine::ledger::rows::{
-    AuditHeadRow, AuditRow, CountersRow, JournalRow, PackedLoanRow, SealedRow, StoredRow,
+    CountersRow, JournalRow, PackedLoanRow, SealedRow, StoredRow,
 };
 use interlock_engine::ledger::{
     CUSTOMER_CHANGES, Column, LOANS, Ledger as _, MetaKey, PURGES, Row, number_key,
 };
 use interlock_record::Time;
 use interlock_store::Store;
+use interlock_types::audit::{AuditHeadRow, AuditRow};
 use interlock_wire::sibling::Step;
 use prost::Message;
 

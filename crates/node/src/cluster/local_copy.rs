@@ -4,9 +4,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_cluster::Position;
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, MetaKey, PURGES};
 use interlock_engine::replica::with_stored_charters;
+use interlock_rules::charter::Charters;
 
 use interlock_store::Store;
 use interlock_wire::sibling::{LeaderState, Step};

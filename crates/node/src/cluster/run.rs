@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
-use interlock_engine::charter::Charters;
 use interlock_engine::replica::with_stored_charters;
+use interlock_rules::charter::Charters;
 use interlock_wire::sibling::LeaderState;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;

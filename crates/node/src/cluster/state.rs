@@ -3,10 +3,11 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use interlock_engine::charter::UnreadableCharter;
-use interlock_engine::ledger::rows::{CustomerCountsRow, JumpRow, LossRow};
+use interlock_engine::ledger::rows::{CustomerCountsRow, JumpRow};
 use interlock_engine::replica::{ClockState, ClockStatus};
 use interlock_record::{Digest, FeedId, Span, Time};
+use interlock_rules::charter::UnreadableCharter;
+use interlock_types::loss::LossRow;
 use interlock_wire::sibling::{self, LeaderState};
 use interlock_wire::v1::DegradedReason;
 use prost::Message as _;

@@ -9,7 +9,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use anyhow::{Context as _, bail, ensure};
-use interlock_engine::text::check_toml_limits;
+use interlock_text::check_toml_limits;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
 

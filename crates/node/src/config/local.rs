@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
-use interlock_engine::limits::MAX_POLICY_BYTES;
 use interlock_engine::local::{BrakeSettings, LocalSettings, Mode, Overlay};
 use interlock_record::{Measure, Reason, Span};
+use interlock_rules::limits::MAX_POLICY_BYTES;
 use serde::Deserialize;
 
 use crate::access::Access;

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, bail, ensure};
-use interlock_engine::charter::{Charter, Charters, SignedCharter};
 use interlock_engine::local::LocalSettings;
 use interlock_files::TextFormat;
 use interlock_record::{
     FeedId, FeedNumber, IdType, Pepper, Placeholders, PublicKey, Signer, Time, unhex,
 };
+use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{BrakeConfig, Config, PepperFiles};
@@ -108,7 +108,7 @@ impl Config {
         let name = self.charter.display().to_string();
         let text = interlock_files::read_to_string(&self.charter)
             .with_context(|| format!("cannot read the charter {name}"))?;
-        let (first, later) = interlock_engine::charter::file::read(&name, &text)?;
+        let (first, later) = interlock_rules::charter::file::read(&name, &text)?;
         let (stored, new) = later.split_at(self.count_stored(&later));
         let mut charters = Charters::first(first.clone())
             .with_stored(&name, stored)?

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
-use interlock_engine::charter::Charters;
+use interlock_rules::charter::Charters;
 
 use super::keyholder::{Keyholder, check_socket};
 use super::{BrakeConfig, Config, MISSING_COUNTER};

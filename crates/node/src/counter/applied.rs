@@ -2,8 +2,8 @@
 //! the reports that repeat it. The counter ignores a state that precedes a close, but may accept the next.
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::replica::activity_kept;
 use interlock_record::{ActivityKind, Time};
+use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::{Entry, EntryCopy, Loan, time};
 
 use super::copies::CopyDraft;

@@ -1,8 +1,8 @@
 //! Converts the counter's answers to stored checks.
 
 use interlock_engine::ledger::rows::{CheckRow, LenderRange};
-use interlock_engine::policy::Policy;
 use interlock_record::{ActivityKind, IdType, Span, SubjectTag, Time};
+use interlock_rules::policy::Policy;
 use interlock_wire::counter::{Answer, Entry, LINK_LIFE, time};
 use interlock_wire::v1;
 

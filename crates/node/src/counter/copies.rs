@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyChanges, CopyKey};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, end_of_prefix};
-use interlock_engine::replica::activity_kept;
 use interlock_record::ActivityKind;
+use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::{
     self, Change, Copies, Entry, EntryCopy, Expiry, MAX_BATCH, MAX_MARKS, Mark, Tombstone,
 };

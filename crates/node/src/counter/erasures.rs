@@ -5,11 +5,13 @@
 use std::sync::atomic::Ordering::Relaxed;
 
 use interlock_engine::ledger::rows::{
-    AuditRow, CopyChanges, CopyKey, CounterWrite, ErasedLoan, LoanRow, SealedRow,
+    CopyChanges, CopyKey, CounterWrite, ErasedLoan, LoanRow, SealedRow,
 };
 use interlock_engine::ledger::{Column, LOANS, Ledger, LedgerError, number_key, row};
-use interlock_engine::replica::{Input, activity_kept};
+use interlock_engine::replica::Input;
 use interlock_record::{ActivityKind, MemberId, StatementId, SubjectTag, unhex};
+use interlock_rules::limits::activity_kept;
+use interlock_types::audit::AuditRow;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Tombstone, Update};
 use interlock_wire::v1;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use interlock_engine::charter::CounterTerms;
 use interlock_engine::ledger::Feature;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::CounterUse;
+use interlock_rules::charter::CounterTerms;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 

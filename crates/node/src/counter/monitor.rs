@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{head_of, record_at};
 use interlock_record::{FeedId, Span, Statement, Time};
+use interlock_rules::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
 use interlock_wire::counter::List;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;

@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::charter::file::ChainFile;
-use interlock_engine::charter::{Charters, SignedCharter};
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::CharterReader;
 use interlock_record::Digest;
+use interlock_rules::charter::{Charters, SignedCharter, file::ChainFile};
 use interlock_store::Store;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{CallRequest, CallResponse, Ids};

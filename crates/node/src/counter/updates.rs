@@ -5,14 +5,15 @@
 //! pseudonyms here, and the loan's number goes only into keyed ids and an encrypted field.
 
 use interlock_counter_core::validate;
-use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::{
-    FeedActivityRef, ImportRow, LoanRow, LossRow, OutboxItem, OutboxRow, PackedLoanRow, QueuedItem,
+    FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow, PackedLoanRow, QueuedItem,
     QueuedLoan, QueuedUpdate, QueuedWrite, loss_awaiting_replay,
 };
 use interlock_engine::ledger::{Column, Ledger, LedgerError, row};
 use interlock_engine::replica::{CountedLoan, EvidenceReader, deferred_updates, outbox_barrier};
 use interlock_record::{ActivityKind, SubjectTag, Time};
+use interlock_rules::evidence::is_mistake;
+use interlock_types::loss::LossRow;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
     Draft, EntryCopy, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put,

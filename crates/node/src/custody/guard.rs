@@ -1,8 +1,8 @@
 //! The checks of `interlock key signer`: it signs only the headers of its feed's records, never two
 //! different ones with one sequence number, and bindings of transport keys to its feed.
 
-use interlock_engine::replica::SignedHead;
 use interlock_record::{ConsortiumId, Domain, FeedId, Header, SigningKey, Span, record_id};
+use interlock_types::claims::SignedHead;
 use interlock_wire::signer::{SignerRequest, SignerResponse};
 
 use super::last_signed::LastSigned;

@@ -11,8 +11,8 @@ use std::os::unix::fs::{FileExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use interlock_engine::replica::SignedHead;
 use interlock_record::{FeedId, RecordId, Signer, hex};
+use interlock_types::claims::SignedHead;
 use sha2::{Digest as _, Sha256};
 
 use super::file_lock::{LockError, lock};

@@ -10,9 +10,9 @@ use std::str::FromStr;
 use std::sync::{Arc, OnceLock};
 
 use anyhow::ensure;
-use interlock_engine::charter::{Charter, Charters};
 use interlock_engine::ledger::rows::PepperId;
 use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
+use interlock_rules::charter::{Charter, Charters};
 
 pub(crate) use self::required::RequiredPeppers;
 use crate::charter_watch::CharterWatch;

@@ -5,10 +5,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
 use interlock_wire::v1::{Absence, ReportingStatus, Token, UnprotectedCondition};
 
 use super::MAX_DUE_COUNTED;

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-use interlock_engine::replica::HeadClaim;
 use interlock_record::{FeedId, MemberId, RecordId};
+use interlock_types::claims::HeadClaim;
 use interlock_wire::peer::{Callback, ReplyFrame, reply_frame};
 use tokio::sync::mpsc;
 

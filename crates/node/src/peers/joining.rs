@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charters, SignedCharter};
 use interlock_record::{ConsortiumId, FeedId, MemberId, Pepper, PublicKey, Signer};
+use interlock_rules::charter::{Charters, SignedCharter};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};

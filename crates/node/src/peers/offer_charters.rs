@@ -1,9 +1,9 @@
 //! Charter versions for a peer that does not reach this node and so cannot fetch them: after a move,
 //! the version that names a member's new address may be known to that member alone.
 
-use interlock_engine::charter::{BadCharter, SignedCharter};
 use interlock_engine::replica::{CharterReader, Input};
 use interlock_record::MemberId;
+use interlock_rules::charter::{BadCharter, SignedCharter};
 use interlock_store::Store;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use interlock_wire::peer::charter_offers_server::{CharterOffers, CharterOffersServer};

@@ -5,10 +5,11 @@
 
 use std::time::Duration;
 
-use interlock_engine::charter::MAX_CHARTER_BYTES;
-use interlock_engine::mailbox::{DraftOffer, MAX_DRAFTS_PER_NODE, Mailbox};
+use interlock_engine::mailbox::Mailbox;
 use interlock_engine::replica::Input;
 use interlock_record::FeedId;
+use interlock_rules::charter::MAX_CHARTER_BYTES;
+use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE};
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::peer::draft_offers_server::{DraftOffers, DraftOffersServer};
 use interlock_wire::peer::{Hello, OfferDraftsRequest, OfferDraftsResponse};

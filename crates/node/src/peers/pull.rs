@@ -2,9 +2,10 @@
 
 use std::collections::VecDeque;
 
-use interlock_engine::charter::SignedCharter;
-use interlock_engine::replica::{ContentAnswer, Input, PullEnd, PullRange, RequestedRange};
+use interlock_engine::replica::{ContentAnswer, Input, PullEnd};
 use interlock_record::{FeedId, MemberId, VerifiedRecord};
+use interlock_rules::charter::SignedCharter;
+use interlock_types::claims::{PullRange, RequestedRange};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{FetchChartersRequest, PullRequest, PullResponse};
 use prost::Message as _;

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use interlock_engine::charter::Charters;
 use interlock_engine::mailbox::Mailbox;
-use interlock_engine::replica::{ContentAnswer, Effect, FrontierCompleteness, Input, PullEnd};
+use interlock_engine::replica::{ContentAnswer, Effect, Input, PullEnd};
 use interlock_record::{FeedId, FeedNumber, MemberId};
+use interlock_rules::charter::Charters;
+use interlock_types::claims::FrontierCompleteness;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::{Notify, mpsc, watch};
 

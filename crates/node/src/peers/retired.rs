@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charter;
 use interlock_engine::replica::CharterReader;
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
+use interlock_rules::charter::Charter;
 use interlock_store::Store;
 use interlock_wire::peer::{FetchChartersRequest, FetchChartersResponse};
 use interlock_wire::peer_refusal;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::RequestedRange;
 use interlock_record::{FeedId, MemberId};
+use interlock_types::claims::RequestedRange;
 use interlock_wire::peer::Callback;
 
 use super::{Links, PeerContext};

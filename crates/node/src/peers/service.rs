@@ -3,8 +3,9 @@
 
 use std::pin::Pin;
 
-use interlock_engine::replica::{Input, PullReader, RequestedRange};
+use interlock_engine::replica::{Input, PullReader};
 use interlock_record::MemberId;
+use interlock_types::claims::RequestedRange;
 use interlock_wire::peer::gossip_server::Gossip;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use interlock_wire::peer_refusal;

@@ -1,12 +1,13 @@
 //! Verifies what peers send before the writer gets it: sizes, fields and signatures. Whether a
 //! record follows its feed is checked by the replica.
 
-use interlock_engine::charter::Charters;
-use interlock_engine::replica::{FrontierCompleteness, HeadClaim, Input};
+use interlock_engine::replica::Input;
 use interlock_record::{
     BadFork, FeedId, ForkProof, Header, MemberId, RecordError, SignedRecord, VerifiedFork,
     VerifiedHeader, VerifiedRecord, peek_header, verify,
 };
+use interlock_rules::charter::Charters;
+use interlock_types::claims::{FrontierCompleteness, HeadClaim};
 use interlock_wire::peer::{self, push_frame};
 use prost::Message as _;
 

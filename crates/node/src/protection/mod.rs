@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::{Charter, Charters, ProtectionGap};
 use interlock_engine::ledger::rows::RefusalsRow;
 use interlock_record::{Span, Time};
+use interlock_rules::charter::{Charter, Charters, ProtectionGap};
 use interlock_wire::sibling::NodeFacts;
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::Charter;
-use interlock_engine::finality;
 use interlock_engine::replica::{PeerView, is_restart_blocked};
 use interlock_record::FeedId;
+use interlock_rules::charter::Charter;
+use interlock_rules::finality;
 use interlock_wire::v1;
 
 use crate::writer::Report;

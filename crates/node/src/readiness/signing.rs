@@ -1,6 +1,6 @@
 //! Whether the node can sign. Status, metrics and the service manager all take it from here.
 
-use interlock_engine::replica::NotSigning;
+use interlock_types::not_signing::NotSigning;
 use interlock_wire::Diagnose;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 

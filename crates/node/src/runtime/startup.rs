@@ -4,13 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::local::{LocalSettings, Mode};
-use interlock_engine::replica::{
-    MissingHead, Replica, ReplicaConfig, SigningPrecondition, head_of,
-};
+use interlock_engine::replica::{Replica, ReplicaConfig, SigningPrecondition, head_of};
 use interlock_record::{ConsortiumId, FeedId, Placeholders, Signer, Time};
+use interlock_rules::charter::{Charter, SignedCharter};
 use interlock_store::{ContentKeys, Store};
+use interlock_types::claims::MissingHead;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 

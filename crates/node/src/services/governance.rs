@@ -10,15 +10,16 @@ use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use interlock_engine::charter::{BadCharter, CharterSignature, SignedCharter};
 use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
 use interlock_engine::ledger::{
     Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, sequence_of_key,
 };
 use interlock_engine::replica::{
-    MAX_VOIDED_RECORDS, flags_revived_by, latest_held, record_at, signed_charters, voided_records,
+    flags_revived_by, latest_held, record_at, signed_charters, voided_records,
 };
 use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
+use interlock_rules::charter::{BadCharter, CharterSignature, SignedCharter};
+use interlock_types::loss::MAX_VOIDED_RECORDS;
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tokio_stream::Stream;

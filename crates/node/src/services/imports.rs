@@ -3,12 +3,12 @@
 mod undo;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{
-    ImportFile, ImportKind, ImportRow, MeasureChangeRow, PendingChangeRow,
-};
-use interlock_engine::local::{ActionError, Actor, identifier_in};
+use interlock_engine::ledger::rows::{ImportRow, PendingChangeRow};
+use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::Write;
 use interlock_record::{Measure, Time, hex};
+use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
+use interlock_types::identifiers::identifier_in;
 use interlock_wire::imports::proven_root;
 use interlock_wire::methods::Method;
 use interlock_wire::v1::activities_server::Activities as _;

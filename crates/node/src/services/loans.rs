@@ -13,12 +13,13 @@ mod unshared;
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{LoanRow, LoanState, measure};
+use interlock_engine::ledger::rows::{LoanRow, measure};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
 use interlock_record::{Span, Time};
+use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};

@@ -9,11 +9,12 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::charter::NEWEST_CHARTER_RULES;
-use interlock_engine::ledger::rows::LossRow;
 use interlock_engine::local::BrakeSettings;
-use interlock_engine::replica::{ClockState, Input, MissingHead, PeerView, Withholding};
+use interlock_engine::replica::{ClockState, Input, PeerView, Withholding};
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
+use interlock_types::claims::MissingHead;
+use interlock_types::loss::LossRow;
 use interlock_wire::v1::operator_server::Operator;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
 use tokio::time::timeout;

@@ -3,11 +3,12 @@
 use std::iter::once;
 use std::pin::Pin;
 
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::proof::{DecisionSelector, Difference, ExportError, export, verify};
+use interlock_engine::proof::{DecisionSelector, ExportError, export, verify};
 use interlock_engine::replica::{journal_row, statement_names_lender};
 use interlock_record::SubjectTag;
+use interlock_rules::charter::Charter;
+use interlock_types::proof::Difference;
 use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
 use tokio::sync::Semaphore;

@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Ledger as _, LedgerError};
 use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::EvidenceReader;
 use interlock_record::{Country, FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
+use interlock_rules::charter::Charters;
 use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;

@@ -10,13 +10,13 @@ mod queue;
 
 use std::pin::Pin;
 
-use interlock_engine::ledger::rows::{AuditHeadRow, AuditRow, LocalRow, SealedRow, StoredRow};
+use interlock_engine::ledger::rows::{LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{
     CUSTOMERS, Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
 };
-use interlock_engine::local::AuditHead;
 use interlock_engine::replica::{BrakeAnswered, Repeated, Write};
 use interlock_record::Time;
+use interlock_types::audit::{AuditHead, AuditHeadRow, AuditRow};
 use interlock_wire::v1::review_server::Review;
 use interlock_wire::{Violations, timestamp, v1};
 use prost::Message;

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::replica::{Replica, SigningPrecondition};
 use interlock_record::{Country, Signer, SubjectTag};
+use interlock_rules::charter::Charters;
 use interlock_store::{ContentKeys, Store};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_wire::v1::operator_server::Operator as _;

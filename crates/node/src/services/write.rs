@@ -5,12 +5,12 @@ mod engine;
 
 use std::sync::Arc;
 
-use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::{OutboxRow, RefusedReports};
 use interlock_engine::local::{Actor, AuditDetail};
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
 use interlock_record::{Digest, StatementId, SubjectTag, Time};
+use interlock_rules::charter::SignedCharter;
 use interlock_wire::methods::{Audit, Effect, Method};
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;

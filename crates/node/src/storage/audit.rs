@@ -4,10 +4,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
 use interlock_engine::proof::{Recomputed, Scratch, recompute};
 use interlock_record::{ConsortiumId, Time};
+use interlock_rules::charter::Charter;
 use interlock_store::{ScratchLedger, Store, StoreError};
 
 use crate::readiness::disk_space::{DiskSpace, DiskState};

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::ensure;
-use interlock_engine::charter::{Charter, Member};
 use interlock_record::{Span, Time};
+use interlock_rules::charter::{Charter, Member};
 use serde::Deserialize;
 use tokio::sync::watch;
 

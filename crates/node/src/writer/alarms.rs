@@ -1,7 +1,9 @@
 //! Logs the results of a step that need an operator's attention.
 
-use interlock_engine::ledger::rows::{CountersRow, LossRow};
-use interlock_engine::replica::{MissingHead, Replica};
+use interlock_engine::ledger::rows::CountersRow;
+use interlock_engine::replica::Replica;
+use interlock_types::claims::MissingHead;
+use interlock_types::loss::LossRow;
 
 /// Operators filter logs by this target.
 const TARGET: &str = "interlock_node::writer";

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use interlock_engine::ledger::{Changes, Layers, Ledger};
-use interlock_engine::replica::SignedHead;
 use interlock_store::{Store, StoreError};
+use interlock_types::claims::SignedHead;
 use tokio::sync::{mpsc, oneshot};
 
 use super::meters::WriterMeters;

@@ -1,9 +1,9 @@
 //! The writer's queue as the rest of the node sees it: what can be asked of the writer.
 
-use interlock_engine::charter::{BadCharter, SignedCharter};
 use interlock_engine::local::Actor;
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, WriteRequest, WriteResponse};
+use interlock_rules::charter::{BadCharter, SignedCharter};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 

@@ -1,16 +1,16 @@
 //! What the writer tells the rest of the node about the replica.
 
-use interlock_engine::charter::UnreadableCharter;
 use interlock_engine::ledger::MetaKey;
-use interlock_engine::ledger::rows::{
-    CountersRow, CustomerCountsRow, LossRow, MeasureCountsRow, StoredRow,
-};
+use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow, MeasureCountsRow, StoredRow};
 use interlock_engine::replica::{
-    BrakeState, ClockSample, ClockStatus, MissingHead, NotSigning, PeerView, QuotaUse, Replica,
-    Withholding,
+    BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Replica, Withholding,
 };
 use interlock_record::{Digest, FeedHead, FeedId, Measure, MemberId, Span, Time};
+use interlock_rules::charter::UnreadableCharter;
 use interlock_store::Store;
+use interlock_types::claims::MissingHead;
+use interlock_types::loss::LossRow;
+use interlock_types::not_signing::NotSigning;
 
 use crate::readiness::sync::{Observation, SyncStatus};
 

@@ -4,10 +4,10 @@
 //! The engine adds what receipts bring about to a decision in one way only: a rule is met from a
 //! share of peers on. As long as no rule's answer changes, neither does the decision.
 
-use interlock_engine::evidence::{Evidence, ReceiptBasis};
-use interlock_engine::policy::{PeerReceipts, Policy, Schedule};
-use interlock_engine::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
 use interlock_record::{Measure, MemberId, Time};
+use interlock_rules::evidence::{Evidence, ReceiptBasis};
+use interlock_rules::policy::{PeerReceipts, Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
 
 use super::plan::Plan;
 use super::world::World;

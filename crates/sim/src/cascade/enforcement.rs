@@ -1,8 +1,8 @@
 //! What a platform's people and systems make of a decision: they put it in force after a while, and
 //! a measure that waits for a person only when one has confirmed it.
 
-use interlock_engine::policy::{Confirm, Policy};
 use interlock_record::{Measure, Time};
+use interlock_rules::policy::{Confirm, Policy};
 
 use super::draw::{Stream, dice, happens};
 use super::plan::Plan;

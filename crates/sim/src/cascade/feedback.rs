@@ -7,8 +7,8 @@ mod deciding;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-use interlock_engine::evidence::{Evidence, Ids};
 use interlock_record::{Measure, Position, StatementId, Time};
+use interlock_rules::evidence::{Evidence, Ids};
 
 use super::crowd::{self, Crowd};
 use super::draw::{Stream, dice};

@@ -1,8 +1,8 @@
 //! What the breaker holds: a pass over all flags before anything is decided. Flags do not depend on
 //! decisions, so what is held is known beforehand.
 
-use interlock_engine::breaker::{Window, holds};
 use interlock_record::{Span, Time};
+use interlock_rules::breaker::{Window, holds};
 
 use super::plan::{Act, Plan, place};
 use super::scenario::Breaker;

@@ -5,9 +5,9 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-use interlock_engine::evidence::{Activity, assemble};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
+use interlock_rules::evidence::{Activity, assemble};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use super::applications::{Applicant, Application, RequestKind};
 use super::enforcement::{measure_at, without_person};

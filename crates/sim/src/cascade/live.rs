@@ -4,11 +4,11 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Hold, assemble};
 use interlock_engine::ledger::rows::PositionedStatement;
-use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 use interlock_record::{Statement, Time};
+use interlock_rules::evidence::{Evidence, Hold, assemble};
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 
 use super::enforcement::{Change, push};
 use super::plan::{Act, Plan};

@@ -10,11 +10,11 @@ mod answers;
 mod layout;
 mod overlays;
 
-use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::PositionedStatement;
-use interlock_engine::policy::{Confirm, Policy};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, Receipt, Span, Statement, StatementId, Time};
+use interlock_rules::evidence::assemble;
+use interlock_rules::policy::{Confirm, Policy};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use super::enforcement::{Change, measure_after, push, without_person};
 use super::feedback::{self, ReceiptSent, UsedInstants};

@@ -13,10 +13,10 @@ mod read_parts;
 mod settings;
 mod variants;
 
-use interlock_engine::charter::Quota;
 use interlock_engine::local::Overlay;
-use interlock_engine::policy::{PeerReceipts, Policy, Schedule};
 use interlock_record::{Measure, MemberId, Span, Time};
+use interlock_rules::charter::Quota;
+use interlock_rules::policy::{PeerReceipts, Policy, Schedule};
 
 pub use applicants::{Applicants, CreditLine, Repayment};
 pub use borrowers::{Borrowers, Lenders};
@@ -33,7 +33,7 @@ pub use variants::{Assumption, EvidenceScope};
 use interlock_trials::dice::Dice;
 
 /// The most platforms of a scenario: those that a charter can name.
-pub const MAX_PLATFORMS: u64 = interlock_engine::limits::MAX_MEMBERS as u64;
+pub const MAX_PLATFORMS: u64 = interlock_rules::limits::MAX_MEMBERS as u64;
 /// The most borrowers of a scenario.
 pub const MAX_BORROWERS: u64 = 100_000_000;
 /// The most causes of a scenario.

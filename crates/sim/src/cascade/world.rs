@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::policy::{
+use interlock_record::{Measure, MemberId, Reason, Span};
+use interlock_rules::policy::{
     Confirm, MeasurePolicy, PeerReceipts, Policy, ReasonPolicy, Rule, Schedule,
 };
-use interlock_record::{Measure, MemberId, Reason, Span};
 
 use super::crowd::PeerRule;
 use super::graphs;

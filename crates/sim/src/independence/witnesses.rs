@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::text::FileError;
 use interlock_record::{Measure, MemberId, Reason};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_text::FileError;
 
 use crate::log_evidence::LogEvidence;
 use crate::plain;

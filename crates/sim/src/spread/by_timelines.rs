@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Flag, Receipt, ReceiptBasis};
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId};
+use interlock_rules::evidence::{Evidence, Flag, Receipt, ReceiptBasis};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use crate::plain::{member, position, second};
 

@@ -8,11 +8,11 @@ mod by_timelines;
 
 use std::sync::Arc;
 
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{
+use interlock_record::Measure;
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{
     EvaluationContext, MeasureTotals, Perspective, entered, peer_permille, timeline,
 };
-use interlock_record::Measure;
 
 pub use by_timelines::lock_waves;
 

@@ -2,7 +2,7 @@
 //! one hundred people, each of whom acts when so many others do, from 0 to 99.
 
 use interlock_engine::local::Overlay;
-use interlock_engine::policy::Policy;
+use interlock_rules::policy::Policy;
 
 use super::{Case, Row, exact, policy};
 use crate::graph::{GraphError, complete};

@@ -9,11 +9,11 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Evidence, Receipt, ReceiptBasis};
 use interlock_engine::local::Overlay;
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId};
+use interlock_rules::evidence::{Evidence, Receipt, ReceiptBasis};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use super::arithmetic::binomial_at_least;
 use super::{Case, Expected, Means, Repeat, Row, policy, share, three_sigma};

@@ -17,7 +17,7 @@ mod wrongful;
 
 use std::fmt;
 
-use interlock_engine::policy::Policy;
+use interlock_rules::policy::Policy;
 
 pub use real_log::{COPIER, SOURCE};
 

@@ -2,8 +2,8 @@
 //!
 //! What is expected was counted by a program of its own, without the engine.
 
-use interlock_engine::policy::Schedule;
 use interlock_record::Measure;
+use interlock_rules::policy::Schedule;
 
 use super::{Case, Expected, Row, policy, share};
 use crate::log_evidence::LogEvidence;

@@ -1,9 +1,9 @@
 //! Honest members that err, each by itself, and the harmless subject that enough of them flag.
 
-use interlock_engine::evidence::Evidence;
-use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::Measure;
+use interlock_rules::evidence::Evidence;
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use super::arithmetic::binomial_at_least;
 use super::{Case, Expected, Means, Repeat, Row, policy, share, three_sigma};

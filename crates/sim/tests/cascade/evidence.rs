@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use interlock_engine::evidence::jsonl::EvidenceFile;
-use interlock_engine::policy::{Confirm, Policy};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId, Statement, StatementId, Time};
+use interlock_rules::evidence::jsonl::EvidenceFile;
+use interlock_rules::policy::{Confirm, Policy};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_sim::cascade::{Change, Play, Scenario, tag};
 
 use crate::cascade::shipped;

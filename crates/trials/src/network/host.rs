@@ -1,11 +1,11 @@
 //! One member's node: a replica, its ledger, its disk, its clock, and its links to others.
 
 use interlock_engine::ledger::{Changes, Column, MemoryLedger, timer_due};
-use interlock_engine::replica::{
-    Effect, FrameTimes, Input, LastFrames, Replica, SignedHead, SigningPrecondition,
-};
+use interlock_engine::replica::{Effect, Input, LastFrames, Replica, SigningPrecondition};
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Span, Statement, Time};
+use interlock_types::claims::SignedHead;
+use interlock_types::clock::FrameTimes;
 
 use super::{Disk, FIRST_FEED, Memory, Omission, TICK_MS, Trace};
 use crate::consortium::Consortium;

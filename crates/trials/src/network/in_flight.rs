@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{
     ForkProof, PublicKey, SignedRecord, VerifiedFork, VerifiedRecord, peek_header, verify,
 };
+use interlock_rules::charter::Charters;
 
 /// A record on its way.
 #[derive(Debug, Clone)]

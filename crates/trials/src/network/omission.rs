@@ -1,7 +1,7 @@
 //! Hostile members that withhold records.
 
-use interlock_engine::replica::{HeadClaim, RequestedRange};
 use interlock_record::{FeedId, MemberId, SignedRecord, VerifiedRecord};
+use interlock_types::claims::{HeadClaim, RequestedRange};
 
 /// What a hostile member withholds. It serves its own feed correctly, and takes in all records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

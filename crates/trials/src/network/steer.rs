@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{CharterClaim, FrontierCompleteness, HeadClaim, Input};
+use interlock_engine::replica::Input;
 use interlock_record::{MemberId, Span};
+use interlock_rules::charter::SignedCharter;
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
 use super::host::Power;
 use super::in_flight::RecordInFlight;

@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charters, SignedCharter};
 use interlock_engine::replica::{
-    CharterClaim, ContentAnswer, FrameTimes, FrontierCompleteness, HeadClaim, Input, PullEnd,
-    PullReader, Replica, RequestedRange, signed_charters,
+    ContentAnswer, Input, PullEnd, PullReader, Replica, signed_charters,
 };
 use interlock_record::{
     FeedId, MemberId, SignedHeader, SignedRecord, VerifiedHeader, VerifiedRecord,
 };
+use interlock_rules::charter::{Charters, SignedCharter};
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim, RequestedRange};
+use interlock_types::clock::FrameTimes;
 
 use super::host::Power;
 use super::in_flight::{RecordInFlight, Rejected};

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{HeadClaim, LATE_AFTER, record_at};
+use interlock_engine::replica::{LATE_AFTER, record_at};
 use interlock_record::{
     FeedHead, FeedId, MemberId, RecordId, SignedRecord, Span, Statement, Time, VerifiedRecord,
 };
+use interlock_types::claims::HeadClaim;
 
 use super::backends::{SECOND_FEED, pick, subject};
 use super::plan::Attack;

@@ -8,13 +8,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, LogRow, ScopeRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Ledger as _, MemoryLedger};
 use interlock_record::{
     Flag, Measure, MemberId, Position, Reason, Severity, Span, Statement, StatementId, SubjectTag,
     Time,
 };
+use interlock_rules::charter::Charters;
 
 use super::tally::{State, Tally};
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_engine::charter::DEFAULT_CHARTER_RULES;
+use interlock_rules::charter::DEFAULT_CHARTER_RULES;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::Value;
 

@@ -1,7 +1,6 @@
 //! Drafting and signing charter versions, and adopting them from files.
 
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature};
+use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
 use interlock_wire::v1;
 
 use super::{Cluster, LENDERS, Lender, timestamp};

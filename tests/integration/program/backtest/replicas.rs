@@ -4,15 +4,15 @@ use std::fmt::Write as _;
 use std::fs;
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::{Actor, IdentifierTags};
 use interlock_engine::replica::{
     Effect, Input, LoanBatch, LoanReport, Replica, Seed, SigningPrecondition, subject_evidence,
 };
-use interlock_engine::timeline::{Coverage, EvaluationContext, attributes, timeline};
 use interlock_record::{IdType, Measure, SignedRecord, Span, SubjectTag, Time, VerifiedRecord};
+use interlock_rules::timeline::{Coverage, EvaluationContext, attributes, timeline};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
+use interlock_types::loans::{LoanState, LoanStatus};
 
 use super::{SAMPLES, backtest, column, directory};
 

@@ -1,12 +1,11 @@
 //! A node's start with a long history of charter versions.
 
 use anyhow::{Context as _, ensure};
-use interlock_engine::charter::file::ChainFile;
-use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::ledger::rows::{CharterRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _};
 use interlock_node::system::clock::{now, random};
 use interlock_record::{SigningKey, Span};
+use interlock_rules::charter::{Charter, SignedCharter, file::ChainFile};
 use interlock_store::Store;
 use interlock_torture::node::Node;
 use interlock_trials::consortium::{Consortium, governance_key};

@@ -5,7 +5,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, bail};
-use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
     Effect, IdempotencyKey, Input, LoanBatch, LoanReport, LoanResult, RetentionRound, SaltedDraft,
@@ -20,6 +19,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::START_MICROS;
 use interlock_trials::random_statements::hard_flag;
+use interlock_types::loans::{LoanState, LoanStatus};
 
 use super::node::Node;
 use crate::harness::population::sign;

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use interlock_engine::charter::Charters;
 use interlock_node::config::secret;
 use interlock_node::peers::joining::JoinResponse;
 use interlock_node::{Config, CounterKey};
 use interlock_record::{Digest, Signer};
+use interlock_rules::charter::Charters;
 use serde::Serialize;
 use zeroize::Zeroizing;
 

@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use interlock_engine::charter::Charters;
 use interlock_node::Config;
 use interlock_node::config::secret;
 use interlock_node::custody::peppers::PepperKey;
 use interlock_node::peers::joining::JoinResponse;
 use interlock_record::{Digest, Pepper, Signer, hex};
+use interlock_rules::charter::Charters;
 use serde::Serialize;
 use zeroize::Zeroizing;
 

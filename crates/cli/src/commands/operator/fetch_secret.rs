@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node::transport::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer};
+use interlock_rules::charter::Charters;
 
 use super::config_edit::replace;
 use crate::exit::say;

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use interlock_client::view::LossView;
-use interlock_engine::ledger::rows::LossRow;
 use interlock_node::RestoreOptions;
 use interlock_node::config::content_keys_beside;
 use interlock_record::hex;
+use interlock_types::loss::LossRow;
 use serde::Serialize;
 
 use crate::clock::now;

@@ -5,8 +5,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::policy::{Confirm, MeasurePolicy, Policy, Rule, Schedule};
 use interlock_record::{Measure, MemberId};
+use interlock_rules::policy::{Confirm, MeasurePolicy, Policy, Rule, Schedule};
 use interlock_sim::events::{Purpose, Reading};
 use interlock_sim::log_evidence::{Copying, Counts, LogEvidence, Outcome};
 use serde::Serialize;

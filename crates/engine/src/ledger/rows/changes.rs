@@ -1,9 +1,10 @@
 //! Changes that wait for a second person. They name borrowers only by tags.
 
 use interlock_record::{SubjectTag, Time};
+use interlock_types::loans::LoanState;
 use prost::Message;
 
-use super::{CustomerRow, LoanIdentifierRow, LoanState, StoredRow};
+use super::{CustomerRow, LoanIdentifierRow, StoredRow};
 use crate::ledger::{Column, Ledger, LedgerError, row};
 
 /// The key prefix in the column `meta`, where older programs ignore these rows.

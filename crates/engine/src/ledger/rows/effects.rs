@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
-pub use interlock_types::effects::EffectRow;
+use interlock_types::effects::EffectRow;
 use prost::Message;
 
 use super::StoredRow;

@@ -2,11 +2,11 @@
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag};
+use interlock_rules::evidence::PositionedStatement;
 
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
 use super::{Encoding, StoredRow, corrupt};
-pub use crate::evidence::PositionedStatement;
 use crate::ledger::{Column, LedgerError};
 
 /// An accepted statement and its position.

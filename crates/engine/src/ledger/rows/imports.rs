@@ -1,6 +1,6 @@
 //! The imports that this member has made. Older programs ignore these rows.
 
-pub use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
+use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
 use prost::{Enumeration, Message};
 
 use super::StoredRow;

@@ -4,7 +4,7 @@ mod disputes;
 mod repeats;
 
 use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
-pub use interlock_types::loans::{LoanState, LoanStatus};
+use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message;
 
 pub use self::disputes::{LostActivity, LostDispute};

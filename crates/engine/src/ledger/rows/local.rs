@@ -2,7 +2,6 @@
 //! the audit log.
 
 use interlock_record::{Digest, Measure, SubjectTag, Time};
-pub use interlock_types::audit::{AuditFacts, AuditHeadRow, AuditRow};
 use prost::Message;
 
 use super::{MembershipRow, ScopeRow, StoredRow, measure};

@@ -1,8 +1,9 @@
 //! The writes that wait to be sent to the consortium's counter, in order.
 
+use interlock_types::loss::LossRow;
 use prost::Message;
 
-use super::{LoanIdentifierRow, LossRow};
+use super::LoanIdentifierRow;
 use crate::ledger::{Ledger, LedgerError, row};
 
 /// The extent of the outbox. Items are numbered from 1.

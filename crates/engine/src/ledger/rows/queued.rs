@@ -1,8 +1,9 @@
 //! The items of the outbox in memory, and their conversion from and to the stored [`OutboxItem`].
 
+use interlock_types::loss::LossRow;
 use prost::Message as _;
 
-use super::{FeedActivityRef, LoanIdentifierRow, LossRow, OutboxItem};
+use super::{FeedActivityRef, LoanIdentifierRow, OutboxItem};
 use crate::ledger::{Column, Ledger, LedgerError};
 
 /// A write that waits for the counter. [`OutboxItem`] describes the fields.

@@ -1,7 +1,7 @@
 //! The progress of background work: rows about this copy of the ledger, not about its records.
 
 use interlock_record::Position;
-pub use interlock_types::loss::LossRow;
+use interlock_types::loss::LossRow;
 use prost::Message;
 
 use crate::ledger::{Ledger, LedgerError, MetaKey, row};

@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use interlock_record::Span;
+use interlock_rules::policy::Policy;
+use interlock_rules::timeline::{Timeline, Transition};
 use proptest::prelude::*;
 
 use super::*;
 use crate::ledger::rows::EffectiveRow;
-use crate::policy::Policy;
-use crate::timeline::{Timeline, Transition};
 
 const NOTICE_SECS: i64 = 3;
 

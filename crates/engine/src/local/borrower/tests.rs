@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use interlock_record::MemberId;
+use interlock_rules::evidence::jsonl::EvidenceFile;
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective};
 
 use super::*;
-use crate::evidence::jsonl::EvidenceFile;
-use crate::policy::{Policy, Schedule};
-use crate::timeline::{EvaluationContext, Perspective};
 
 const REASONS: [(&str, u64); 5] = [
     ("OVERDUE", 10),

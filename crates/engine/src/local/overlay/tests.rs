@@ -1,8 +1,9 @@
 //! What an overlay changes, and what is refused.
 
+use interlock_rules::policy::Schedule;
+
 use super::*;
 use crate::local::{LocalSettings, Mode};
-use crate::policy::Schedule;
 
 const POLICY: &str =
     "version = 1\n[trust]\nacme = 50\n[[measure.LOCK.rule]]\npoints = 100\nissuers = 2\n";

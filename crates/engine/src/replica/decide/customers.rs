@@ -4,14 +4,14 @@
 //! phone is shared with a customer of another group, or an action on a document covers a later phone.
 
 use interlock_record::Measure;
+use interlock_rules::charter::Charters;
+use interlock_rules::policy::Schedule;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{
     CustomerCountsRow, CustomerRow, EffectiveRow, LocalRow, StoredRow as _, measure,
 };
 use crate::ledger::{CUSTOMERS, Column, Ledger, LedgerError, customer_key, end_of_prefix};
 use crate::local::{AppliedReason, ApplyInputs, Mode, Profile, TagRows};
-use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;

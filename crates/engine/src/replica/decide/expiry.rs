@@ -2,10 +2,10 @@
 //! applies again if the clock is corrected.
 
 use interlock_record::{Span, SubjectTag, Time};
+use interlock_rules::policy::Schedule;
 
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow};
 use crate::local::{ActKind, ApplyInputs, LEAST_BRAKED};
-use crate::policy::Schedule;
 use crate::replica::step::clock::MAX_SET_BACK;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;

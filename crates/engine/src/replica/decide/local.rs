@@ -4,16 +4,19 @@
 use std::sync::Arc;
 
 use interlock_record::{Digest, Measure, MemberId, Statement, StatementId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::assemble;
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{
+    DisputeScope, Disputes, EvaluationContext, Perspective, dispute_of, timeline,
+};
 use sha2::{Digest as _, Sha256};
 
-use crate::charter::Charters;
-use crate::evidence::assemble;
 use crate::ledger::rows::{
     DecisionRow, DisputeRow, LocalRow, PositionedStatement, ScopeRow, SettingsRow, StatementRow,
 };
 use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key, row};
 use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode, Proposal};
-use crate::policy::Schedule;
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
 use crate::replica::decide::queue::{stranger_proposal, update_queue};
@@ -22,9 +25,6 @@ use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::replication::revisit::{RevisitCause, revisit_all};
 use crate::replica::step::journal::{DisputeEnd, JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;
-use crate::timeline::{
-    DisputeScope, Disputes, EvaluationContext, Perspective, dispute_of, timeline,
-};
 
 /// The local part of evaluating a subject, where its evidence was read.
 #[derive(Default)]

@@ -1,11 +1,12 @@
 //! Records wrongful measures in the journal, where they outlast an erasure of their evidence.
 
 use interlock_record::{Outcome, Statement, SubjectTag, Time};
+use interlock_rules::evidence::assemble;
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{EvaluationContext, timeline};
 
 use super::scope_row;
-use crate::evidence::assemble;
 use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
-use crate::policy::Schedule;
 use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::evidence::wrongful::{
     Judge, MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, enforced_since, falls, is_wrongful,
@@ -13,7 +14,6 @@ use crate::replica::evidence::wrongful::{
 };
 use crate::replica::step::interface::WrongfulMeasure;
 use crate::replica::step::work::Work;
-use crate::timeline::{EvaluationContext, timeline};
 
 /// The evidence on a restricted subject that includes a mistake, and this member's decision on it.
 /// Both disregard the erasures of this step.

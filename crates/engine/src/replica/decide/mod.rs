@@ -5,15 +5,18 @@ use std::collections::BTreeSet;
 
 use interlock_record::mutants::in_order;
 use interlock_record::{Digest, Measure, MemberId, StatementId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::Ids;
+use interlock_rules::policy::{PeerReceipts, Schedule};
+use interlock_rules::timeline::{
+    EvaluationContext, Perspective, Timeline, effective_changes, protection,
+};
 
-use crate::charter::Charters;
-use crate::evidence::Ids;
 use crate::ledger::rows::{
     CustomerCountsRow, DecisionRow, EffectiveRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
 use crate::ledger::{Column, Draft, Ledger, LedgerError, MetaKey, row, timer_key};
 use crate::local::LocalSettings;
-use crate::policy::{PeerReceipts, Schedule};
 use crate::replica::decide::brake::Brake;
 use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
@@ -23,7 +26,6 @@ use crate::replica::evidence::index::{Eligibility, Voids};
 use crate::replica::replication::revisit::has_revisits;
 use crate::replica::step::heads::Heads;
 use crate::replica::step::work::Work;
-use crate::timeline::{EvaluationContext, Perspective, Timeline, effective_changes, protection};
 
 mod brake;
 mod checkpoint;

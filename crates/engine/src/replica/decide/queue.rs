@@ -2,11 +2,11 @@
 //! people who have something to do with it.
 
 use interlock_record::{Span, SubjectTag, Time};
+use interlock_rules::policy::Schedule;
 
 use crate::ledger::rows::{LocalRow, QueueRow, ScopeRow};
 use crate::ledger::{Column, Ledger as _, LedgerError, evidence_of, timer_key};
 use crate::local::{ApplyInputs, Proposal};
-use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;

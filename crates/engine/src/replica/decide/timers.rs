@@ -2,9 +2,9 @@
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{SubjectTag, Time};
+use interlock_rules::charter::Charters;
 
 use super::{Decisions, Evaluated, Stored};
-use crate::charter::Charters;
 use crate::ledger::{
     Column, Ledger as _, LedgerError, MAX_BATCHED_TIMERS, timer_due, timer_key, timer_subjects,
     timers_through,

@@ -3,16 +3,16 @@
 use interlock_record::{
     CureKind, Flag, Measure, Outcome, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::recalls;
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{Disputes, FlagDispute};
 
-use crate::charter::Charters;
-use crate::evidence::recalls;
 use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, TransitionRow, measure};
 use crate::ledger::{Ledger, LedgerError, decision_of};
-use crate::policy::Schedule;
 use crate::replica::evidence::index::{SubjectEvidence, subject_evidence};
 use crate::replica::step::interface::{EndCause, Ending};
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
-use crate::timeline::{Disputes, FlagDispute};
 
 /// Why the measure of a journal event ended, if the event ends one.
 ///

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, NEWEST_RULES, Statement, Time};
-pub use interlock_types::loss::MAX_VOIDED_RECORDS;
+use interlock_rules::charter::Charter;
+use interlock_types::loss::MAX_VOIDED_RECORDS;
 
-use crate::charter::Charter;
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::step::heads::record_at;

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{
     FeedId, Measure, Position, Statement, StatementId, SubjectTag, WithdrawCause,
 };
+use interlock_rules::evidence::assemble;
+use interlock_rules::timeline::timeline;
 
-use crate::evidence::assemble;
 use crate::ledger::rows::{LocalRow, PositionedStatement};
 use crate::ledger::{LedgerError, evidence_of, row};
 use crate::local::{Account, MeasureMoves};
@@ -16,7 +17,6 @@ use crate::replica::evidence::index::{
 };
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::step::heads::record_at;
-use crate::timeline::timeline;
 
 /// How many statements are searched, and about how many subjects are evaluated. Subjects that only
 /// have new flags are counted separately, so that they cannot crowd out repayments.

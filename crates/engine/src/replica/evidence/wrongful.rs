@@ -4,11 +4,11 @@
 //! each wrongful measure with the decision that reveals it.
 
 use interlock_record::{Measure, Position, Span, StatementId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::policy::Schedule;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{DecisionRow, ScopeRow, measure};
 use crate::ledger::{Ledger, LedgerError, decision_of, evidence_of};
-use crate::policy::Schedule;
 use crate::replica::evidence::ending::ending_in;
 use crate::replica::evidence::index::{SubjectEvidence, check_eligibility, subject_evidence};
 use crate::replica::step::interface::{EndCause, Ending, WrongfulMeasure};

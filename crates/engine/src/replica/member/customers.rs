@@ -2,10 +2,11 @@
 //! node, and no decision of the consortium depends on it.
 
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_types::audit::AuditFacts;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{
-    ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
+    ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
 use crate::ledger::{Column, Draft, Feature, LedgerError, MetaKey, customer_key};
 use crate::local::{

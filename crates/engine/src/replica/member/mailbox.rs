@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId};
+use interlock_rules::charter::Charter;
+use interlock_types::drafts::DraftOffer;
 
-use crate::charter::Charter;
 use crate::ledger::rows::{CharterRow, MailboxRow, VoteRow};
 use crate::ledger::{Column, Ledger, LedgerError, row};
 use crate::local::{Actor, AuditEntry, append_audit};
-use crate::mailbox::{DraftAction, DraftOffer, DraftResult, Mailbox, OwnDraft, Vote};
+use crate::mailbox::{DraftAction, DraftResult, Mailbox, OwnDraft, Vote};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::Effect;
 use crate::replica::step::work::Work;

@@ -7,9 +7,9 @@ use interlock_record::{
     Activity, ActivityKind, MemberId, Outcome, Statement, StatementId, SubjectTag, WithdrawCause,
     hex,
 };
+use interlock_rules::evidence::retracts;
 use sha2::{Digest as _, Sha256};
 
-use crate::evidence::retracts;
 use crate::ledger::LedgerError;
 use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::evidence::known::{History, TagHistory};

@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::MemberId;
-
-use crate::charter::Charter;
+use interlock_rules::charter::Charter;
 
 /// Whether a node of `own` could not sign after a clean restart, however long it waited, if only
 /// the `present` members answered.

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Reason, Statement, StatementId, SubjectTag};
+use interlock_types::audit::AuditFacts;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::AuditFacts;
 use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::Publisher;

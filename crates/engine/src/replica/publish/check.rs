@@ -6,6 +6,7 @@ use std::borrow::Cow;
 use interlock_record::{
     Activity, Flag, MemberId, Release, SealError, Span, Statement, StatementId, SubjectTag, Time,
 };
+use interlock_rules::timeline::{DisputeState, Disputes, dispute_of};
 
 use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
@@ -21,7 +22,6 @@ use crate::replica::step::interface::{
     IdempotencyKey, OBSERVED_WHEN_SIGNED, PublishRefused, Published, SaltedDraft,
 };
 use crate::replica::step::work::Work;
-use crate::timeline::{DisputeState, Disputes, dispute_of};
 
 /// The outcome of the checks, where the request is valid.
 pub(crate) enum CheckedRequest {

@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use interlock_record::{
     Entry, Flag, IdType, MemberId, Position, Statement, StatementId, SubjectTag, Time,
 };
+use interlock_rules::timeline::{DisputeScope, Disputes, FlagDispute, moot_dispute};
 
 use crate::ledger::LedgerError;
 use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
-use crate::timeline::{DisputeScope, Disputes, FlagDispute, moot_dispute};
 
 /// How many flags on each side of a flag in its record are searched for its copies.
 const MAX_NEIGHBOURS: usize = 3;

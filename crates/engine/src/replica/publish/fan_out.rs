@@ -7,8 +7,9 @@ use interlock_record::{
     Cure, Dispute, Flag, Outcome, Reason, Resolve, Statement, StatementId, SubjectTag, Time,
     Withdraw, WithdrawCause,
 };
+use interlock_rules::evidence::retracts;
+use interlock_rules::timeline::{DisputeScope, DisputeState};
 
-use crate::evidence::retracts;
 use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
@@ -18,7 +19,6 @@ use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::loan_copies::{on_loan_copies, spare_real_borrower};
 use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;
-use crate::timeline::{DisputeScope, DisputeState};
 
 /// A tag, and the text that is signed for a case on it.
 type SignedCase = (SubjectTag, Option<String>);

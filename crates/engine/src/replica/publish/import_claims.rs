@@ -7,10 +7,9 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use interlock_record::{MAX_STATEMENTS, Position};
+use interlock_types::effects::ImportKind;
 
-use crate::ledger::rows::{
-    ImportKind, ImportRow, ImportedRecord, LoanRow, ReturnedRow, loss_awaiting_replay,
-};
+use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, ReturnedRow, loss_awaiting_replay};
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;

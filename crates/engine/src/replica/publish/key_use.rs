@@ -4,10 +4,11 @@
 //! The proof needs no clock: a record of this node's feed follows one that this process signed, and
 //! this process did not sign it.
 
+use interlock_types::claims::SignedHead;
+
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::heads::on_line;
-use crate::replica::step::interface::SignedHead;
 
 /// What this process has signed since its start, and what another one has signed after that.
 #[derive(Debug, Default)]

@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use interlock_record::{
     Dispute, Erase, Outcome, Resolve, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
+use interlock_rules::evidence::retracts;
+use interlock_rules::timeline::{DisputeScope, DisputeState};
 
-use crate::evidence::retracts;
 use crate::ledger::rows::{CustomerRow, LocalRow};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
@@ -18,7 +19,6 @@ use crate::replica::publish::activities::activities_of_case;
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::fan_out::withdrawal;
 use crate::replica::replication::erasure::flags_revived_by;
-use crate::timeline::{DisputeScope, DisputeState};
 
 /// The evidence on all tags under which a loan may be flagged.
 pub(super) struct LoanFlags<'a> {

@@ -6,8 +6,9 @@ use std::collections::btree_map::Entry;
 use interlock_record::{
     Flag, Outcome, Reason, Recall, Statement, StatementId, SubjectTag, Withdraw,
 };
+use interlock_rules::evidence::retracts;
+use interlock_rules::timeline::FlagStatus;
 
-use crate::evidence::retracts;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
@@ -20,7 +21,6 @@ use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::step::interface::{
     NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome,
 };
-use crate::timeline::FlagStatus;
 
 /// A request's statements that would have no effect, by their place.
 pub(crate) fn without_effect(

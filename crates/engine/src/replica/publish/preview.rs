@@ -6,9 +6,10 @@ use interlock_record::{
     Flag, Measure, MemberId, Position, Reason, Recall, Statement, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::{assemble, recalls};
+use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
-use crate::charter::Charters;
-use crate::evidence::{assemble, recalls};
 use crate::ledger::rows::{DatedState, PositionedStatement, measure};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
@@ -16,7 +17,6 @@ use crate::replica::evidence::index::{
 };
 use crate::replica::evidence::known::{DELAYS, DelayedReport, EvidenceReader, late_withdrawal};
 use crate::replica::publish::own_case_number;
-use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
 const LIMITS: SearchLimits = SearchLimits {

@@ -5,12 +5,12 @@
 //! does this one.
 
 use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
+use interlock_rules::timeline::DisputeState;
 
 use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::step::interface::SaltedDraft;
-use crate::timeline::DisputeState;
 
 /// The rules version from which statements follow existing evidence.
 const FOLLOWS_FROM_RULES: u32 = 3;

@@ -16,9 +16,10 @@ use interlock_record::{
     Entry, FeedHead, NotSigned, SealContext, SealError, SigningFailed, Statement, TAG_SCHEME, Time,
     UnsignedRecord, VerifiedRecord, statement_id,
 };
+use interlock_types::audit::AuditFacts;
+use interlock_types::claims::SignedHead;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::AuditFacts;
 use crate::replica::publish::activity_cases::{SealedCases, flag_cases, keep_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
@@ -27,7 +28,7 @@ use crate::replica::publish::{Publisher, SaltedStatement};
 use crate::replica::replication::accept::{Acceptance, Feeds};
 use crate::replica::step::idempotency::remember;
 use crate::replica::step::interface::{
-    Effect, IdempotencyKey, PublishRefused, Published, Repeated, SignedHead, StatementOutcome,
+    Effect, IdempotencyKey, PublishRefused, Published, Repeated, StatementOutcome,
 };
 use crate::replica::step::work::Work;
 

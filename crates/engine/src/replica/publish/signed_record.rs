@@ -2,6 +2,7 @@
 //! stored outside the ledger, and those that members show with their signatures.
 
 use interlock_record::{MemberId, RecordId, VerifiedHeader};
+use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::not_signing::NotSigning;
 
 use crate::ledger::rows::ShownHeadRow;
@@ -10,7 +11,6 @@ use crate::replica::publish::Publisher;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::forks::Lineage;
 use crate::replica::step::heads::on_line;
-use crate::replica::step::interface::{MissingHead, SignedHead};
 use crate::replica::step::work::Work;
 
 /// A record that must arrive before this node signs.

@@ -13,16 +13,14 @@
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Span, Time};
+use interlock_rules::charter::Charter;
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, MissingHead, SignedHead};
 use interlock_types::not_signing::{NotSigning, RemainingWait};
 
-use crate::charter::Charter;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::publish::answers::{AnswerCount, Answers};
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::{
-    CharterClaim, FrontierCompleteness, MissingHead, SignedHead,
-};
 use crate::replica::step::journal::JournalEvent;
 
 /// How long to wait for a quorum, once half of the other groups have answered.

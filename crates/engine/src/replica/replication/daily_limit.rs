@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, Statement, SubjectTag, Time};
+use interlock_rules::charter::day_of;
 
-use crate::charter::day_of;
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::step::interface::{MAX_FLAGS_ON_SUBJECT_A_DAY, PublishRefused, SaltedDraft};
 

@@ -3,9 +3,10 @@
 //! acknowledges it. Records that a charter version voids raise the same alarm.
 
 use interlock_record::{MemberId, Time};
+use interlock_rules::charter::Charter;
+use interlock_types::loss::LossRow;
 
-use crate::charter::Charter;
-use crate::ledger::rows::{LossRow, PendingChangeRow};
+use crate::ledger::rows::PendingChangeRow;
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, STORE_ID_BYTES, row};
 use crate::local::DISPUTE_TIMEOUT;
 use crate::replica::evidence::voided::voided_records;

@@ -7,8 +7,8 @@
 //! count as if the recall arrived late.
 
 use interlock_record::{Position, Statement};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{ErasureRow, RecallTaskRow, StatementRow, StoredRow as _};
 use crate::ledger::{
     Column, Feature, Ledger, LedgerError, RECALL_TASKS, end_of_prefix, evidence_of, recall_key,

@@ -14,8 +14,8 @@ use std::collections::BTreeSet;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Position, Statement, SubjectTag};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::RevisitRow;
 use crate::ledger::{
     Column, Draft, Ledger, LedgerError, MetaKey, RECALL_TASKS, end_of_prefix, row,

@@ -6,17 +6,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{Measure, Span, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::Evidence;
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
+use interlock_types::drafts::ReviewCaveat;
 
-use super::ReviewCaveat;
 use super::applicants::possible_measures;
-use crate::charter::Charters;
-use crate::evidence::Evidence;
 use crate::ledger::rows::{CheckPage, CheckRow};
 use crate::ledger::{Column, Feature, Ledger, LedgerError};
 use crate::local::MeasureMoves;
-use crate::policy::{Policy, Schedule};
 use crate::replica::evidence::index::subject_evidence;
-use crate::timeline::{EvaluationContext, Perspective, activity_accounts, timeline};
 
 /// How many rows a scan reads at once.
 pub(super) const ROWS_PER_PAGE: usize = 1_000;

@@ -2,9 +2,9 @@
 //! counts, so the result is a range of measures.
 
 use interlock_record::{IdType, Measure, Time};
+use interlock_rules::policy::{ActivityRule, Policy};
 
 use crate::ledger::rows::CheckRow;
-use crate::policy::{ActivityRule, Policy};
 
 /// The mildest and the most severe measure that the check may stand for at `at`.
 pub(super) fn possible_measures(check: &CheckRow, policy: &Policy, at: Time) -> [Measure; 2] {

@@ -3,17 +3,17 @@
 //! It decides only on customers' tags. No other tag affects them, not even through the brake.
 
 use interlock_record::{SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::timeline::Perspective;
 
 use super::announced::ScheduleEvaluator;
 use super::{ReviewBudget, ReviewError, ReviewedNode};
-use crate::charter::Charters;
 use crate::ledger::rows::{DecisionRow, Encoding, LocalRow};
 use crate::ledger::{ForecastLedger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::replication::revisit::{RevisitCause, revisit, revisit_all};
 use crate::replica::step::work::Work;
-use crate::timeline::Perspective;
 
 pub(super) struct ForecastReplica<'a> {
     pub replica: Replica,

@@ -9,18 +9,19 @@ mod customers;
 mod forecast;
 
 use interlock_record::{FeedId, Time};
-pub use interlock_types::drafts::ReviewCaveat;
+use interlock_rules::charter::{BadCharter, Charter, Charters};
+use interlock_types::drafts::ReviewCaveat;
+use interlock_types::loss::MAX_VOIDED_RECORDS;
 
 pub use announced::{AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, ComparedTag};
 use customers::CustomerComparison;
 pub use customers::CustomerEffect;
 use forecast::ForecastReplica;
 
-use crate::charter::{BadCharter, Charter, Charters};
 use crate::ledger::{Feature, Ledger, LedgerError};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::evidence::voided::{MAX_VOIDED_RECORDS, voided_records};
+use crate::replica::evidence::voided::voided_records;
 use crate::replica::evidence::voided_effect::voided_effect;
 use crate::replica::step::heads::on_line;
 

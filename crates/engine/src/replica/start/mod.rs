@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Signer, SigningKey, Time};
+use interlock_rules::charter::{BadCharter, Charter, Charters, SignedCharter};
 
-use crate::charter::{BadCharter, Charter, Charters, SignedCharter};
 use crate::ledger::rows::{CountersRow, Encoding, RestoreRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::local::{CounterUse, LocalSettings};

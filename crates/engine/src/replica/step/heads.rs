@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use interlock_record::{Digest, FeedHead, FeedId, RecordId, Time};
+use interlock_types::claims::{HeadClaim, SignedHead};
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{HeadRow, IndexRow, LogRow, StoredRow as _};
 use crate::ledger::{
     Column, Ledger, LedgerError, feed_key, feed_of_key, index_key, number_key, row,
 };
-use crate::replica::step::interface::{HeadClaim, SignedHead};
 
 /// For each void feed, the first void sequence number.
 type Voids = BTreeMap<FeedId, u64>;

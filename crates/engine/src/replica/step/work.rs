@@ -4,12 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, StatementId, SubjectTag, Time};
+use interlock_types::claims::SignedHead;
 
 use crate::ledger::rows::{CountersRow, ImportRow, PositionedStatement, StatementRow, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
 use crate::replica::step::interface::{
-    BatchLimits, Destruction, Effect, PublishRefused, Published, SignedHead,
+    BatchLimits, Destruction, Effect, PublishRefused, Published,
 };
 use crate::replica::step::journal::{self, JournalEvent};
 use crate::replica::step::rematch::TagPrefixes;

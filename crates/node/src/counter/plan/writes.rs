@@ -7,9 +7,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::rows::CounterWriteItem;
 use interlock_record::{Activity, WithdrawCause, hex};
+use interlock_rules::evidence::is_mistake;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Draft, Entry};
 use interlock_wire::v1;

@@ -1,9 +1,9 @@
 //! Which customers are outdated. A node stores only their tags, so it misses their flags under any
 //! pepper that it lacked when they were registered.
 
-use interlock_engine::charter::{Charter, Charters};
 use interlock_engine::ledger::rows::{CustomerCountsRow, CustomerRow, PepperId};
 use interlock_record::Time;
+use interlock_rules::charter::{Charter, Charters};
 
 use super::{Peppers, id_of};
 

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use interlock_engine::charter::{Charter, Charters};
-use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow, LossRow};
+use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
 use interlock_record::{MemberId, Span};
+use interlock_rules::charter::{Charter, Charters};
 use interlock_trials::consortium::{Consortium, Shape};
+use interlock_types::loss::LossRow;
 use interlock_wire::v1::{
     Absence, ClusterNode, ReportingStatus, SilentMember, Token, UnprotectedCondition,
 };

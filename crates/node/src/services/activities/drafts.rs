@@ -1,9 +1,10 @@
 //! Converts applications and loans of a request to statements.
 
-use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, activity_kept};
+use interlock_engine::replica::OBSERVED_WHEN_SIGNED;
 use interlock_record::{
     Activity, ActivityKind, IdType, Statement, StatementError, Time, has_id_number,
 };
+use interlock_rules::limits::activity_kept;
 use interlock_wire::{Violations, v1};
 
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};

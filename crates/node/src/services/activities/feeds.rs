@@ -1,6 +1,5 @@
 //! Sharing through the feeds: applications and loans are statements, which every member stores and counts.
 
-use interlock_engine::evidence::is_mistake;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::ImportRow;
 use interlock_engine::local::{Actor, Mode};
@@ -10,6 +9,7 @@ use interlock_engine::replica::{
 use interlock_record::{
     ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
+use interlock_rules::evidence::is_mistake;
 use interlock_wire::{timestamp, v1};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;

@@ -1,11 +1,11 @@
 //! Stores the result of a check, for explanations and reports. It is the same with and without a counter.
 
-use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{CheckRow, StatementRow};
 use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::local::{Mode, Profile};
-use interlock_engine::timeline::{EvaluationContext, activity_accounts, timeline};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
+use interlock_rules::evidence::assemble;
+use interlock_rules::timeline::{EvaluationContext, activity_accounts, timeline};
 use interlock_wire::v1;
 use prost::Message as _;
 

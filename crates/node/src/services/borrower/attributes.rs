@@ -3,12 +3,12 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{record_at, subject_evidence};
-use interlock_engine::timeline::{Coverage, EvaluationContext, attributes};
 use interlock_record::Time;
+use interlock_rules::charter::Charters;
+use interlock_rules::timeline::{Coverage, EvaluationContext, attributes};
 use interlock_wire::v1;
 use tokio::time::Instant;
 

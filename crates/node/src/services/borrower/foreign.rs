@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use interlock_engine::local::{IdentifierTags, MAX_WHY_BYTES};
+use interlock_engine::local::IdentifierTags;
 use interlock_record::characters::ascii_form;
 use interlock_record::{Country, IdType, Normalised, marked_as_bvn, normalise_in};
+use interlock_types::audit::MAX_WHY_BYTES;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;

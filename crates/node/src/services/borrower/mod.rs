@@ -15,12 +15,12 @@ mod resolver;
 
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence::Evidence;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_engine::replica::{SubjectEvidence, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, activity_counts};
 use interlock_record::{SubjectTag, Time};
+use interlock_rules::evidence::Evidence;
+use interlock_rules::timeline::{EvaluationContext, activity_counts};
 use interlock_wire::v1;
 use tonic::Status;
 use zeroize::Zeroize as _;

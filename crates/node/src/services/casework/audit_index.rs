@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use interlock_engine::ledger::rows::AuditFacts;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_types::audit::AuditFacts;
 
 use super::super::ReadContext;
 use super::super::review::audit_entry;

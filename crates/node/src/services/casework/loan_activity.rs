@@ -2,8 +2,8 @@
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{activities_of_case, subject_evidence};
-use interlock_engine::timeline::disproved_at;
 use interlock_record::{ActivityKind, SubjectTag};
+use interlock_rules::timeline::disproved_at;
 use interlock_wire::counter::time;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;

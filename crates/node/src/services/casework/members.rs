@@ -8,11 +8,11 @@ use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, journal_floor, read_retained_journal,
     record_at, subject_evidence,
 };
-use interlock_engine::timeline::Disputes;
 use interlock_record::{
     Entry, FeedId, MemberId, Outcome, Position, Span, Statement, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
+use interlock_rules::timeline::Disputes;
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;

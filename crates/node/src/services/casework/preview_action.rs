@@ -5,8 +5,8 @@ use std::mem::take;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::replica::{Action, Published, Write, WriteMode, WriteOutcome, subject_of};
-use interlock_engine::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
 use interlock_record::{Statement, StatementId, SubjectTag, Time};
+use interlock_rules::timeline::{DisputeState, EvaluationContext, dispute_state, explain};
 use interlock_wire::methods::Method;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::preview_action_request::Action as Asked;

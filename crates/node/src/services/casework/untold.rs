@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::Disputes;
 use interlock_record::{Outcome, Span, SubjectTag, Time, hex};
+use interlock_rules::timeline::Disputes;
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, time, v1};
 use sha2::{Digest as _, Sha256};

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::{Activity, Evidence};
 use interlock_engine::local::{Profile, Reports};
 use interlock_engine::replica::SubjectEvidence;
-use interlock_engine::timeline::{EvaluationContext, may_dispute_activity, scored_arrears};
 use interlock_record::{Measure, StatementId, Time};
+use interlock_rules::evidence::{Activity, Evidence};
+use interlock_rules::timeline::{EvaluationContext, may_dispute_activity, scored_arrears};
 
 use crate::services::ReadContext;
 use crate::services::borrower::PersonEvidence;

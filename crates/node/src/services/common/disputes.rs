@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
 use interlock_engine::replica::{
     DisputeRole, SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
 };
-use interlock_engine::timeline::{
-    DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, dispute_of, explain,
-    scored_arrears,
-};
 use interlock_record::{
     CureKind, Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time,
     WithdrawCause, hex,
+};
+use interlock_rules::evidence;
+use interlock_rules::timeline::{
+    DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, dispute_of, explain,
+    scored_arrears,
 };
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};

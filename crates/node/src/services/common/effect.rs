@@ -1,7 +1,7 @@
 //! Converts the engine's effect summary for the API, and back.
 
-use interlock_engine::ledger::rows::{EffectRow, MeasureChangeRow};
 use interlock_engine::replica::{EffectSummary, EffectWarning, LoanCaveat, StatementOutcome};
+use interlock_types::effects::{EffectRow, MeasureChangeRow};
 use interlock_wire::{sentence_and_code, v1};
 use prost::Message as _;
 

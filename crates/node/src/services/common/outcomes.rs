@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
 use interlock_engine::ledger::{Changes, Column, LedgerError, row};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
 use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
+use interlock_rules::charter::Charters;
 use interlock_wire::{sentence_and_code, timestamp, v1};
 use tonic::Status;
 

@@ -3,19 +3,19 @@
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 use std::time::Duration;
 
-use interlock_engine::charter::{Charters, UnreadableCharter};
 use interlock_engine::ledger::rows::{
     ActRow, DecisionRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
 use interlock_engine::local::{
     ActKind, ActionError, Applied, AppliedReason, ApplyInputs, LocalSettings, Mode,
 };
-use interlock_engine::policy::{Policy, Schedule};
 use interlock_engine::replica::{
     ClockState, ClockStatus, EndCause, Ending, PublishRefused, QuotaUse, SubjectEvidence,
 };
-use interlock_engine::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
 use interlock_record::{Measure, Statement, SubjectTag, Time};
+use interlock_rules::charter::{Charters, UnreadableCharter};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
 use interlock_wire::{
     ErrorReason, refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
 };

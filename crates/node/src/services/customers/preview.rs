@@ -1,9 +1,9 @@
 //! Previews changes to this member's customers.
 
-use interlock_engine::ledger::rows::{EffectRow, MeasureChangeRow};
 use interlock_engine::replica::{
     CustomersChange, CustomersChanged, EffectSummary, Write, WriteMode,
 };
+use interlock_types::effects::{EffectRow, MeasureChangeRow};
 use interlock_wire::v1;
 use tonic::Status;
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charter, CharterSignature};
 use interlock_engine::mailbox::{DraftAction, DraftRefused, OpenDraft};
 use interlock_record::{Digest, MemberId};
+use interlock_rules::charter::{Charter, CharterSignature};
 use interlock_wire::methods::MethodRequest;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request, Status};

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::local::MeasureMoves;
-use interlock_engine::policy::Policy;
-use interlock_engine::replica::{
-    AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves, ReviewCaveat,
-};
+use interlock_engine::replica::{AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves};
 use interlock_record::Time;
+use interlock_rules::policy::Policy;
+use interlock_types::drafts::ReviewCaveat;
 use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use interlock_engine::charter::{Charter, Charters, KeyChange};
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::MAX_MOVE_EXAMPLES;
 use interlock_engine::replica::{
     CharterReview, CustomerEffect, ReviewBudget, ReviewError, ReviewedNode,
 };
+use interlock_rules::charter::{Charter, Charters, KeyChange};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;

@@ -164,10 +164,10 @@ fn flagged_tags(report: &LoanReport) -> impl Iterator<Item = SubjectTag> {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::ledger::rows::{LoanState, LoanStatus};
     use interlock_engine::local::{ActionError, Actor, IdentifierTags};
     use interlock_engine::replica::{Seed, WriteMode};
     use interlock_record::IdType;
+    use interlock_types::loans::{LoanState, LoanStatus};
 
     use super::*;
 

@@ -1,8 +1,9 @@
 //! Validates one loan report.
 
-use interlock_engine::ledger::rows::{LoanState, LoanStatus, NamedApplicationRow};
+use interlock_engine::ledger::rows::NamedApplicationRow;
 use interlock_engine::replica::LoanReport;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
+use interlock_types::loans::{LoanState, LoanStatus};
 use interlock_wire::{Violations, v1};
 
 use super::super::LoansService;

@@ -1,8 +1,8 @@
 //! The charter's part of a node's status.
 
-use interlock_engine::charter::{Charter, Charters};
 use interlock_engine::mailbox::{Mailbox, OpenDraft};
 use interlock_record::{MemberId, Time};
+use interlock_rules::charter::{Charter, Charters};
 use interlock_wire::{timestamp, v1};
 
 pub(super) fn charter_rivals(charters: &Charters) -> Vec<Vec<u8>> {

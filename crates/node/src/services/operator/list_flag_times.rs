@@ -2,10 +2,10 @@
 //! next is read, so that neither a large store nor a slow client costs the node memory or delays
 //! the writer.
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::{Column, LedgerError, Row};
 use interlock_engine::replica::subject_evidence;
 use interlock_record::{Statement, SubjectTag};
+use interlock_rules::charter::Charters;
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use tokio_stream::Stream;

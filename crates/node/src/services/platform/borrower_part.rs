@@ -7,10 +7,10 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{IdentifierTags, PrincipalReason, Reports};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
-use interlock_engine::timeline::{
+use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, SubjectTag, Time};
+use interlock_rules::timeline::{
     ActivityAccount, Coverage, EvaluationContext, attributes, dispute_of, scored_arrears,
 };
-use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerError, decision_of};
 use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
-use interlock_engine::timeline::{EvaluationContext, Explanation, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
+use interlock_rules::timeline::{EvaluationContext, Explanation, explain};
 use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;

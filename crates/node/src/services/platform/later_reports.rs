@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::{Activity, Flag, Origin};
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{SubjectEvidence, own_case_number};
-use interlock_engine::timeline::FlagDispute;
 use interlock_record::{Outcome, Time};
+use interlock_rules::evidence::{Activity, Flag, Origin};
+use interlock_rules::timeline::FlagDispute;
 use interlock_wire::{timestamp, v1};
 
 use crate::services::ReadContext;

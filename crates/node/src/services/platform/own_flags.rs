@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, btree_map};
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::HeadRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, feed_key};
 use interlock_engine::replica::{
@@ -11,6 +10,7 @@ use interlock_engine::replica::{
 use interlock_record::{
     FeedHead, FeedId, Flag, Position, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
 };
+use interlock_rules::charter::Charters;
 use interlock_store::Store;
 use interlock_wire::v1;
 

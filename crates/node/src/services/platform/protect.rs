@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, over_at};
 use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
 };
+use interlock_rules::timeline::{EvaluationContext, over_at};
 use interlock_wire::methods::Method;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Response, Status};

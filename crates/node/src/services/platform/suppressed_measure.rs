@@ -7,8 +7,8 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DatedState, measure};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{SubjectEvidence, own_case_number};
-use interlock_engine::timeline::Disputes;
 use interlock_record::{ActivityKind, CureKind, Measure, Reason, Time};
+use interlock_rules::timeline::Disputes;
 
 use crate::services::ReadContext;
 use crate::services::borrower::PersonEvidence;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence::Activity;
 use interlock_engine::ledger::{LedgerError, Row, evidence_of};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, own_case_number, subject_evidence};
-use interlock_engine::timeline::{Disputes, dispute_of};
 use interlock_record::{
     DisputeGround, MemberId, Outcome, Position, Statement, StatementId, SubjectTag, Time,
 };
+use interlock_rules::evidence::Activity;
+use interlock_rules::timeline::{Disputes, dispute_of};
 use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;

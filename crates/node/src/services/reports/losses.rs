@@ -1,8 +1,8 @@
 //! Finds past losses of data that may affect a report, whether or not they have been acknowledged.
 
-use interlock_engine::ledger::rows::AuditRow;
 use interlock_engine::replica::JournalEvent;
 use interlock_record::Time;
+use interlock_types::audit::AuditRow;
 use interlock_wire::{time, timestamp, v1};
 use prost::Message as _;
 
@@ -100,7 +100,8 @@ impl PeriodLosses {
 
 #[cfg(test)]
 mod tests {
-    use interlock_engine::ledger::rows::{AuditFacts, LossRow};
+    use interlock_types::audit::AuditFacts;
+    use interlock_types::loss::LossRow;
 
     use super::*;
 

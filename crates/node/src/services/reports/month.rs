@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence::Cure;
 use interlock_engine::ledger::rows::{LocalRow, measure};
 use interlock_engine::ledger::{Column, LedgerError, Row, decision_of};
 use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, subject_evidence,
 };
 use interlock_record::{CureKind, Measure, Position, Reason, Severity, SubjectTag, Time};
+use interlock_rules::evidence::Cure;
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;

@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::assemble;
 use interlock_engine::ledger::rows::{
     LoanCheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
 };
@@ -15,6 +14,7 @@ use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
 };
 use interlock_record::{ActivityKind, IdType, MemberId, SubjectTag};
+use interlock_rules::evidence::assemble;
 use interlock_store::Store;
 use interlock_wire::sibling::ReadLookupsRequest;
 use interlock_wire::{timestamp, v1};

@@ -6,11 +6,10 @@ use std::sync::Arc;
 use interlock_engine::ledger::rows::PackedLoanRow;
 use interlock_engine::ledger::{Column, LOANS, Row};
 use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
-use interlock_engine::results::{
-    BadLoanCriteria, LenderResults, LoanOutcome, LoanPerformance, LoanTotal,
-};
-use interlock_engine::timeline::{EvaluationContext, timeline};
+use interlock_engine::results::{LenderResults, LoanOutcome, LoanPerformance, LoanTotal};
 use interlock_record::{SubjectTag, Time};
+use interlock_rules::timeline::{EvaluationContext, timeline};
+use interlock_types::loans::BadLoanCriteria;
 use interlock_wire::{Violations, time, timestamp, v1};
 use tonic::Status;
 

@@ -3,8 +3,8 @@
 use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
 use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
 use interlock_engine::replica::{counter_disputes, subject_of};
-use interlock_engine::timeline::Disputes;
 use interlock_record::{Reason, StatementId, Time};
+use interlock_rules::timeline::Disputes;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 

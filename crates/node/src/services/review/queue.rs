@@ -5,8 +5,8 @@ use interlock_engine::ledger::{
     Column, KEYS_END, Ledger as _, LedgerError, timer_key, timer_of_key,
 };
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::{EvaluationContext, explain};
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::timeline::{EvaluationContext, explain};
 use interlock_store::Store;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;

@@ -11,10 +11,10 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, SystemTime};
 
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
-use interlock_engine::charter::Charter;
 use interlock_engine::local::CounterUse;
 use interlock_node::CounterKey;
 use interlock_record::{SigningKey, Span, Time};
+use interlock_rules::charter::Charter;
 use interlock_trials::consortium::{Consortium, Shape};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1;

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::{Evidence, Receipt, ReceiptBasis, assemble};
-use interlock_engine::timeline::{EvaluationContext, Perspective, Timeline, Transition, timeline};
 use interlock_record::{StatementId, Time, limits::MAX_LIST};
+use interlock_rules::evidence::{Evidence, Receipt, ReceiptBasis, assemble};
+use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, Transition, timeline};
 
 use super::{Evaluation, Event, FIRST_RECEIPT, ReceiptSent, Table};
 use crate::cascade::crowd::{Crowd, PeerRule};
@@ -85,7 +85,7 @@ impl Table<'_> {
             let member = self.world.members[platform as usize];
             let schedule = self.eyes.schedule_of[platform as usize];
             let private = &self.world.kind(platform).private;
-            let own = |flag: &interlock_engine::evidence::Flag| {
+            let own = |flag: &interlock_rules::evidence::Flag| {
                 flag.position.member == member && private.contains(&flag.reason)
             };
             let evaluate = || {

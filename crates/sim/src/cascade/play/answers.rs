@@ -1,12 +1,12 @@
 //! What people answer where a measure waits for them, and what their platform applies then, by the
 //! engine's own rule for both.
 
-use interlock_engine::evidence::{Evidence, Ids};
 use interlock_engine::ledger::rows::{ActRow, LocalRow};
 use interlock_engine::local::{ApplyInputs, ManualAction, Proposal};
 use interlock_engine::replica::scope_row;
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, StatementId, Time};
+use interlock_rules::evidence::{Evidence, Ids};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
 use crate::cascade::draw::{Stream, dice};
 use crate::cascade::enforcement::{Change, answer, push};

@@ -1,7 +1,7 @@
 //! How each platform sees the policy, as its node reads it.
 
-use interlock_engine::policy::PeerReceipts;
 use interlock_record::MemberId;
+use interlock_rules::policy::PeerReceipts;
 use toml_edit::{Array, DocumentMut, value};
 
 use crate::cascade::scenario::Follows;

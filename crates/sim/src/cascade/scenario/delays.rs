@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::text::Table;
 use interlock_record::Span;
+use interlock_text::Table;
 
 use super::read::Read;
 use super::read_parts::{members, spread};

@@ -1,7 +1,7 @@
 //! How far a scenario's policies can go at all, whatever happens in a run.
 
-use interlock_engine::policy::Policy;
 use interlock_record::Measure;
+use interlock_rules::policy::Policy;
 
 use super::{Cause, Scenario};
 

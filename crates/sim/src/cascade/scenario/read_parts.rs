@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::Quota;
-use interlock_engine::limits::{MAX_POLICY_BYTES, MAX_THRESHOLD};
 use interlock_engine::local::Overlay;
-use interlock_engine::text::{Item, Table};
 use interlock_record::Span;
+use interlock_rules::charter::Quota;
+use interlock_rules::limits::{MAX_POLICY_BYTES, MAX_THRESHOLD};
+use interlock_text::{Item, Table};
 
 use crate::graph::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph, read_edge_list, read_graphml};
 
@@ -111,7 +111,7 @@ fn follows(item: &Item<'_>, count: u32, files: &Files<'_>) -> Read<Follows> {
             }
             "degrees" => {
                 let item = table.require("degrees")?;
-                let degrees = item.list(interlock_engine::limits::MAX_MEMBERS)?;
+                let degrees = item.list(interlock_rules::limits::MAX_MEMBERS)?;
                 if degrees.len() != count as usize {
                     return Err(item.error(format!(
                         "expected a number for each of {count} platforms, got {}",
@@ -200,7 +200,7 @@ pub(super) fn members(
             members.extend(free.take(wanted));
         }
         (None, Some(item)) => {
-            for entry in item.list(interlock_engine::limits::MAX_MEMBERS)? {
+            for entry in item.list(interlock_rules::limits::MAX_MEMBERS)? {
                 let platform = platform_of(&entry, platforms)?;
                 if taken.contains(&platform) || members.contains(&platform) {
                     return Err(entry.error("expected each platform in one group only"));

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::{
     Input, NoEffect, Published, SaltedDraft, Seed, StatementOutcome, WriteWarning, preview_recall,
 };
@@ -12,6 +11,7 @@ use interlock_record::{
 };
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus;
 
 use crate::network::support::lender::{Lender, case_flag, day, identifier, repaid, report};
 use crate::network::support::world::{RawSigner, drafts, withdraw};

@@ -3,15 +3,15 @@
 
 use std::cell::Cell;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::ScopeRow;
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
 use interlock_engine::replica::{Input, SigningPrecondition, scope_row, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, Perspective, protection, timeline};
 use interlock_record::{
     Digest, Dispute, Erase, EraseGround, FeedId, MemberId, Reason, Seen, SeenHead, Statement,
     StatementId, SubjectTag, Time, VerifiedRecord,
 };
+use interlock_rules::charter::Charters;
+use interlock_rules::timeline::{EvaluationContext, Perspective, protection, timeline};
 use interlock_trials::checks::{count, decision, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::dice::Dice;

@@ -1,20 +1,21 @@
 //! Proof: every decision of every member can be shown to somebody with nothing but the consortium's
 //! id, as it is and as it was taken, and follows from the whole log.
 
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::{DecisionRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger};
 use interlock_engine::proof::{
-    DecisionSelector, Difference, ExportError, Verdict, VerifyError, export, recompute, verify,
+    DecisionSelector, ExportError, Verdict, VerifyError, export, recompute, verify,
 };
 use interlock_engine::replica::{Ineligible, JournalEvent};
 use interlock_record::{
     ConsortiumId, Dispute, Measure, MemberId, Seen, SeenHead, Span, Statement, SubjectTag, Time,
     VerifiedRecord,
 };
+use interlock_rules::charter::Charter;
 use interlock_trials::checks::journal;
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
+use interlock_types::proof::Difference;
 use proptest::prelude::*;
 
 use crate::network::replication::agreement::talk;

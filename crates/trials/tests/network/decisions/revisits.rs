@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::SignedCharter;
 use interlock_engine::ledger::rows::{DecisionRow, RevisitRow, SettingsRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger, MetaKey};
 use interlock_engine::local::{LocalSettings, Overlay};
 use interlock_engine::replica::{BatchLimits, Input, Replica, SigningPrecondition};
 use interlock_record::{MemberId, Statement, SubjectTag, Time, VerifiedRecord};
+use interlock_rules::charter::SignedCharter;
 use interlock_trials::backup::restored;
 use interlock_trials::checks::journal_is_true;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};

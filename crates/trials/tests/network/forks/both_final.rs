@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::proof::{DecisionSelector, ExportError, Verdict, export, recompute, verify};
 use interlock_engine::replica::{Ineligible, Input, JournalEvent};
 use interlock_record::{Measure, Seen, SeenHead, Statement, SubjectTag, VerifiedRecord};
+use interlock_rules::charter::Charter;
 use interlock_trials::checks::{journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};

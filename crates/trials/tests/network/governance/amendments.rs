@@ -3,15 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{Charter, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_engine::replica::{
-    BatchLimits, EXCHANGE_CHARTERS_EVERY, Effect, FrontierCompleteness, HeadClaim, Input,
-    JournalEvent, Step,
+    BatchLimits, EXCHANGE_CHARTERS_EVERY, Effect, Input, JournalEvent, Step,
 };
 use interlock_record::{Digest, MemberId, Time};
+use interlock_rules::charter::{Charter, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Network};
+use interlock_types::claims::{FrontierCompleteness, HeadClaim};
 
 use crate::network::support::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{Charters, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_engine::replica::{Input, JournalEvent};
 use interlock_record::{Digest, Measure, Time};
+use interlock_rules::charter::{Charters, NEWEST_CHARTER_RULES, SignedCharter};
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed_key, member};
 use interlock_trials::dice::Dice;

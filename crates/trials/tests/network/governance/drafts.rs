@@ -6,13 +6,14 @@ mod guards;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
 use interlock_engine::ledger::row;
 use interlock_engine::ledger::rows::MailboxRow;
-use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftAction, DraftOffer, DraftResult, OpenDraft};
+use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftAction, DraftResult, OpenDraft};
 use interlock_record::{FeedId, Time};
+use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, governance_key, member};
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::drafts::DraftOffer;
 
 use crate::network::support::world::secs;
 

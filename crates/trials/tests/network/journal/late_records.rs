@@ -2,12 +2,12 @@
 //! what a node catches up with is not.
 
 use interlock_engine::replica::{
-    FrontierCompleteness, HeadClaim, Input, JournalEvent, LATE_AFTER, LATE_BURST_FLAGS, PullEnd,
-    SigningPrecondition,
+    Input, JournalEvent, LATE_AFTER, LATE_BURST_FLAGS, PullEnd, SigningPrecondition,
 };
 use interlock_record::{Time, VerifiedRecord};
 use interlock_trials::checks::journal;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
+use interlock_types::claims::{FrontierCompleteness, HeadClaim};
 
 use crate::network::support::world::{Lone, RawSigner, at, flag, frontier};
 

@@ -1,6 +1,5 @@
 //! What an upheld dispute does to a loan's flags, its history and its later reports.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, Sold, WrittenOff};
 use interlock_engine::replica::{LoanCaveat, LoanReport};
 use interlock_record::DisputeGround::{self, NotMine, Other, Repaid, WrongDetails};
 use interlock_record::IdType::{IdNumber, Passport, Phone};
@@ -8,6 +7,7 @@ use interlock_record::Severity::{Critical, High, Medium};
 use interlock_record::{
     Dispute, Erase, EraseGround, Flag, IdType, Outcome, Reason, Statement, StatementId,
 };
+use interlock_types::loans::LoanStatus::{Current, Settled, Sold, WrittenOff};
 
 use crate::network::support::lender::{
     Lender, case_flag, day, named, numbered, overdue, report, with_activity,

@@ -1,6 +1,5 @@
 //! A loan whose borrower has several documents: each is flagged, and every later write covers all of them.
 
-use interlock_engine::ledger::rows::LoanStatus::{ReportedInError, Settled};
 use interlock_engine::replica::{LoanBatch, LoanCaveat, LoanReport, LoanResult};
 use interlock_record::Severity::{Critical, High};
 use interlock_record::{
@@ -8,6 +7,7 @@ use interlock_record::{
     Statement, StatementId,
 };
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus::{ReportedInError, Settled};
 
 use crate::network::loans::history::backfill;
 use crate::network::support::lender::{

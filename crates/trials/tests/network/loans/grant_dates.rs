@@ -1,7 +1,7 @@
 //! The grant date and the application of a loan that is not shared.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError};
 use interlock_engine::replica::{LoanReport, LoanResult};
+use interlock_types::loans::LoanStatus::{Current, ReportedInError};
 
 use crate::network::loans::history::{corrected, of_other};
 use crate::network::support::lender::{Lender, report};

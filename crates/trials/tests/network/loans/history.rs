@@ -1,6 +1,5 @@
 //! A loan's past states: late reports, back-fills, corrections of the past, sales and amounts.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
 use interlock_engine::ledger::rows::{LoanRow, LocalRow, StoredRow as _};
 use interlock_engine::ledger::{Column, LOANS, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode};
@@ -10,6 +9,7 @@ use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{Erase, EraseGround, IdType, Measure, Outcome, Span, Statement};
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold};
 
 use crate::network::decisions::simulation::set;
 use crate::network::support::lender::{

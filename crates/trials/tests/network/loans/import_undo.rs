@@ -1,9 +1,11 @@
 //! After an undo, a loan counts as it would have without the import.
 
-use interlock_engine::ledger::rows::{ImportFile, ImportRow, ImportState, LoanStatus};
+use interlock_engine::ledger::rows::{ImportRow, ImportState};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{Input, LoanBatch, LoanReport, Write, WriteOutcome, WriteRequest};
 use interlock_record::{IdType, Outcome, Severity, Span, Statement, Withdraw, WithdrawCause};
+use interlock_types::effects::ImportFile;
+use interlock_types::loans::LoanStatus;
 use proptest::prelude::*;
 
 use crate::network::support::lender::{

@@ -1,12 +1,12 @@
 //! The node does not guess what a report corrects.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError};
 use interlock_engine::local::{ActionError, LoanSettings};
 use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{Action, EffectWarning, Input, LoanCaveat, LoanReport, Write};
 use interlock_record::IdType;
 use interlock_record::Severity::{Critical, Low};
 use interlock_trials::consortium::{Consortium, feed, member};
+use interlock_types::loans::LoanStatus::{Current, ReportedInError};
 
 use crate::network::loans::history::{backfill, corrected, of_other, sold_to};
 use crate::network::support::lender::{

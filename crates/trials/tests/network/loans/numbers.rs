@@ -1,10 +1,10 @@
 //! The number in a loan's row, and since when the loan has been monitored.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled};
 use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{Draft, loan_key, row};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus::{Current, Settled};
 
 use crate::network::support::lender::{Lender, day, overdue, report};
 

@@ -1,12 +1,12 @@
 //! Packing a loan's states changes no result, and can be reversed.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
 use interlock_engine::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Feature, LOANS, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{Input, LoanBatch, LoanReport};
 use interlock_record::{IdType, Outcome};
 use interlock_trials::dice::Dice;
+use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold};
 
 use crate::network::loans::renewals::every;
 use crate::network::support::lender::{

@@ -1,6 +1,5 @@
 //! A full quota keeps nobody locked, and the node signs the flags that had to wait.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, WrittenOff};
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
@@ -12,6 +11,7 @@ use interlock_record::{
 };
 use interlock_trials::consortium::feed;
 use interlock_trials::dice::Dice;
+use interlock_types::loans::LoanStatus::{Current, Settled, WrittenOff};
 
 use crate::network::loans::history::{corrected, sold_to};
 use crate::network::loans::recalls::recall;

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Settled, Sold};
 use interlock_engine::ledger::{Column, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{
@@ -16,6 +15,7 @@ use interlock_record::{
 };
 use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
+use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold};
 
 use crate::network::loans::history::{corrected, of_other, sold_to};
 use crate::network::loans::quota::{at_quota, wait};

@@ -1,12 +1,12 @@
 //! With `renew_every`, reports without news sign nothing.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, ReportedInError, Sold, WrittenOff};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::LoanCaveat;
 use interlock_engine::replica::LoanResult::{NotInEffect, Refused, Stored, Superseded, Unchanged};
 use interlock_record::Severity::Critical;
 use interlock_record::{IdType, Measure, Span, Statement, Withdraw, WithdrawCause};
 use interlock_trials::dice::Dice;
+use interlock_types::loans::LoanStatus::{Current, ReportedInError, Sold, WrittenOff};
 
 use crate::network::loans::history::{backfill, corrected};
 use crate::network::support::lender::{Lender, day, kinds, named, overdue, repaid, report};

@@ -1,21 +1,19 @@
 //! Loan reports: the statements derived from them, in any order of delivery and beside the other calls.
 
-use interlock_engine::ledger::rows::LoanStatus::{
-    Current, ReportedInError, Settled, Sold, WrittenOff,
-};
 use interlock_engine::ledger::{Column, LOANS, Ledger as _};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{
     Effect, Input, LoanBatch, LoanCaveat, LoanReport, LoanResult, NoEffect, StatementOutcome,
 };
-use interlock_engine::timeline::Attributes;
 use interlock_record::Severity::{Critical, High, Low, Medium};
 use interlock_record::{
     Erase, EraseGround, IdType, Measure, Outcome, Reason, Recall, Span, Statement, WithdrawCause,
 };
+use interlock_rules::timeline::Attributes;
 use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
 use interlock_trials::dice::Dice;
+use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold, WrittenOff};
 
 use crate::network::decisions::simulation::set;
 use crate::network::support::lender::{

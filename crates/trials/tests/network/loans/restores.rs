@@ -1,7 +1,6 @@
 //! Reports and imports that are resent after the store was lost.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Sold};
-use interlock_engine::ledger::rows::{ImportFile, ImportKind, ImportRow, ImportState, LossRow};
+use interlock_engine::ledger::rows::{ImportRow, ImportState};
 use interlock_engine::ledger::{Draft, MetaKey};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::LoanResult::NotInEffect;
@@ -13,6 +12,9 @@ use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Recal
 use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
 use interlock_trials::random_statements::subject;
+use interlock_types::effects::{ImportFile, ImportKind};
+use interlock_types::loans::LoanStatus::{Current, Sold};
+use interlock_types::loss::LossRow;
 
 use crate::network::loans::history::{corrected, of_other, sold_to};
 use crate::network::loans::recalls::recall;

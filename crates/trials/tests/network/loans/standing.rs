@@ -1,6 +1,5 @@
 //! Lapsed disputes, reinstatements, and the warnings about a loan's standing.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, Sold};
 use interlock_engine::local::{Actor, LoanSettings};
 use interlock_engine::replica::{
     LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, listed_loans,
@@ -8,6 +7,7 @@ use interlock_engine::replica::{
 use interlock_record::DisputeGround::{self, NotMine, Repaid};
 use interlock_record::Severity::Critical;
 use interlock_record::{Dispute, Erase, EraseGround, Outcome, Statement, StatementId};
+use interlock_types::loans::LoanStatus::{Current, Settled, Sold};
 
 use crate::network::support::lender::{Lender, batch, day, overdue, report, with_activity};
 

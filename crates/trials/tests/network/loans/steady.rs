@@ -1,6 +1,5 @@
 //! The shortcut for steady loans gives the same rows, outcomes and statements as the full plan.
 
-use interlock_engine::ledger::rows::LoanStatus::{Current, Settled, Sold, WrittenOff};
 use interlock_engine::ledger::rows::{
     CopyChanges, CopyKey, ErasedLoan, HeadRow, LoanRow, LostActivity, OutboxRow, PackedLoanRow,
     SteadyRow, StoredRow as _,
@@ -15,6 +14,7 @@ use interlock_record::{
 use interlock_trials::consortium::{Consortium, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus::{Current, Settled, Sold, WrittenOff};
 
 use super::recalls::recall;
 use super::renewals::every;

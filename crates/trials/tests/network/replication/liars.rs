@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::{
-    Effect, FrontierCompleteness, HeadClaim, Input, OWN_FEED_TIMEOUT, PullEnd,
-};
+use interlock_engine::replica::{Effect, Input, OWN_FEED_TIMEOUT, PullEnd};
 use interlock_record::{RecordId, Span};
 use interlock_trials::checks::{agree, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Network};
+use interlock_types::claims::{FrontierCompleteness, HeadClaim};
 use proptest::prelude::*;
 
 use crate::network::support::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};

@@ -1,9 +1,7 @@
 //! Restored and new members get all content that their peers have, past every limit of a pull.
 
 use interlock_engine::ledger::{Column, MemoryLedger};
-use interlock_engine::replica::{
-    BatchLimits, ContentAnswer, Effect, Input, PullEnd, PullReader, RequestedRange,
-};
+use interlock_engine::replica::{BatchLimits, ContentAnswer, Effect, Input, PullEnd, PullReader};
 use interlock_record::{
     Activity, ActivityKind, IdType, Span, Statement, SubjectTag, Time, VerifiedRecord,
 };
@@ -11,6 +9,7 @@ use interlock_trials::backup::{erase_activities, restored};
 use interlock_trials::checks::agree;
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::claims::RequestedRange;
 
 use crate::network::support::world::{Lone, RawSigner, at, flag_on, secs};
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::Charter;
 use interlock_engine::ledger::rows::{DecisionRow, Encoding, LocalRow, LogRow, StoredRow};
 use interlock_engine::ledger::{
     Column, Draft, Ledger as _, MemoryLedger, evidence_of, timer_subjects,
@@ -17,6 +16,7 @@ use interlock_record::{
     Digest, Erase, EraseGround, FeedId, IdType, Measure, Reason, Seen, SeenHead, Severity, Span,
     Statement, StatementId, Time,
 };
+use interlock_rules::charter::Charter;
 use interlock_trials::checks::{count, evidence};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::dice::Dice;

@@ -1,13 +1,12 @@
 //! When a replica signs after a start although some members do not answer.
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{
-    CharterClaim, Input, SignedHead, SigningPrecondition, is_restart_blocked,
-};
+use interlock_engine::replica::{Input, SigningPrecondition, is_restart_blocked};
 use interlock_record::{Digest, VerifiedHeader, VerifiedRecord};
 use interlock_trials::checks::agree;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::claims::{CharterClaim, SignedHead};
 
 use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, knows_nothing, secs};
 

@@ -2,15 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::{
-    CharterClaim, FrontierCompleteness, HeadClaim, Input, JournalEvent, PublishRefused, SignedHead,
-    SigningPrecondition,
-};
+use interlock_engine::replica::{Input, JournalEvent, PublishRefused, SigningPrecondition};
 use interlock_record::{Digest, RecordId};
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim, SignedHead};
 use proptest::prelude::*;
 
 use crate::network::support::world::{

@@ -5,7 +5,6 @@ mod changes;
 
 use std::sync::{Arc, Mutex};
 
-use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     Effect, IdempotencyKey, Input, PublishRefused, Published, Repeated, Replica, ReplicaConfig,
@@ -17,6 +16,7 @@ use interlock_record::{
 };
 use interlock_trials::checks::records;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
+use interlock_types::loans::LoanStatus;
 
 use crate::network::decisions::activities;
 use crate::network::support::lender::{Lender, batch, day, overdue, report, reported};

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::replica::{
-    Effect, FrontierCompleteness, HeadClaim, Input, JournalEvent, MissingHead, OWN_FEED_TIMEOUT,
-    SignedHead, SigningPrecondition, Step,
+    Effect, Input, JournalEvent, OWN_FEED_TIMEOUT, SigningPrecondition, Step,
 };
 use interlock_record::{
     FeedId, MemberId, Seen, SeenHead, Span, Statement, VerifiedHeader, VerifiedRecord,
@@ -14,6 +13,7 @@ use interlock_record::{
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::claims::{FrontierCompleteness, HeadClaim, MissingHead, SignedHead};
 
 use crate::network::support::world::{
     Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs,

@@ -9,12 +9,13 @@ use interlock_engine::ledger::{
 use interlock_engine::local::{BrakeSettings, LocalSettings};
 use interlock_engine::replica::{
     CustomerDraft, CustomerIdentifier, CustomersChange, Effect, Input, MAX_FLAGS_ON_SUBJECT_A_DAY,
-    NotSigning, PublishRefused, Published, Replica, SEEN_EVERY, SignedHead, SigningPrecondition,
-    head_of,
+    PublishRefused, Published, Replica, SEEN_EVERY, SigningPrecondition, head_of,
 };
 use interlock_record::{FeedId, Measure, Seen, SeenHead, Statement, Time};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
+use interlock_types::claims::SignedHead;
+use interlock_types::not_signing::NotSigning;
 
 use crate::network::support::world::{
     Lone, RawSigner, at, drafts, flag, flag_on, id, secs, withdraw,

@@ -1,22 +1,22 @@
 //! One member's replica, driven as a lender would: by borrower and loan, on a clock that counts days.
 
-use interlock_engine::evidence::Evidence;
-use interlock_engine::ledger::rows::{LoanState, LoanStatus};
 use interlock_engine::local::{ActionError, Actor, IdentifierTags, LoanSettings, LocalSettings};
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
     PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, WriteMode, WriteOutcome,
     WriteRequest, WriteResponse, subject_evidence,
 };
-use interlock_engine::timeline::{
-    Attributes, Coverage, EvaluationContext, Perspective, attributes, explain,
-};
 use interlock_record::{
     Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
     StatementId, Time,
 };
+use interlock_rules::evidence::Evidence;
+use interlock_rules::timeline::{
+    Attributes, Coverage, EvaluationContext, Perspective, attributes, explain,
+};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::{LoanState, LoanStatus};
 
 use crate::network::support::world::{Lone, at, flag_of};
 use crate::network::writes::publication::done;

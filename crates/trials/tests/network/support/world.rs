@@ -1,9 +1,7 @@
 //! Helpers of these tests: short ways to say things.
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::replica::{
-    Effect, FrontierCompleteness, HeadClaim, Input, Replica, SaltedDraft, SigningPrecondition, Step,
-};
+use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, SigningPrecondition, Step};
 use interlock_record::{
     FeedId, Flag, MemberId, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
     Withdraw, WithdrawCause, statement_id,
@@ -11,6 +9,7 @@ use interlock_record::{
 use interlock_trials::consortium::Consortium;
 use interlock_trials::random_statements::{hard_flag, subject};
 pub(crate) use interlock_trials::raw_signer::RawSigner;
+use interlock_types::claims::{FrontierCompleteness, HeadClaim};
 
 /// 2026-01-01T00:00:00Z and so many milliseconds.
 pub(crate) fn at(ms: i64) -> Time {

@@ -1,11 +1,9 @@
 //! Under strict four eyes: which of a person's writes wait, and what becomes of them.
 
-use interlock_engine::ledger::rows::{
-    AuditRow, LoanStatus, LossRow, PendingChangeRow, SealedRow, StoredRow,
-};
+use interlock_engine::ledger::rows::{PendingChangeRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MetaKey};
 use interlock_engine::local::{
-    APPROVAL_LIFETIME, ActionError, Actor, AuditChain, DISPUTE_TIMEOUT, LocalSettings,
+    APPROVAL_LIFETIME, ActionError, Actor, DISPUTE_TIMEOUT, LocalSettings,
 };
 use interlock_engine::replica::{
     ActRequest, Action, IdempotencyKey, Input, LoanReport, Oversight, Repeated, Seed,
@@ -16,6 +14,9 @@ use interlock_record::{
     WithdrawCause,
 };
 use interlock_trials::random_statements::subject;
+use interlock_types::audit::{AuditChain, AuditRow};
+use interlock_types::loans::LoanStatus;
+use interlock_types::loss::LossRow;
 
 use crate::network::decisions::simulation::set;
 use crate::network::support::lender::{

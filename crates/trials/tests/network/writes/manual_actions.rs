@@ -1,10 +1,9 @@
 //! What people do at their own node, and what time undoes.
 
-use interlock_engine::ledger::rows::{AuditHeadRow, DecisionRow, LocalRow, SealedRow, StoredRow};
+use interlock_engine::ledger::rows::{DecisionRow, LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, timer_of_key};
 use interlock_engine::local::{
-    ActKind, ActTarget, ActionError, ActionOutcome, Actor, AppliedReason, AuditChain, AuditHead,
-    ManualAction,
+    ActKind, ActTarget, ActionError, ActionOutcome, Actor, AppliedReason, ManualAction,
 };
 use interlock_engine::replica::{
     ActRequest, Effect, IdempotencyKey, Input, JournalEvent, LocalEvent, Repeated, Step,
@@ -13,6 +12,7 @@ use interlock_record::{Digest, IdType, Measure, Time};
 use interlock_trials::checks::{count, journal, journal_is_true};
 use interlock_trials::consortium::{Consortium, POLICY, Shape, feed};
 use interlock_trials::random_statements::subject;
+use interlock_types::audit::{AuditChain, AuditHead, AuditHeadRow};
 
 use crate::network::support::lender::identifier;
 use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, id, secs, withdraw};

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_client::{Client, Error};
-use interlock_engine::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
 use interlock_record::MemberId;
+use interlock_rules::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
 use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;

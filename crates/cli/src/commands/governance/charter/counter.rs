@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_engine::charter::{COUNTER_RULES, Charter, CounterTerms};
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Time};
+use interlock_rules::charter::{COUNTER_RULES, Charter, CounterTerms};
 use interlock_wire::v1;
 
 use super::edit::NextDocument;

@@ -5,7 +5,7 @@ use std::ops::Deref;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{Charter, KeyChange};
+use interlock_rules::charter::{Charter, KeyChange};
 use serde::Serialize;
 
 use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};

@@ -1,6 +1,6 @@
 //! The check that `publish`, `review` and `sign` run on a draft.
 
-use interlock_engine::charter::Charter;
+use interlock_rules::charter::Charter;
 
 use super::warnings::warn_of_other_versions;
 use crate::chain::{Chain, CharterFile};

@@ -7,7 +7,7 @@ use interlock_client::view::{
     BrakeOutlook, CharterReviewView, CustomerEffectView, MoveTotals, MoveView, VoidedFeedView,
 };
 use interlock_client::{Client, Error};
-use interlock_engine::charter::Charter;
+use interlock_rules::charter::Charter;
 
 use super::diff::Change;
 use crate::output::{counted, printable};

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
-use interlock_engine::charter::Charter;
+use interlock_rules::charter::Charter;
 
 use crate::draft_file::DraftFile;
 

@@ -1,8 +1,8 @@
 //! A charter's document as text that is changed in place: what is not touched stays as people wrote
 //! it, comments and all.
 
-use interlock_engine::charter::Charter;
 use interlock_record::{FeedId, MemberId};
+use interlock_rules::charter::Charter;
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
 
 use super::changes::Last;

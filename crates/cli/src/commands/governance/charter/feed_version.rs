@@ -1,7 +1,7 @@
 //! Charter versions that add or retire a single feed.
 
-use interlock_engine::charter::{Charter, Feed, LastHead, Quota};
 use interlock_record::FeedId;
+use interlock_rules::charter::{Charter, Feed, LastHead, Quota};
 use toml_edit::value;
 
 use super::changes::Last;

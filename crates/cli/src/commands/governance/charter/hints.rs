@@ -1,8 +1,8 @@
 //! Comments that describe a draft to a signer who has no earlier version to compare it with. They are
 //! comments because older nodes reject unknown keys. They are the proposer's claim, so `apply` ignores them.
 
-use interlock_engine::charter::Charter;
-use interlock_engine::text::FileError;
+use interlock_rules::charter::Charter;
+use interlock_text::FileError;
 
 /// Followed by the hash of the other lines, so that an edit invalidates it.
 const ADMISSION: &str = "# This version only admits members. Checksum: ";

@@ -5,12 +5,12 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{
-    CHARTER_FORMAT, COUNTER_RULES, Charter, CounterTerms, DEFAULT_CHARTER_RULES,
-};
-use interlock_engine::policy::Policy;
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Pepper, Span};
+use interlock_rules::charter::{
+    CHARTER_FORMAT, COUNTER_RULES, Charter, CounterTerms, DEFAULT_CHARTER_RULES,
+};
+use interlock_rules::policy::Policy;
 use serde::Serialize;
 
 use super::counter::{read_key_check, table_of};

@@ -1,8 +1,8 @@
 //! What is too late: a version whose time has come before it was signed or applied.
 
 use clap::Args;
-use interlock_engine::charter::{Charter, NotASuccessor};
 use interlock_record::Time;
+use interlock_rules::charter::{Charter, NotASuccessor};
 
 use super::hints::claims_admission;
 use crate::clock::now;

@@ -6,8 +6,8 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::{Client, KnownRules};
-use interlock_engine::charter::Charter;
 use interlock_record::{ConsortiumId, MemberId};
+use interlock_rules::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use interlock_client::{Client, Error};
-use interlock_engine::charter::{Charter, Signers};
-use interlock_engine::text::FileError;
 use interlock_record::hex;
+use interlock_rules::charter::{Charter, Signers};
+use interlock_text::FileError;
 use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use interlock_engine::charter::{Charter, Charters};
 use interlock_record::Time;
+use interlock_rules::charter::{Charter, Charters};
 
 use super::hints::claims_new_pepper;
 use crate::clock::now;

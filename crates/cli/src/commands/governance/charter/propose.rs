@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{Charter, Status};
-use interlock_engine::policy::Policy;
 use interlock_record::{FeedId, FeedNumber, MemberId, Pepper, PublicKey, RecordId};
+use interlock_rules::charter::{Charter, Status};
+use interlock_rules::policy::Policy;
 use interlock_wire::v1;
 use toml_edit::{Array, Item, value};
 

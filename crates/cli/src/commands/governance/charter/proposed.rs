@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
-use interlock_engine::charter::Charter;
 use interlock_record::MemberId;
+use interlock_rules::charter::Charter;
 use serde::Serialize;
 
 use super::diff::{Change, changes};

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_engine::charter::Charter;
+use interlock_rules::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_client::view::CharterReviewView;
-use interlock_engine::charter::{Charter, Signers};
 use interlock_record::MemberId;
+use interlock_rules::charter::{Charter, Signers};
 use serde::Serialize;
 
 use super::diff::{Change, changes};

@@ -1,7 +1,7 @@
 //! When a version takes effect: later than the version before it, unless it supersedes that one.
 
-use interlock_engine::charter::{Charter, SUPERSEDE_RULES};
 use interlock_record::{Digest, Span, Time};
+use interlock_rules::charter::{Charter, SUPERSEDE_RULES};
 
 use crate::chain::CharterFile;
 use crate::clock::now;

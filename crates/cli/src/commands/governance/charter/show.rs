@@ -5,8 +5,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::{Charter, CounterTerms, LastHead, Member};
 use interlock_record::MemberId;
+use interlock_rules::charter::{Charter, CounterTerms, LastHead, Member};
 use serde::Serialize;
 
 use crate::chain::{Chain, CharterFile};

@@ -4,9 +4,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature, Role};
 use interlock_record::{MemberId, SigningKey};
+use interlock_rules::charter::{Charter, CharterSignature, Role, file::SignatureEntry};
 use serde::Serialize;
 
 use super::diff::{Change, changes};

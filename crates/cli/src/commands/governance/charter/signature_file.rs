@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-use interlock_engine::charter::file::SignatureEntry;
-use interlock_engine::charter::{Charter, CharterSignature};
+use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
 
 use crate::exit::Failure;
 use crate::file::read_text;

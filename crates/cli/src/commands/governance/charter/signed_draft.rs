@@ -2,7 +2,7 @@
 
 use anyhow::Context as _;
 use interlock_client::{Client, Error};
-use interlock_engine::charter::{Charter, CharterSignature};
+use interlock_rules::charter::{Charter, CharterSignature};
 
 use super::draft_name::{DraftName, HashPrefix};
 use super::open_drafts::{OpenDraft, OpenDrafts};

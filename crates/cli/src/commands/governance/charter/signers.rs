@@ -3,8 +3,8 @@
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::Charter;
 use interlock_record::MemberId;
+use interlock_rules::charter::Charter;
 use toml_edit::value;
 
 use super::edit::NextDocument;

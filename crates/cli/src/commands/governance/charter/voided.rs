@@ -6,8 +6,8 @@ use std::fmt;
 use clap::Args;
 use interlock_client::view::{Term, VoidedRecordView};
 use interlock_client::{Client, Error};
-use interlock_engine::charter::Charter;
 use interlock_record::{FeedId, Measure, hex};
+use interlock_rules::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 

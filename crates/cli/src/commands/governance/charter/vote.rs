@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_client::Client;
-use interlock_engine::charter::CharterSignature;
 use interlock_record::MemberId;
+use interlock_rules::charter::CharterSignature;
 use interlock_wire::v1;
 use serde::Serialize;
 

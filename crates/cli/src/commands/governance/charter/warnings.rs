@@ -1,8 +1,8 @@
 //! Warnings for those who draft, sign or apply a version. They go to standard error.
 
 use interlock_client::Client;
-use interlock_engine::charter::{Charter, Charters, SUPERSEDE_RULES, Status};
 use interlock_record::{MemberId, Time};
+use interlock_rules::charter::{Charter, Charters, SUPERSEDE_RULES, Status};
 
 use super::counter::note_counter;
 use super::diff::changes;

@@ -3,9 +3,9 @@
 use anyhow::Context as _;
 use clap::Args;
 use interlock_counter::Counter;
-use interlock_engine::charter::BadCharter;
 use interlock_node::StartFailureKind;
 use interlock_node::runtime::service_manager;
+use interlock_rules::charter::BadCharter;
 
 use super::CounterArgs;
 use crate::commands::operator::node::{bad_input, harden, stop_signal};

@@ -1,9 +1,9 @@
 //! Whether the charter's history approaches the limits on its versions and their total size.
 
-use interlock_engine::charter::SignedCharter;
-use interlock_engine::limits::MAX_POLICIES;
-use interlock_engine::proof::MAX_BUNDLE_BYTES;
 use interlock_i18n::msg;
+use interlock_rules::charter::SignedCharter;
+use interlock_rules::limits::MAX_POLICIES;
+use interlock_types::proof::MAX_BUNDLE_BYTES;
 
 use super::finding::Finding;
 

@@ -1,7 +1,7 @@
 //! Whether notices tell borrowers how to reach this member.
 
-use interlock_engine::charter::BORROWER_CONTACT_RULES;
 use interlock_i18n::msg;
+use interlock_rules::charter::BORROWER_CONTACT_RULES;
 
 use super::finding::Finding;
 use super::site::Site;

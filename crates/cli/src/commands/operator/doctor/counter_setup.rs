@@ -1,7 +1,7 @@
 //! Whether the charter, the other members and the counter's instances agree with this node.
 
-use interlock_engine::charter::CounterTerms;
 use interlock_i18n::{Message, msg};
+use interlock_rules::charter::CounterTerms;
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};

@@ -5,12 +5,12 @@ use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use interlock_engine::charter::Charter;
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::{Environment, FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::peppers::MissingPepper;
+use interlock_rules::charter::Charter;
 
 use super::finding::{Finding, see};
 use super::signer;

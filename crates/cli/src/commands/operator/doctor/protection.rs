@@ -2,9 +2,9 @@
 //! Whether a condition holds is decided by `interlock_node::protection`, not here.
 
 use interlock_client::Client;
-use interlock_engine::charter::ProtectionGap;
 use interlock_i18n::{Message, msg};
 use interlock_node::protection::{self, Facts, stacking_gap};
+use interlock_rules::charter::ProtectionGap;
 use interlock_wire::v1;
 use tonic::Code;
 

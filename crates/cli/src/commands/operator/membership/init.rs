@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_engine::charter::{Charter, SignedCharter};
-use interlock_engine::policy::Policy;
 use interlock_record::Country;
+use interlock_rules::charter::{Charter, SignedCharter};
+use interlock_rules::policy::Policy;
 use serde::Serialize;
 
 use super::files::NodeFiles;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
-use interlock_engine::charter::SignedCharter;
 use interlock_record::{Signer, Span};
+use interlock_rules::charter::SignedCharter;
 use tokio::time::{Instant, sleep_until};
 
 use super::files::NodeFiles;

@@ -5,10 +5,10 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_engine::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_import::loans::hourly_quota;
 use interlock_node::Config;
 use interlock_record::{Country, MemberId, PublicKey, SigningKey};
+use interlock_rules::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_tables::MAX_ROWS;
 
 use super::configuration::Configuration;

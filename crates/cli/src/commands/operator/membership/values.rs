@@ -3,9 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use crate::manual;
-pub(super) use interlock_engine::charter::check_text as text;
-use interlock_engine::charter::{Charter, MAX_TEXT_BYTES};
 use interlock_record::MemberId;
+use interlock_rules::charter::{Charter, MAX_TEXT_BYTES};
 use jiff::tz::TimeZone;
 
 /// An address to which the other members connect.

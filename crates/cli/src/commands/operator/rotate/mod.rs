@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_client::Client;
-use interlock_engine::charter::{Charter, Feed, LastHead};
 use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
+use interlock_rules::charter::{Charter, Feed, LastHead};
 use interlock_wire::v1;
 
 use self::files::{Files, Plan};

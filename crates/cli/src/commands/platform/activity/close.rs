@@ -4,8 +4,8 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::random_key;
-use interlock_engine::evidence::is_mistake;
 use interlock_record::{ActivityKind, WithdrawCause};
+use interlock_rules::evidence::is_mistake;
 use interlock_wire::v1;
 use serde::Serialize;
 

@@ -6,11 +6,12 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_client::view::DiagnosticView;
-use interlock_engine::charter::file as charter_file;
-use interlock_engine::proof::{Difference, Recomputed};
+use interlock_engine::proof::Recomputed;
 use interlock_node::storage::audit::{self, ReplayError};
 use interlock_node::system::shutdown::Shutdown;
 use interlock_record::hex;
+use interlock_rules::charter::file as charter_file;
+use interlock_types::proof::Difference;
 use interlock_wire::{Diagnose as _, v1};
 use serde::Serialize;
 

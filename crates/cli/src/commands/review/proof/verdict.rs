@@ -5,8 +5,8 @@ use std::fmt;
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
-use interlock_engine::timeline::FlagScore;
 use interlock_record::{FeedId, Flag, Measure, Statement};
+use interlock_rules::timeline::FlagScore;
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 

@@ -4,9 +4,10 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::charter::file as charter_file;
-use interlock_engine::proof::{MAX_BUNDLE_BYTES, VerifyError, verify};
+use interlock_engine::proof::{VerifyError, verify};
 use interlock_record::ConsortiumId;
+use interlock_rules::charter::file as charter_file;
+use interlock_types::proof::MAX_BUNDLE_BYTES;
 use serde::Serialize;
 
 use super::verdict::VerdictView;

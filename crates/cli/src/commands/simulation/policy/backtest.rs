@@ -13,13 +13,13 @@ use interlock_backtest::{
     Backtest, ListWarnings, ListsBuilder, Loans, MonthlyLists, Ranking, SubjectFormat, Summary,
     html,
 };
-use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
-use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::Coverage;
 use interlock_i18n::Language;
 use interlock_import::Map;
 use interlock_node::config::Amount;
 use interlock_record::{Country, Measure, MemberId, Time};
+use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine};
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::Coverage;
 use interlock_tables::{Mistakes, UtcOffset};
 use serde::Serialize;
 

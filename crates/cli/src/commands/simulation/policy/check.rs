@@ -4,11 +4,11 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_engine::policy::warnings::{reach, warnings};
-use interlock_engine::policy::{
-    ActivityRule, Confirm, CurePolicy, CureScope, Policy, ReasonPolicy,
-};
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity, Span};
+use interlock_rules::policy::{
+    ActivityRule, Confirm, CurePolicy, CureScope, Policy, ReasonPolicy,
+    warnings::{reach, warnings},
+};
 use serde::Serialize;
 
 use super::eval::read_policy;

@@ -5,10 +5,10 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine, SubjectEvidence};
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::{EvaluationContext, Perspective, timeline};
 use interlock_record::{Measure, MemberId, Time};
+use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine, SubjectEvidence};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 use serde::Serialize;
 
 use crate::clock;

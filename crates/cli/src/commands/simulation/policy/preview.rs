@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use indicatif::ProgressBar;
 use interlock_client::view::{MoveTotals, PolicyEffectView};
-use interlock_engine::policy::Policy;
+use interlock_rules::policy::Policy;
 
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};

@@ -3,11 +3,12 @@
 //! The first state of a run carries the others as differences. The last one stays unpacked, so a search for the
 //! first or last state of a kind works on a packed row. A change to the first state applies to all that it carries.
 
+use interlock_types::loans::LoanState;
 use prost::Message;
 
 use super::super::compact::{Reader, Writer};
 use super::super::{StoredRow, corrupt};
-use super::{DatedState, ImportMark, LoanRow, LoanState};
+use super::{DatedState, ImportMark, LoanRow};
 use crate::ledger::{Column, LedgerError};
 
 /// The most states that one state carries. Adding one reads all the others.

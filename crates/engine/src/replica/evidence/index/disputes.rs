@@ -1,9 +1,9 @@
 //! The daily limit of disputes of one member.
 
 use interlock_record::{MemberId, Position, SubjectTag, Time};
+use interlock_rules::charter::{Charters, DAY_MICROS, day_of};
 
 use super::disputes_counted_before;
-use crate::charter::{Charters, DAY_MICROS, day_of};
 use crate::ledger::rows::{DisputeDayRow, StoredRow};
 use crate::ledger::{Column, Ledger, LedgerError, dispute_day, dispute_day_key};
 use crate::replica::step::work::Work;

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, Position, Statement};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{
     DisputeDayRow, HeadRow, PositionedStatement, StatementRow, StoredRow as _,
 };

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{FeedId, Position, Recall, Release, Statement, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::recalls;
 
-use crate::charter::Charters;
-use crate::evidence::recalls;
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow};
 use crate::ledger::{
     Column, Ledger, LedgerError, end_of_prefix, feed_key, index_key, number_key, row,

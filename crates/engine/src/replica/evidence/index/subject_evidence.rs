@@ -1,9 +1,9 @@
 //! The evidence on one subject: the statements that concern it and count.
 
 use interlock_record::{StatementId, SubjectTag};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::{Evidence, Ids, assemble};
 
-use crate::charter::Charters;
-use crate::evidence::{Evidence, Ids, assemble};
 use crate::ledger::rows::{PositionedStatement, StatementRow};
 use crate::ledger::{EvidenceSize, Ledger, LedgerError, evidence_of};
 use crate::replica::evidence::index::Eligibility;

@@ -6,11 +6,12 @@
 use interlock_record::{
     MemberId, Position, Reason, Recall, Statement, StatementId, Time, Withdraw, WithdrawCause,
 };
+use interlock_rules::evidence::recalls;
+use interlock_types::loans::LoanState;
 use prost::Message;
 
 use super::{EvidenceReader, KnownFlag};
-use crate::evidence::recalls;
-use crate::ledger::rows::{LoanState, StatementRow};
+use crate::ledger::rows::StatementRow;
 use crate::ledger::{Column, Draft, Ledger as _, LedgerError, Row, end_of_prefix, recall_key};
 use crate::replica::evidence::index::{Eligibility, subject_of};
 

@@ -4,9 +4,9 @@
 //! tag and the case number, and is trimmed like the idempotency keys among which it is stored.
 
 use interlock_record::{CureKind, MemberId, Reason, Statement, StatementId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
 use sha2::{Digest as _, Sha256};
 
-use crate::charter::Charters;
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{LedgerError, row};
 use crate::replica::evidence::known::{EvidenceReader, History, case_digest, is_digest};

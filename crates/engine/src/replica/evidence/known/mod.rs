@@ -11,17 +11,17 @@ use interlock_record::{
     Cure, CureKind, DisputeGround, FeedNumber, Flag, MemberId, Outcome, Position, Reason,
     Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
-
-use crate::charter::Charters;
-use crate::evidence::assemble;
-use crate::ledger::rows::{LoanRow, PackedLoanRow, PositionedStatement};
-use crate::ledger::{Ledger, LedgerError, loan_key, row};
-use crate::policy::{CureScope, Policy};
-use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
-use crate::timeline::{
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::assemble;
+use interlock_rules::policy::{CureScope, Policy};
+use interlock_rules::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
     closed_disputes, dispute_state, explain, moot_dispute,
 };
+
+use crate::ledger::rows::{LoanRow, PackedLoanRow, PositionedStatement};
+use crate::ledger::{Ledger, LedgerError, loan_key, row};
+use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 
 pub(crate) use delays::{DELAYS, DelayedReport, LATE_RECALLS, late_withdrawal};
 use digests::DigestCache;
@@ -435,7 +435,7 @@ impl<'a> KnownFlag<'a> {
             rule_version,
             ..
         } = self.flag;
-        crate::evidence::recalls(
+        interlock_rules::evidence::recalls(
             recall,
             self.placed.position.time,
             *reason,

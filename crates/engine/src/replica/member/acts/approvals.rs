@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{SubjectTag, Time};
+use interlock_types::audit::AuditFacts;
 
 use super::coverage::Coverage;
 use super::{Checked, Performed, applied_to, audit_after, authored, conflict, detail, read_audit};
 use crate::ledger::rows::{
-    ApprovalRow, AuditFacts, CustomerRow, DecisionRow, LocalRow, PendingChangeRow, RequestRow,
-    UnapprovedRow, measure,
+    ApprovalRow, CustomerRow, DecisionRow, LocalRow, PendingChangeRow, RequestRow, UnapprovedRow,
+    measure,
 };
 use crate::ledger::{Column, LedgerError, approval_key, customer_key};
 use crate::local::{

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{ActRow, CustomerRow, LocalRow, ScopeRow};
 use crate::ledger::{LedgerError, customer_key};
 use crate::local::{

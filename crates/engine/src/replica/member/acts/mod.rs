@@ -16,18 +16,17 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::policy::Schedule;
+use interlock_types::audit::{AuditFacts, AuditRow};
 use prost::Message as _;
 
 use self::coverage::{Coverage, LocalUpdates};
-use crate::ledger::rows::{
-    ActRow, AuditFacts, AuditRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow,
-};
+use crate::ledger::rows::{ActRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow};
 use crate::ledger::{Column, Draft, LedgerError, MetaKey, number_key};
 use crate::local::{
     ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditDetail, AuditEntry,
     MAX_OVERRIDE, ManualAction, append_audit,
 };
-use crate::policy::Schedule;
 use crate::replica::decide::Decisions;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::{PriorRequest, remember};
@@ -452,7 +451,7 @@ fn detail(act: &ManualAction, terms: ActTerms) -> AuditDetail {
 /// The number that the next entry of the audit log gets.
 pub(crate) fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerError> {
     let head = draft.row(MetaKey::AuditHead.bytes())?;
-    Ok(crate::local::AuditHead::of_row(head.as_ref()).number + 1)
+    Ok(interlock_types::audit::AuditHead::of_row(head.as_ref()).number + 1)
 }
 
 pub(crate) fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerError> {

@@ -3,16 +3,16 @@
 //! the loan there instead.
 
 use interlock_record::{Activity, ActivityKind, Statement, StatementId, Time, WithdrawCause};
+use interlock_rules::limits::activity_kept;
+use interlock_rules::{evidence, timeline};
+use interlock_types::loans::LoanStatus;
 
-use crate::evidence;
-use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::time;
 use crate::replica::publish::{activities_of_case, withdrawal};
-use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline;
 
 /// The signed activities of a loan that are not being retracted.
 struct LoanActivities<'a> {

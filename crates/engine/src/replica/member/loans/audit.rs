@@ -1,7 +1,9 @@
 //! Audits corrections and reinstatements of loans by anyone, and all reports by people.
 
+use interlock_types::audit::AuditFacts;
+use interlock_types::loans::LoanStatus;
+
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{AuditFacts, LoanStatus};
 use crate::local::{AuditDetail, AuditEntry, append_audit};
 use crate::replica::member::loans::merge::time;
 use crate::replica::member::loans::plan::LoanWrite;

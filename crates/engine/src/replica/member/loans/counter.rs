@@ -7,11 +7,14 @@ use interlock_record::{
     Activity, ActivityKind, DisputeGround, Reason, Statement, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
+use interlock_rules::limits::activity_kept;
+use interlock_rules::timeline::scored_arrears;
+use interlock_types::loans::LoanStatus;
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
-    CountedLoanRow, LoanRow, LoanStatus, LostDispute, OutboxRow, QueuedLoan, QueuedWrite,
-    RequestRow, SentReportRow,
+    CountedLoanRow, LoanRow, LostDispute, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
+    SentReportRow,
 };
 use crate::ledger::{Feature, Ledger, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
@@ -24,10 +27,8 @@ use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::publish::{denies_loan, own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
-use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
-use crate::timeline::scored_arrears;
 
 /// The domain of the marker that records an upheld dispute. See [`marker_key`].
 pub(super) const UPHELD: &str = "interlock/upheld/v1\0";

@@ -2,8 +2,9 @@
 //! that began after the borrower used a phone, card or device.
 
 use interlock_record::{Span, Time};
+use interlock_types::loans::LoanStatus;
 
-use crate::ledger::rows::{DatedState, LoanRow, LoanStatus};
+use crate::ledger::rows::{DatedState, LoanRow};
 
 /// From this many days overdue, a loan is in default.
 const DEFAULT_DAYS: u32 = 90;
@@ -62,9 +63,13 @@ pub(super) fn default_date(dated: &DatedState) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
+    use interlock_types::loans::{
+        LoanState,
+        LoanStatus::{Current, Overdue, WrittenOff},
+    };
+
     use super::*;
-    use crate::ledger::rows::LoanStatus::{Current, Overdue, WrittenOff};
-    use crate::ledger::rows::{CountedLoanRow, LoanState};
+    use crate::ledger::rows::CountedLoanRow;
 
     /// Each state is a day, a status and the days overdue.
     fn loan(states: impl IntoIterator<Item = (i64, LoanStatus, u32)>) -> LoanRow {

@@ -14,8 +14,10 @@ use interlock_record::{
     Cure, CureKind, Flag, Measure, Reason, Severity, Span, Statement, StatementId, SubjectTag,
     Time, WithdrawCause,
 };
+use interlock_rules::timeline::FlagStatus;
+use interlock_types::loans::{LoanState, LoanStatus};
 
-use crate::ledger::rows::{DatedState, LoanState, LoanStatus, measure};
+use crate::ledger::rows::{DatedState, measure};
 use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
@@ -24,7 +26,6 @@ use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::LoanStanding;
 use crate::replica::publish::{FanOut, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline::FlagStatus;
 
 /// A flag observed this shortly before its record was raised without `observed_at`.
 const UNDATED_WITHIN: Span = Span::from_secs(1);

@@ -1,6 +1,7 @@
 //! How a loan's disputes restrict its current flag.
 
 use interlock_record::{Flag, Outcome, WithdrawCause};
+use interlock_rules::timeline::DisputeState;
 
 use crate::ledger::rows::LoanRow;
 use crate::local::{IdentifierTags, LoanSettings};
@@ -9,7 +10,6 @@ use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::standing::standing;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline::DisputeState;
 
 impl<'a> Derivation<'a> {
     /// The identifier for the current flag: the preferred one, unless moving there would escape a

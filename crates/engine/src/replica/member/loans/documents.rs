@@ -4,13 +4,13 @@
 //! one document would therefore miss that member, or split a measure when a passport is renewed.
 
 use interlock_record::{Flag, Statement, SubjectTag};
+use interlock_rules::timeline::DisputeState;
+use interlock_types::loans::LoanState;
 
-use crate::ledger::rows::LoanState;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::is_listed;
-use crate::timeline::DisputeState;
 
 impl<'a> Derivation<'a> {
     /// The documents to flag beside `preferred`, except where that would escape a dispute.

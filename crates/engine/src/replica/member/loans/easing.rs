@@ -2,11 +2,11 @@
 //! borrower under a measure that is no longer justified.
 
 use interlock_record::Flag;
+use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::measure;
 use crate::local::IdentifierTags;
 use crate::replica::member::loans::derive::Derivation;
-use crate::timeline::FlagStatus;
 
 /// How a flag relates to the loan's previous one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

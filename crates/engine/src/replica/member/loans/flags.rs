@@ -1,9 +1,10 @@
 //! Finds a loan's signed flags, and tells how they relate to its states.
 
 use interlock_record::{CureKind, Reason, StatementId, Time, WithdrawCause};
+use interlock_rules::evidence;
+use interlock_types::loans::LoanState;
 
-use crate::evidence;
-use crate::ledger::rows::{LoanRow, LoanState};
+use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
 use crate::replica::member::loans::derive::{Derivation, Derived};
 use crate::replica::member::loans::merge::MergedLoan;

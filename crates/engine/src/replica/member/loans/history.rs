@@ -5,6 +5,7 @@
 //! current flag.
 
 use interlock_record::{Outcome, Severity, Statement, SubjectTag};
+use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
@@ -13,7 +14,6 @@ use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{MergedLoan, is_listed, time};
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline::FlagStatus;
 
 impl MergedLoan {
     /// Unpacks the states that may need a history flag.

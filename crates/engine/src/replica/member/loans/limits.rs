@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Flag, Statement, SubjectTag, WithdrawCause};
+use interlock_rules::charter::day_of;
 
-use crate::charter::day_of;
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::waiting::WaitingQueue;

@@ -5,6 +5,7 @@ use interlock_record::{
     ActivityKind, DisputeGround, Outcome, Reason, Statement, StatementId, SubjectTag, Time,
     Withdraw, WithdrawCause,
 };
+use interlock_rules::timeline::{FlagDispute, dispute_of};
 
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::ledger::{Feature, LedgerError};
@@ -13,7 +14,6 @@ use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
 use crate::replica::member::loans::activity::{disproved_at, grants, is_disproved, own_activities};
 use crate::replica::member::loans::merge::time;
 use crate::replica::publish::denies_loan;
-use crate::timeline::{FlagDispute, dispute_of};
 
 /// Everything that a loan's standing depends on, apart from its reports.
 #[derive(Debug, Clone, Default)]

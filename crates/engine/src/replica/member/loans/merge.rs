@@ -14,10 +14,11 @@ mod past;
 mod states;
 
 use interlock_record::{IdType, SubjectTag, Time};
+use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{DatedState, GrantRow, LoanRow, LoanState, LoanStatus};
+use crate::ledger::rows::{DatedState, GrantRow, LoanRow};
 use crate::local::IdentifierTags;
 use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};

@@ -1,9 +1,11 @@
 //! Decides the result and the caveat of each accepted report.
 
 use interlock_record::{CureKind, IdType, Statement, WithdrawCause};
+use interlock_rules::timeline::moot_dispute;
+use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
@@ -11,7 +13,6 @@ use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
-use crate::timeline::moot_dispute;
 
 /// The result of an accepted report, and its most important caveat. A repeat gets the same warning
 /// result as the first attempt, whose answer may have been lost.

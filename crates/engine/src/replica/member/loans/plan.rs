@@ -8,6 +8,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use interlock_rules::timeline::timeline;
 use sha2::Sha256;
 
 use crate::ledger::LedgerError;
@@ -27,7 +28,6 @@ use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
-use crate::timeline::timeline;
 
 /// The outcomes of a batch, and the writes that bring them about.
 pub(super) struct Plan {

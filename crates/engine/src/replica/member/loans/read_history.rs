@@ -2,9 +2,10 @@
 //! the loan's row was lost.
 
 use interlock_record::{Reason, WithdrawCause};
+use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{LoanRow, LoanStatus};
+use crate::ledger::rows::LoanRow;
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::grants;

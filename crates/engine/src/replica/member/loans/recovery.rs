@@ -10,8 +10,9 @@ use interlock_record::{
     CureKind, FeedId, FeedNumber, Reason, Recall, Statement, StatementId, Time, WithdrawCause,
     statement_id,
 };
+use interlock_types::loss::LossRow;
 
-use crate::ledger::rows::{ImportRow, LoanRow, LossRow, ReturnedRow};
+use crate::ledger::rows::{ImportRow, LoanRow, ReturnedRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};

@@ -1,9 +1,10 @@
 //! Reinstates a loan: a report with `new_facts` lifts the block of a lost dispute, and a person's
 //! report also makes the loan count as running again.
 
+use interlock_rules::policy::Policy;
+
 use crate::ledger::rows::LoanRow;
 use crate::local::{Actor, LoanSettings};
-use crate::policy::Policy;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::{LoanStanding, standing};
 use crate::replica::step::interface::{LoanCaveat, LoanReport};

@@ -5,6 +5,7 @@
 //! their own.
 
 use interlock_record::{Flag, Span, Time};
+use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::{IdentifierTags, LoanSettings};
@@ -12,7 +13,6 @@ use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::derive::{Derivation, Derived, derive};
 use crate::replica::member::loans::easing::overstates;
 use crate::replica::member::loans::merge::MergedLoan;
-use crate::timeline::FlagStatus;
 
 /// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`.
 pub(super) fn derive_with_renewals(

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{FeedId, FeedNumber, MemberId, SigningKey, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::assemble;
+use interlock_rules::policy::Schedule;
 
-use crate::charter::Charters;
-use crate::evidence::assemble;
 use crate::ledger::rows::{CountersRow, Encoding};
 use crate::ledger::{LedgerError, MemoryLedger, evidence_of};
 use crate::local::{Actor, LocalSettings};
-use crate::policy::Schedule;
 use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::member::loans::report_loans;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};

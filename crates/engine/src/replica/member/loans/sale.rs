@@ -2,8 +2,8 @@
 //! can report the debt, which must not count as two witnesses. Otherwise they continue.
 
 use interlock_record::WithdrawCause;
+use interlock_types::loans::{LoanState, LoanStatus};
 
-use crate::ledger::rows::{LoanState, LoanStatus};
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::time;

@@ -10,11 +10,12 @@
 //! `new_facts`.
 
 use interlock_record::Span;
+use interlock_rules::policy::Policy;
+use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{LoanRow, LoanStatus, LostActivity, LostDispute};
+use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::local::LoanSettings;
-use crate::policy::Policy;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::member::loans::merge::time;

@@ -7,6 +7,7 @@ use interlock_record::{
     Activity, ActivityKind, DisputeGround, MemberId, Statement, StatementId, SubjectTag, Time,
     VerifiedRecord, WithdrawCause, statement_id,
 };
+use interlock_rules::timeline::{ActivityDispute, dispute_of};
 
 use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, PackedLoanRow, QueuedWrite};
 use crate::ledger::{LedgerError, loan_key};
@@ -18,7 +19,6 @@ use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{numbered_activities, own_case_number, reader};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::work::Work;
-use crate::timeline::{ActivityDispute, dispute_of};
 
 /// The current state of an application or loan in this member's feeds.
 #[derive(Debug)]

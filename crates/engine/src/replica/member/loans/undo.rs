@@ -1,9 +1,11 @@
 //! Derives the statements that take back the states of an undone import.
 
 use interlock_record::{Flag, Reason, Statement, WithdrawCause};
+use interlock_rules::timeline::FlagStatus;
+use interlock_types::loans::LoanState;
 
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{DatedState, LoanRow, LoanState};
+use crate::ledger::rows::{DatedState, LoanRow};
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::{Derivation, Derived};
@@ -12,7 +14,6 @@ use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
-use crate::timeline::FlagStatus;
 
 /// If an undo leaves no report that shares the loan, keeps its activity exactly if another call or
 /// import has recorded it too.

@@ -4,8 +4,8 @@
 //! report, cure and dispute in between.
 
 use interlock_record::{Reason, Recall, Span, Statement, StatementId, Time, WithdrawCause};
+use interlock_rules::evidence::recalls;
 
-use crate::evidence::recalls;
 use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
 use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::evidence::known::{DelayedReport, EvidenceReader, History};

@@ -4,10 +4,12 @@
 
 use std::collections::BTreeSet;
 
+use interlock_types::loss::LossRow;
+
 use super::{enqueue, take};
 use crate::ledger::rows::{
-    CounterWrite, CounterWriteItem, ImportRow, LoanRow, LossRow, OutboxRow, QueuedItem,
-    QueuedUpdate, QueuedWrite, loss_awaiting_replay,
+    CounterWrite, CounterWriteItem, ImportRow, LoanRow, OutboxRow, QueuedItem, QueuedUpdate,
+    QueuedWrite, loss_awaiting_replay,
 };
 use crate::ledger::{Column, Ledger, LedgerError, Row, loan_key, row};
 use crate::replica::step::work::Work;

@@ -7,12 +7,12 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Span, Statement, SubjectTag, Time};
+use interlock_rules::evidence::{assemble, orphans};
+use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
+use interlock_types::audit::AuditHeadRow;
 
 use super::sweep::{Page, Sweep};
-use crate::evidence::{assemble, orphans};
-use crate::ledger::rows::{
-    AuditHeadRow, LocalRow, PositionedStatement, StatementRow, StoredRow as _, SweepRow,
-};
+use crate::ledger::rows::{LocalRow, PositionedStatement, StatementRow, StoredRow as _, SweepRow};
 use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, end_of_prefix, evidence_of};
 use crate::replica::decide::APPLICANT_FOR;
 use crate::replica::evidence::index::{TargetKind, target};
@@ -20,7 +20,6 @@ use crate::replica::evidence::wrongful::keep_statements;
 use crate::replica::publish::{Publisher, remove_sealed_under};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::work::{ErasedStatement, Work};
-use crate::timeline::{EvaluationContext, FlagStatus, explain};
 
 const SWEEP: Sweep = Sweep {
     key: MetaKey::SubjectSweep,

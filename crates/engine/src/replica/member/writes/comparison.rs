@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::policy::Schedule;
+use interlock_types::effects::MeasureChangeRow;
 
-use crate::ledger::rows::{DecisionRow, LocalRow, MeasureChangeRow, ScopeRow};
+use crate::ledger::rows::{DecisionRow, LocalRow, ScopeRow};
 use crate::ledger::{Column, Draft, LedgerError};
 use crate::local::{ApplyInputs, IdentifierTags, LEAST_GUARDED, LocalSettings, Mode, Profile};
-use crate::policy::Schedule;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::EffectWarning;
 

@@ -1,10 +1,11 @@
 //! The effect summary of a trial: the people who move between measures, and the warnings.
 
 use interlock_record::Statement;
+use interlock_types::effects::EffectRow;
 
 use super::comparison::TrialComparison;
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{ApprovalRow, EffectRow, ImportRow, ImportState};
+use crate::ledger::rows::{ApprovalRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::import_claims::UndoScope;

@@ -8,16 +8,17 @@ use interlock_record::{
     ActivityKind, CureKind, Flag, Outcome, Position, Reason, Recall, Statement, StatementId,
     SubjectTag, Time, WithdrawCause,
 };
+use interlock_rules::policy::{PeerReceipts, Policy};
+use interlock_types::effects::ImportKind;
 
 use super::WriteExecutor;
 use super::trial::TrialWrite;
-use crate::ledger::rows::{CustomerRow, ImportKind, ImportRow};
+use crate::ledger::rows::{CustomerRow, ImportRow};
 use crate::ledger::{LedgerError, customer_key};
 use crate::local::{
     ActKind, ActTarget, IdentifierTags, LEAST_GUARDED, LocalSettings, ManualAction, Profile,
     RegistrationKind,
 };
-use crate::policy::{PeerReceipts, Policy};
 use crate::replica::evidence::index::{
     SearchLimits, TargetKind, recalled_subjects, subjects_flagged_in, target,
 };

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{MAX_STATEMENTS, SALT_BYTES, Span, Statement, Time, hex};
+use interlock_types::audit::AuditFacts;
+use interlock_types::effects::{EffectRow, ImportFile, ImportKind, MeasureChangeRow};
 
 use super::{Outcome, WriteExecutor};
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{
-    AuditFacts, EffectLimit, EffectRow, ImportFile, ImportKind, ImportRow, ImportState,
-    ImportedRecord, MeasureChangeRow, PendingChangeRow,
-};
+use crate::ledger::rows::{EffectLimit, ImportRow, ImportState, ImportedRecord, PendingChangeRow};
 use crate::local::{
     ActionError, Actor, AuditDetail, AuditEntry, MAX_PENDING_APPROVALS, append_audit,
 };

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Flag, Reason, Statement, SubjectTag};
+use interlock_types::audit::AuditFacts;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 use super::WriteExecutor;
-use crate::ledger::rows::{AuditFacts, CustomerRow, LoanRow, PackedLoanRow};
+use crate::ledger::rows::{CustomerRow, LoanRow, PackedLoanRow};
 use crate::ledger::{LedgerError, customer_key, loan_key};
 use crate::local::AuditDetail;
 use crate::replica::evidence::index::subject_of;

@@ -20,13 +20,14 @@ pub(crate) use phases::{StepWrites, WritePhase};
 pub use undo::UndoPage;
 
 use interlock_record::{Span, Time};
+use interlock_types::audit::AuditFacts;
 
 use self::effect::EffectNotes;
 use self::trial::TrialWrite;
 use self::undo::UndoProgress;
 use self::waiting::WaitingPass;
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{AuditFacts, RequestRow};
+use crate::ledger::rows::RequestRow;
 use crate::local::{ActionError, AuditEntry, append_audit};
 use crate::replica::decide::Decisions;
 use crate::replica::evidence::voided::is_request_voided;

@@ -1,10 +1,12 @@
 //! The life of a change that waits for a second person.
 
 use interlock_record::{Digest, Measure, Statement, Time};
+use interlock_types::audit::AuditFacts;
+use interlock_types::effects::EffectRow;
 
 use super::trial::TrialWrite;
 use super::{BACK_OFF, Outcome, WriteExecutor};
-use crate::ledger::rows::{AuditFacts, ChangeRow, EffectRow, PendingChangeRow, RequestRow};
+use crate::ledger::rows::{ChangeRow, PendingChangeRow, RequestRow};
 use crate::ledger::{Column, LedgerError};
 use crate::local::{
     APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, AuditEntry, DISPUTE_TIMEOUT,
@@ -245,7 +247,8 @@ impl WriteExecutor<'_, '_> {
     /// Signs the disputes that nobody has answered in time and the changes that lack only a signature,
     /// and expires other requests.
     pub(super) fn end_due_requests(&mut self) -> Result<(), LedgerError> {
-        use PublishRefused::{NoSuchDispute, NotSigning, SignerFailed};
+        use PublishRefused::{NoSuchDispute, SignerFailed};
+        use interlock_types::not_signing::NotSigning;
         let horizon = self.work.horizon();
         if self.timers.pending.is_some_and(|next| horizon < next) {
             return Ok(());

@@ -1,12 +1,12 @@
 //! Undoes imports, one page in each tick. Each pass finds what is left, so a restart loses nothing.
 
 use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause, statement_id};
+use interlock_types::audit::AuditFacts;
+use interlock_types::effects::ImportKind;
 
 use super::imports::salt_prefix;
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
-use crate::ledger::rows::{
-    AuditFacts, ImportKind, ImportRow, ImportState, LoanRow, QueuedWrite, StoredRow as _,
-};
+use crate::ledger::rows::{ImportRow, ImportState, LoanRow, QueuedWrite, StoredRow as _};
 use crate::ledger::{
     Column, LOANS, Ledger as _, LedgerError, end_of_prefix, number_key, number_of_key,
 };

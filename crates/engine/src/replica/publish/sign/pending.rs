@@ -6,9 +6,10 @@ use interlock_record::{
     Digest, FeedHead, PendingRequest, SALT_BYTES, Signature, SignedRecord, SigningFailed,
     StatementId, SubjectTag, UnsignedRecord, VerifiedRecord, verify,
 };
+use interlock_types::audit::AuditFacts;
 use prost::Message;
 
-use crate::ledger::rows::{AuditFacts, OutcomeRow};
+use crate::ledger::rows::OutcomeRow;
 use crate::local::Actor;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::Caller;

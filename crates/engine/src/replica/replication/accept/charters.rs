@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use interlock_record::{Digest, FeedId, FeedNumber, MemberId, PublicKey, Signature, Span, Time};
-
-use crate::charter::{
+use interlock_rules::charter::{
     BadCharter, CharterSignature, Charters, NotASuccessor, Role, SignedCharter, UnreadableCharter,
 };
+use interlock_types::claims::CharterClaim;
+
 use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, charter_key};
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::{CharterClaim, Effect};
+use crate::replica::step::interface::Effect;
 use crate::replica::step::journal::JournalEvent;
 use crate::replica::step::work::Work;
 

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use interlock_record::{FeedId, MemberId, RecordId, Time, VerifiedRecord};
+use interlock_rules::charter::{Charters, SignedCharter, UnreadableCharter};
 
-use crate::charter::{Charters, SignedCharter, UnreadableCharter};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::replication::accept::early::EarlyRecords;
 use crate::replica::replication::accept::volumes::Volumes;

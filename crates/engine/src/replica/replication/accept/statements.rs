@@ -5,9 +5,9 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{
     FeedId, MemberId, Position, Release, Statement, StatementId, SubjectTag, VerifiedRecord,
 };
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::is_mistake;
 
-use crate::charter::Charters;
-use crate::evidence::is_mistake;
 use crate::ledger::rows::{
     AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
 };
@@ -213,7 +213,7 @@ fn apply_statement(
             };
             for row in recalls {
                 if let Statement::Recall(recall) = row.placed()?.statement
-                    && crate::evidence::recalls(
+                    && interlock_rules::evidence::recalls(
                         &recall,
                         accepted.position.time,
                         flag.reason,

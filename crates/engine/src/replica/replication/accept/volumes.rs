@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, Time, VerifiedRecord};
+use interlock_rules::breaker::Window;
+use interlock_rules::charter::{Charters, day_of};
 
-use crate::breaker::Window;
-use crate::charter::{Charters, day_of};
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, index_key, number_key, row};
 use crate::replica::step::heads::{Heads, record_at};
@@ -119,7 +119,7 @@ impl Volumes {
         let (quota, allowance) = charters.quota_at(feed, now)?;
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
-        let used = crate::breaker::used((quota, allowance), window, now);
+        let used = interlock_rules::breaker::used((quota, allowance), window, now);
         Some(QuotaUse {
             flags: quota.flags,
             window: quota.window,
@@ -140,7 +140,7 @@ impl Volumes {
         };
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
-        crate::breaker::room_at(quota, window, now, flags)
+        interlock_rules::breaker::room_at(quota, window, now, flags)
     }
 
     /// Whether the breaker holds the record; counts its flags either way.
@@ -162,7 +162,7 @@ impl Volumes {
             window.push_back((header.time, flags));
             return false;
         };
-        crate::breaker::holds(quota, keep, window, header.time, flags)
+        interlock_rules::breaker::holds(quota, keep, window, header.time, flags)
     }
 }
 

@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Time, VerifiedRecord};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::{Column, EXPIRIES, Ledger, LedgerError};
 use crate::replica::replication::erasure::note_holes;
 use crate::replica::replication::gossip::Gossip;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, RecordId};
+use interlock_types::claims::{MissingContent, PullRange, RequestedRange};
 
 use crate::ledger::rows::IndexRow;
 use crate::ledger::{Column, Ledger as _, LedgerError, Row, hole_of_key, index_key};
-use crate::replica::step::interface::{MissingContent, PullRange, RequestedRange};
 use crate::replica::step::work::Work;
 
 /// For each feed, the record up to which holes are left out.

@@ -7,11 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use interlock_record::{FeedId, Span, Time};
+use interlock_types::claims::{PullRange, RequestedRange};
 
 use super::page::Page;
 use crate::ledger::{EXPIRIES, LedgerError, index_key};
 use crate::replica::step::heads::Heads;
-use crate::replica::step::interface::{CONTENT_PULL_INTERVAL, PullRange, RequestedRange};
+use crate::replica::step::interface::CONTENT_PULL_INTERVAL;
 use crate::replica::step::work::Work;
 
 /// The pause before a full pass. It doubles each time, and starts over when there are new holes.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use interlock_record::{FeedId, MemberId, RecordId, Time, VerifiedRecord};
+use interlock_rules::charter::Charters;
 
 use super::ContentSearch;
-use crate::charter::Charters;
 use crate::ledger::rows::{IndexRow, MissingContentRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, hole_key, hole_of_key, index_key, row};
 use crate::replica::replication::erasure::{Hole, Witnesses};

@@ -5,9 +5,9 @@ use interlock_record::{
     Activity, ActivityKind, Entry, NEWEST_RULES, Position, Statement, StatementId, SubjectTag,
     Time, statement_id,
 };
-pub use interlock_rules::limits::activity_kept;
+use interlock_rules::charter::day_of;
+use interlock_rules::limits::activity_kept;
 
-use crate::charter::day_of;
 use crate::ledger::rows::LogRow;
 use crate::ledger::{
     Column, EXPIRIES, Feature, Ledger, LedgerError, evidence_of, expiry_key, number_key,

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Span, StatementId, SubjectTag, Time};
+use interlock_rules::charter::day_of;
 
-use crate::charter::day_of;
 use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
 use crate::ledger::{Column, LOAN_CHECKS, LedgerError, loan_key};
 use crate::replica::replication::erasure::queue::{destroy_key, purge};

@@ -6,8 +6,8 @@ use interlock_record::{
     Entry, FeedId, MemberId, RecordId, Statement, StatementId, Time, VerifiedRecord, WithdrawCause,
     statement_id,
 };
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::{AwaitedRow, ErasureRow, MissingContentRow};
 use crate::ledger::{Column, Ledger, LedgerError, hole_key, index_key};
 use crate::replica::evidence::index::{Eligibility, put_target};

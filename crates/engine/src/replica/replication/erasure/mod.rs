@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use interlock_record::{
     EraseGround, FeedId, Position, Statement, StatementId, SubjectTag, WithdrawCause,
 };
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::recalls;
 
-use crate::charter::Charters;
-use crate::evidence::recalls;
 use crate::ledger::rows::{ErasureRow, StatementRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::evidence::index::{Eligibility, Target, TargetKind, subject_of, target};
@@ -31,7 +31,6 @@ mod queue;
 mod retention;
 mod revival;
 
-pub use aged::activity_kept;
 pub(crate) use aged::note_expiry;
 pub(crate) use checks::{forget_checks, is_reported};
 pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};

@@ -15,8 +15,8 @@ mod check;
 use std::collections::BTreeSet;
 
 use interlock_record::{FeedId, RecordId, StatementId, Time, VerifiedRecord};
+use interlock_rules::charter::{Charters, DAY_MICROS, Limits, day_of};
 
-use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
 use crate::ledger::rows::RetentionRow;
 use crate::ledger::{
     Column, Ledger, LedgerError, end_of_prefix, feed_key, place_of_retained, retained_key,

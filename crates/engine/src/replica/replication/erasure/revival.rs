@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Erase, EraseGround, MemberId, Statement, StatementId, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::assemble;
+use interlock_rules::timeline::{EvaluationContext, FlagScore, FlagStatus, explain};
 
-use crate::charter::Charters;
-use crate::evidence::assemble;
 use crate::ledger::rows::{ErasureRow, PositionedStatement};
 use crate::ledger::{Ledger, LedgerError, row};
 use crate::replica::evidence::index::{subject_evidence, subject_of};
-use crate::timeline::{EvaluationContext, FlagScore, FlagStatus, explain};
 
 /// The flags that `member` must erase first because they would count again, or for more, oldest first. A
 /// cure or dispute that is erased as an error is meant to lose its effect, so it has none.

@@ -1,15 +1,15 @@
 //! Finality: the heads that members have named of each feed, and up to where the feed is final by
-//! the rule of [`crate::finality`].
+//! the rule of [`interlock_rules::finality`].
 
 mod line_cache;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, SeenHead, Statement};
+use interlock_rules::charter::Charters;
+use interlock_rules::finality::{NamedHeights, last_counted, needed, witnesses};
 use line_cache::CachedLine;
 
-use crate::charter::Charters;
-use crate::finality::{NamedHeights, last_counted, needed, witnesses};
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
 use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
 use crate::replica::replication::forks::{FeedBranches, Forks, RecordRef};

@@ -34,8 +34,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::FeedId;
 use interlock_record::mutants::{Mutant, mutated};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::{Draft, Ledger, LedgerError};
 use crate::replica::replication::forks::finality::Finality;
 use crate::replica::replication::forks::links::Links;

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{EraseGround, FeedId, MAX_LIST, Seen, SeenHead, Span, Statement, Time};
+use interlock_rules::charter::Charter;
+use interlock_types::claims::HeadClaim;
 
-use crate::charter::Charter;
 use crate::replica::replication::forks::Forks;
 use crate::replica::step::heads::Heads;
-use crate::replica::step::interface::HeadClaim;
 
 /// The default interval with up to ten members, and for urgent records with any number.
 pub const SEEN_EVERY: Span = Span::from_secs(60);

@@ -2,8 +2,8 @@
 //! Otherwise the last records of a quiet feed might never become final.
 
 use interlock_record::{FeedId, MemberId, Statement, Time};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::ledger::rows::SeenRow;
 use crate::ledger::{Ledger, LedgerError, row, seen_key};
 use crate::replica::step::heads::{Heads, record_at};

@@ -6,14 +6,15 @@ use std::sync::Arc;
 
 use interlock_record::MemberId;
 use interlock_record::mutants::{Mutant, mutated};
+use interlock_rules::charter::Charters;
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
-use crate::charter::Charters;
 use crate::ledger::rows::{ForkRow, IndexRow, StoredRow};
 use crate::ledger::{Column, Ledger, LedgerError, index_key};
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::replication::gossip::own_feed::signed_heads_of;
 use crate::replica::step::heads::Heads;
-use crate::replica::step::interface::{CharterClaim, Effect, FrontierCompleteness, HeadClaim};
+use crate::replica::step::interface::Effect;
 use crate::replica::step::work::Work;
 
 impl Gossip {

@@ -4,8 +4,8 @@
 //! therefore counts as verified once two members have announced it.
 
 use interlock_record::{FeedId, MemberId, Time};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::replica::replication::forks::Forks;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;

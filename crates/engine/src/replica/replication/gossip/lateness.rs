@@ -13,8 +13,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use interlock_record::{FeedId, Header, MemberId, Span, Time};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;
 use crate::replica::step::journal::JournalEvent;

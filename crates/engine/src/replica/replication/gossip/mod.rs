@@ -28,15 +28,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, RecordId, Span, Time};
+use interlock_rules::charter::Charter;
+use interlock_types::claims::{CharterClaim, HeadClaim};
 
-use crate::charter::Charter;
 use crate::replica::replication::gossip::lateness::Lateness;
 use crate::replica::replication::gossip::withholding::{
     HeadHistory, MAX_PULL_BACKOFF, PeerDelivery,
 };
 use crate::replica::step::backoff::backing_off;
 use crate::replica::step::heads::Heads;
-use crate::replica::step::interface::{CharterClaim, HeadClaim, PullEnd};
+use crate::replica::step::interface::PullEnd;
 
 /// How long to wait for a record that a third member has announced, before it is pulled: its
 /// issuer's own push is nearly always on its way.

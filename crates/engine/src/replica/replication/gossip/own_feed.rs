@@ -5,12 +5,13 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, FeedNumber, MemberId, SignedHeader, Span, Time, VerifiedHeader};
+use interlock_rules::charter::Charters;
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
-use crate::charter::Charters;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::replication::gossip::{Gossip, HEARTBEAT};
 use crate::replica::step::heads::{Heads, record_at};
-use crate::replica::step::interface::{CharterClaim, Effect, FrontierCompleteness, HeadClaim};
+use crate::replica::step::interface::Effect;
 use crate::replica::step::work::Work;
 
 /// How long the replica does not sign because a peer claims records of its own feed without showing

@@ -1,11 +1,12 @@
 //! Choosing peers to pull from, and when to check again.
 
 use interlock_record::{FeedId, MemberId, RecordId, Span, Time};
+use interlock_types::claims::CharterClaim;
 
 use crate::replica::replication::gossip::{
     EXCHANGE_CHARTERS_EVERY, Gossip, PULL_BACKOFF, PULL_GRACE, Peer,
 };
-use crate::replica::step::interface::{CharterClaim, PullEnd};
+use crate::replica::step::interface::PullEnd;
 
 /// The longest time between two checks while records are missing.
 const CHECK_EVERY: Span = Span::from_secs(5);

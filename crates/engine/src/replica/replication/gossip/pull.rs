@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, RecordId, Time};
+use interlock_rules::charter::Charters;
+use interlock_types::claims::PullRange;
 
-use crate::charter::Charters;
 use crate::replica::replication::forks::Forks;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;
-use crate::replica::step::interface::{Effect, PullRange};
+use crate::replica::step::interface::Effect;
 use crate::replica::step::work::Work;
 
 impl Gossip {

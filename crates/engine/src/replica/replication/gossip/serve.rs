@@ -2,12 +2,13 @@
 
 use interlock_record::limits::MAX_STATEMENTS;
 use interlock_record::{Entry, SignedRecord};
+use interlock_types::claims::{MissingContent, PullRange, RequestedRange};
 
 use crate::ledger::rows::IndexRow;
 use crate::ledger::{Ledger, LedgerError, index_key, row};
 use crate::replica::replication::forks::BranchReader;
 use crate::replica::step::heads::record_at;
-use crate::replica::step::interface::{BatchLimits, MissingContent, PullRange, RequestedRange};
+use crate::replica::step::interface::BatchLimits;
 
 /// A pull that exceeds the [`BatchLimits`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

@@ -8,8 +8,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use interlock_record::{FeedHead, FeedId, MemberId, Span, Time};
+use interlock_rules::charter::Charters;
 
-use crate::charter::Charters;
 use crate::replica::replication::forks::Forks;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::backoff::backoff;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use interlock_record::{MemberId, Span, Time};
-pub use interlock_types::clock::{FrameTimes, LastFrame};
+use interlock_types::clock::{FrameTimes, LastFrame};
 
 /// A comparison that took longer says too little.
 pub const MAX_ROUND_TRIP: Span = Span::from_secs(10);

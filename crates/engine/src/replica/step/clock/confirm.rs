@@ -1,11 +1,11 @@
 //! Who confirms the clock after a jump, and what waits until then.
 
 use interlock_record::Time;
+use interlock_types::clock::ClockProblem;
 
 use super::jump::JUMP;
 use super::{
-    CheckMode, ClockCheck, ClockEvidence, ClockProblem, ClockSample, ClockState, ClockStatus,
-    UNCERTAIN_PATIENCE,
+    CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockState, ClockStatus, UNCERTAIN_PATIENCE,
 };
 use crate::ledger::rows::ClockRow;
 use crate::ledger::{Draft, MetaKey};

@@ -12,14 +12,13 @@ mod confirm;
 mod jump;
 mod verdict;
 
-pub use compare::{ClockSample, FrameTimes, LastFrame, LastFrames, MAX_ROUND_TRIP};
-pub use verdict::{
-    CLOCK_MARGIN, ClockEvidence, ClockProblem, ClockState, ClockStatus, MIN_GROUPS_AGAINST,
-};
+pub use compare::{ClockSample, LastFrames, MAX_ROUND_TRIP};
+pub use verdict::{CLOCK_MARGIN, ClockEvidence, ClockState, ClockStatus, MIN_GROUPS_AGAINST};
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{MemberId, Span, Time};
+use interlock_types::clock::ClockProblem;
 
 use crate::ledger::rows::{ClockRow, CountersRow, JournalFloorRow, JournalRow, JumpRow};
 use crate::ledger::{Ledger, LedgerError, MetaKey, number_key, row};

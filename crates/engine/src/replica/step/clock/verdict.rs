@@ -3,7 +3,7 @@
 //! their records. Members of one group are one voice.
 
 use interlock_record::{Span, Time};
-pub use interlock_types::clock::ClockProblem;
+use interlock_types::clock::ClockProblem;
 
 use super::compare::ClockSample;
 use crate::ledger::rows::JumpRow;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use interlock_record::{FeedId, MemberId, SignedHeader};
+use interlock_rules::charter::{BadCharter, Charters, UnreadableCharter};
 use interlock_types::claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
 };
 
-use crate::charter::{BadCharter, Charters, UnreadableCharter};
 use crate::ledger::Changes;
 use crate::mailbox::{DraftResult, Mailbox};
 use crate::replica::step::interface::upkeep::Destruction;

@@ -4,11 +4,12 @@ use interlock_record::{
     Digest, FeedId, MemberId, StatementId, SubjectTag, Time, VerifiedFork, VerifiedHeader,
     VerifiedRecord,
 };
+use interlock_rules::charter::SignedCharter;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
+use interlock_types::drafts::DraftOffer;
 
-use crate::charter::SignedCharter;
 use crate::local::{Actor, AuditDetail};
-use crate::mailbox::{DraftAction, DraftOffer};
+use crate::mailbox::DraftAction;
 use crate::replica::step::clock::ClockSample;
 use crate::replica::step::interface::publishing::{IdempotencyKey, SaltedDraft};
 use crate::replica::step::interface::upkeep::RetentionMark;

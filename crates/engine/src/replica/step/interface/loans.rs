@@ -1,8 +1,9 @@
 //! Loan reports and their outcomes.
 
 use interlock_record::{Measure, Statement, StatementId, Time, WithdrawCause};
+use interlock_types::loans::LoanState;
 
-use crate::ledger::rows::{LoanRow, LoanState, LostActivity, LostDispute};
+use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::local::{Actor, IdentifierTags};
 use crate::replica::step::interface::publishing::Seed;
 

@@ -21,10 +21,6 @@ pub use customers::{
 pub use effect::{Effect, Step};
 pub use ending::{EndCause, Ending, WrongfulMeasure};
 pub use input::{ContentAnswer, Input, PullEnd};
-pub use interlock_types::claims::{
-    CharterClaim, FrontierCompleteness, HeadClaim, MissingContent, MissingHead, PullRange,
-    RequestedRange, SignedHead,
-};
 pub(crate) use limits::CONTENT_PULL_INTERVAL;
 pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{

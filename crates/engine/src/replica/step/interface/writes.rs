@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Statement, Time};
+use interlock_types::effects::{EffectRow, ImportFile};
 
 use crate::ledger::Changes;
-use crate::ledger::rows::{CounterWrite, EffectLimit, EffectRow, ImportFile};
+use crate::ledger::rows::{CounterWrite, EffectLimit};
 use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
 use crate::replica::step::interface::counting::{EffectCountMode, UnfinishedEffectCount};

@@ -3,8 +3,9 @@
 mod rows;
 
 use interlock_record::{Digest, FeedId, Measure, StatementId, SubjectTag, Time};
+use interlock_types::claims::MissingHead;
 
-use crate::replica::step::interface::{Ending, MissingHead, WrongfulMeasure};
+use crate::replica::step::interface::{Ending, WrongfulMeasure};
 use crate::replica::step::journal::LogPlace;
 use crate::replica::step::journal::local_event::LocalEvent;
 

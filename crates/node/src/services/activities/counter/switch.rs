@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
-use interlock_engine::replica::{FeedActivity, Input, activity_kept, record_at};
+use interlock_engine::replica::{FeedActivity, Input, record_at};
 use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
+use interlock_rules::limits::activity_kept;
 use interlock_store::Store;
 use interlock_wire::counter::Entry;
 use interlock_wire::counter::update::Action;

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::{LoanStatus, PackedLoanRow, StoredRow as _};
+use interlock_engine::ledger::rows::{PackedLoanRow, StoredRow as _};
 use interlock_engine::ledger::{LedgerError, Row};
 use interlock_record::{Span, Time};
+use interlock_types::loans::LoanStatus;
 use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
 

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::rows::EvidenceRow;
 use interlock_engine::ledger::{LedgerError, Row};
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::{EvaluationContext, explain};
 use interlock_record::{MemberId, SubjectTag};
+use interlock_rules::charter::Charters;
+use interlock_rules::timeline::{EvaluationContext, explain};
 
 use super::ReadContext;
 

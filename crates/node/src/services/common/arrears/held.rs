@@ -1,8 +1,8 @@
 //! Counts the flags that protect nobody, because the breaker holds their records.
 
-use interlock_engine::evidence::Hold;
 use interlock_engine::replica::SubjectEvidence;
-use interlock_engine::timeline::{EvaluationContext, FlagStatus, explain};
+use interlock_rules::evidence::Hold;
+use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
 use interlock_wire::v1;
 
 use super::ArrearsReader;

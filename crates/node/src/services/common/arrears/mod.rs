@@ -14,13 +14,13 @@ mod thresholds;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
-use interlock_engine::evidence::{Flag, Origin};
 use interlock_engine::ledger::rows::{EvidenceRow, StatementRow};
 use interlock_engine::ledger::{Column, LedgerError, Row};
 use interlock_engine::replica::{SubjectEvidence, own_case_number, subject_evidence};
-use interlock_engine::timeline::{EvaluationContext, FlagStatus, explain};
 use interlock_record::{MemberId, Reason, Statement, StatementId, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::evidence::{Flag, Origin};
+use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
 use interlock_wire::{timestamp, v1};
 
 pub(crate) use self::monitor::ArrearsMonitor;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::charter::Quota;
-use interlock_engine::evidence::Flag;
 use interlock_engine::ledger::{Column, LOANS, Ledger as _, LedgerError, Row, end_of_prefix};
 use interlock_record::{MemberId, Span, Time};
+use interlock_rules::charter::Quota;
+use interlock_rules::evidence::Flag;
 use interlock_wire::{timestamp, v1};
 
 use super::thresholds::FlagAgeThresholds;

@@ -1,8 +1,8 @@
 //! The ages at which arrears count as unreported. They follow from the policy.
 
 use interlock_engine::local::LoanSettings;
-use interlock_engine::policy::Policy;
 use interlock_record::{Reason, Span, Time};
+use interlock_rules::policy::Policy;
 
 /// The longest normal gap between two monthly reports: a month and a long weekend.
 const MONTHLY_GAP: Span = Span::from_days(34);

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::policy::Policy;
-use interlock_engine::timeline::{EvaluationContext, explain, moot_dispute};
 use interlock_record::{MemberId, Reason, Severity, SubjectTag, Time};
+use interlock_rules::policy::Policy;
+use interlock_rules::timeline::{EvaluationContext, explain, moot_dispute};
 use interlock_wire::{timestamp, v1};
 
 use crate::services::borrower::PersonEvidence;

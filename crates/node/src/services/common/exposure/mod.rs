@@ -7,13 +7,13 @@ mod elsewhere;
 
 use std::sync::Arc;
 
-use interlock_engine::charter::Charters;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, ScopeRow};
 use interlock_engine::local::{IdentifierTags, Mode, Profile, TagRows};
 use interlock_engine::replica::subject_evidence;
-use interlock_engine::timeline::EvaluationContext;
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_rules::charter::Charters;
+use interlock_rules::timeline::EvaluationContext;
 use interlock_wire::{timestamp, v1};
 
 use self::elsewhere::Elsewhere;

@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use interlock_engine::evidence::Flag;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::replica::SubjectEvidence;
-use interlock_engine::timeline::{FlagStatus, scored_arrears};
 use interlock_record::{MemberId, Reason, Time};
+use interlock_rules::evidence::Flag;
+use interlock_rules::timeline::{FlagStatus, scored_arrears};
 use interlock_wire::{timestamp, v1};
 
 use crate::services::ReadContext;

@@ -5,9 +5,10 @@ mod totals;
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::{LoanStatus, PackedLoanRow};
+use interlock_engine::ledger::rows::PackedLoanRow;
 use interlock_engine::ledger::{Column, LOANS, LedgerError};
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_types::loans::LoanStatus;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 

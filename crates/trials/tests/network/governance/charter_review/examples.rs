@@ -2,11 +2,12 @@
 
 use interlock_engine::ledger::Feature;
 use interlock_engine::local::{BrakeSettings, CounterUse, LocalSettings, MeasureMoves, Mode};
-use interlock_engine::replica::{EvidenceReader, Input, ReviewCaveat, ReviewError, voided_effect};
+use interlock_engine::replica::{EvidenceReader, Input, ReviewError, voided_effect};
 use interlock_record::Measure::{Freeze, Lock, Review};
 use interlock_record::{Cure, CureKind, Measure, Pepper, Span, Statement, VerifiedRecord};
 use interlock_trials::consortium::{POLICY, Shape, feed, member};
 use interlock_trials::random_statements::subject;
+use interlock_types::drafts::ReviewCaveat;
 
 use super::{LOCK_RULE, MISTYPED_LOCK_RULE, Reviewer, checked_review, customer, end_feed};
 use crate::network::support::world::{RawSigner, at, flag, flag_on, secs};

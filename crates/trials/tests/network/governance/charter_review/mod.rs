@@ -5,13 +5,13 @@ mod seeded;
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::{Charter, SignedCharter};
 use interlock_engine::local::{ApplyInputs, LocalSettings, MeasureMoves, Profile};
 use interlock_engine::replica::{
     CharterReview, CustomerDraft, CustomerIdentifier, Input, ReviewBudget, ReviewError,
     ReviewedNode, Write, WriteRequest,
 };
 use interlock_record::{IdType, Measure, SubjectTag, Time, VerifiedRecord};
+use interlock_rules::charter::{Charter, SignedCharter};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, member};
 
 use crate::network::decisions::simulation::set;

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::charter::SignedCharter;
 use interlock_engine::local::{BrakeSettings, LocalSettings, ManualAction, Overlay};
-use interlock_engine::replica::{ActRequest, CustomerDraft, Input, ReviewCaveat};
+use interlock_engine::replica::{ActRequest, CustomerDraft, Input};
 use interlock_record::{Measure, VerifiedRecord};
+use interlock_rules::charter::SignedCharter;
 use interlock_trials::consortium::{POLICY, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::{Topics, statement, subject};
+use interlock_types::drafts::ReviewCaveat;
 
 use super::{LOCK_RULE, MISTYPED_LOCK_RULE, Reviewer, checked_review, customer, end_feed};
 use crate::network::support::world::{RawSigner, at, flag, id, secs};

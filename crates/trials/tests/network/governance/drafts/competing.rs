@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::charter::Signers;
+use interlock_rules::charter::Signers;
 use interlock_trials::checks::agree;
 use interlock_trials::consortium::{Consortium, Shape, member};
 use interlock_trials::dice::Dice;

@@ -2,16 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::charter::{BadCharter, CharterSignature, NEWEST_CHARTER_RULES};
 use interlock_engine::ledger::rows::{CharterRow, MailboxRow};
 use interlock_engine::ledger::{Draft, row};
-use interlock_engine::mailbox::{
-    DRAFT_EXPIRY, DraftOffer, DraftRefused, MAX_VOTES_PER_NODE, MailboxGaps, OfferedDraft,
-};
+use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftRefused, MailboxGaps};
 use interlock_engine::replica::Input;
 use interlock_record::FeedId;
+use interlock_rules::charter::{BadCharter, CharterSignature, NEWEST_CHARTER_RULES};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Memory, Network};
+use interlock_types::drafts::{DraftOffer, MAX_VOTES_PER_NODE, OfferedDraft};
 
 use super::{
     MAILBOX_KEY, adopt, ballot, draft, draft_from, listed, offer, publish, signature, start,

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::{ImportFile, ImportKind, ImportState};
+use interlock_engine::ledger::rows::ImportState;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
     Action, Input, LoanBatch, Seed, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::{Activity, ActivityKind, IdType, Severity, Statement};
 use interlock_trials::random_statements::subject;
+use interlock_types::effects::{ImportFile, ImportKind};
 
 use super::{Strict, Way, comes, lone_in};
 use crate::network::support::lender::{Lender, batch, case_flag, day, overdue};

@@ -1,8 +1,9 @@
 //! An import stops at its approved effect, and can resume.
 
-use interlock_engine::ledger::rows::{ImportFile, ImportRow, ImportState, MeasureChangeRow};
+use interlock_engine::ledger::rows::{ImportRow, ImportState};
 use interlock_engine::replica::{Action, Input, LoanBatch, Write, WriteRequest};
 use interlock_record::Measure::{self, Freeze, Lock};
+use interlock_types::effects::{ImportFile, MeasureChangeRow};
 
 use super::{by_li, of, office};
 use crate::network::support::lender::{Lender, batch, day, overdue};

@@ -7,9 +7,7 @@ mod large;
 mod restores;
 
 use interlock_engine::ledger::row;
-use interlock_engine::ledger::rows::{
-    AuditLinkRow, DecisionRow, EffectLimit, EffectRow, LoanStatus, measure,
-};
+use interlock_engine::ledger::rows::{AuditLinkRow, DecisionRow, EffectLimit, measure};
 use interlock_engine::local::{
     ActionError, Actor, BrakeSettings, LocalSettings, RegistrationKind, RegistrationWarning,
 };
@@ -21,6 +19,8 @@ use interlock_record::IdType::{self, IdNumber, Phone};
 use interlock_record::Measure::{self, Freeze, Lock};
 use interlock_record::Span;
 use interlock_trials::random_statements::subject;
+use interlock_types::effects::EffectRow;
+use interlock_types::loans::LoanStatus;
 
 use crate::network::support::lender::{self, Lender, batch, numbered, overdue, report};
 use crate::network::support::world::withdraw;

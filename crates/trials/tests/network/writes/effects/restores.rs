@@ -1,6 +1,5 @@
 //! A recall that restores the replaced flags in the same write.
 
-use interlock_engine::ledger::rows::LoanStatus;
 use interlock_engine::replica::StatementOutcome::InEffect;
 use interlock_engine::replica::{
     EffectWarning, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, StatementOutcome, Write,
@@ -11,6 +10,7 @@ use interlock_record::{
     Erase, EraseGround, Flag, Recall, Severity, Span, Statement, StatementId, Time, WithdrawCause,
 };
 use interlock_trials::random_statements::subject;
+use interlock_types::loans::LoanStatus;
 
 use super::{approval, by_li, moves, of, office};
 use crate::network::support::lender::{Lender, case_flag, day, report};

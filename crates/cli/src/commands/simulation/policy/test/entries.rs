@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::evidence::jsonl::time_with_offset;
-use interlock_engine::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_record::{MemberId, Span};
+use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine, time_with_offset};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};

@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::evidence::jsonl::SubjectEvidence;
-use interlock_engine::timeline::Perspective;
 use interlock_record::{Measure, MemberId, Time};
+use interlock_rules::evidence::jsonl::SubjectEvidence;
+use interlock_rules::timeline::Perspective;
 use interlock_tables::{FileErrors, Mistakes};
 use serde::Deserialize;
 use serde_json::Deserializer;
@@ -85,7 +85,7 @@ struct WrittenExpectation {
 
 fn time<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Time, D::Error> {
     let text = String::deserialize(from)?;
-    interlock_engine::evidence::jsonl::time_with_offset(&text).map_err(serde::de::Error::custom)
+    interlock_rules::evidence::jsonl::time_with_offset(&text).map_err(serde::de::Error::custom)
 }
 
 /// Reads a file of cases. `file` is its name, for errors only. The members are `members`, or in each case whoever issued

@@ -1,12 +1,12 @@
 //! What policies make of a case, and why where that is not what was expected.
 
-use interlock_engine::evidence::jsonl::SubjectEvidence;
-use interlock_engine::policy::Schedule;
-use interlock_engine::timeline::{
+use interlock_record::{Measure, MemberId, Time};
+use interlock_rules::evidence::jsonl::SubjectEvidence;
+use interlock_rules::policy::Schedule;
+use interlock_rules::timeline::{
     ActivityAccount, EvaluationContext, Explanation, Factors, FlagScore, FlagStatus, MeasureScore,
     Perspective, RuleEvaluation, explain, timeline,
 };
-use interlock_record::{Measure, MemberId, Time};
 use serde::Serialize;
 
 use super::file::{Case, Expectation, Stage};

@@ -1,8 +1,8 @@
 //! Files of cases as people write them, and mistakes in them.
 
-use interlock_engine::policy::{Policy, Schedule};
-use interlock_engine::timeline::Perspective;
 use interlock_record::Measure;
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::Perspective;
 
 use super::file::{Case, Stage, read};
 use super::outcome::outcome;

@@ -3,9 +3,8 @@
 use std::path::Path;
 
 use anyhow::Context as _;
-use interlock_engine::charter::file::ChainFile;
-use interlock_engine::charter::{Charter, CharterSignature, Role, SignedCharter};
 use interlock_record::{MemberId, PublicKey, SigningKey};
+use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter, file::ChainFile};
 use interlock_sim::cascade::Scenario;
 use toml_edit::value;
 

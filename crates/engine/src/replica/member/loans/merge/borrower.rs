@@ -1,7 +1,8 @@
 //! Decides whether a report is about the loan's borrower.
 
+use interlock_types::loans::LoanStatus;
+
 use super::{MergedLoan, overlap};
-use crate::ledger::rows::LoanStatus;
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::LoanReport;
 

@@ -1,7 +1,9 @@
 //! Maintains the list of the documents that a loan's reports have named.
 
+use interlock_types::loans::LoanStatus;
+
 use super::{MergedLoan, fingerprint, is_listed, overlap, time};
-use crate::ledger::rows::{DocumentRow, LoanRow, LoanStatus};
+use crate::ledger::rows::{DocumentRow, LoanRow};
 use crate::local::IdentifierTags;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
 

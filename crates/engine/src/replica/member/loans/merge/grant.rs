@@ -1,6 +1,8 @@
 //! Keeps a loan's grant date and application, whether or not the loan is shared.
 
-use crate::ledger::rows::{GrantRow, LoanRow, LoanStatus, NamedApplicationRow};
+use interlock_types::loans::LoanStatus;
+
+use crate::ledger::rows::{GrantRow, LoanRow, NamedApplicationRow};
 use crate::replica::step::interface::LoanReport;
 
 /// The most entries in [`LoanRow::grant_dates`] and [`LoanRow::applications`]. The earlier ones serve only an

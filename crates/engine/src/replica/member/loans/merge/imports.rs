@@ -1,9 +1,10 @@
 //! Notes which import added each of a loan's states, and removes them when it is undone.
 
 use interlock_record::StatementId;
+use interlock_types::loans::LoanStatus;
 
 use super::{Merged, MergedLoan, is_listed, no_state};
-use crate::ledger::rows::{DatedState, GrantRow, ImportMark, ImportRow, LoanRow, LoanStatus};
+use crate::ledger::rows::{DatedState, GrantRow, ImportMark, ImportRow, LoanRow};
 use crate::replica::step::interface::LoanResult;
 
 impl MergedLoan {

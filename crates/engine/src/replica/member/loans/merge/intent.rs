@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
+use interlock_types::loans::LoanStatus;
 use jiff::Timestamp;
 use jiff::civil::Time as TimeOfDay;
 use jiff::tz::{Offset, TimeZone};
 
 use super::documents::omits;
 use super::{Merged, MergedLoan, fingerprint, time};
-use crate::ledger::rows::LoanStatus;
 use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};

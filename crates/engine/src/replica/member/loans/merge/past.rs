@@ -1,7 +1,8 @@
 //! Merges late reports, corrections of past reports, and back-fills.
 
+use interlock_types::loans::LoanStatus;
+
 use super::{Merged, MergedLoan, contradicts, fingerprint, no_state, time};
-use crate::ledger::rows::LoanStatus;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 /// How a late or back-filled report relates to the loan's row.

@@ -1,9 +1,10 @@
 //! Maintains the list of a loan's dated states.
 
 use interlock_record::{Span, Time};
+use interlock_types::loans::LoanStatus;
 
 use super::{MergedLoan, contradicts, time};
-use crate::ledger::rows::{DatedState, DocumentRow, LoanRow, LoanStatus};
+use crate::ledger::rows::{DatedState, DocumentRow, LoanRow};
 use crate::replica::step::interface::LoanReport;
 
 impl MergedLoan {

@@ -5,12 +5,12 @@
 //! similar report would get the same plan, so it is only recorded. Anything in doubt is planned in full.
 
 use interlock_record::{ActivityKind, Measure, Reason, StatementId, SubjectTag};
+use interlock_rules::limits::activity_kept;
+use interlock_types::loans::{LoanState, LoanStatus};
 use sha2::{Digest as _, Sha256};
 
 use super::{PlannedLoan, Planner};
-use crate::ledger::rows::{
-    CountedLoanRow, DatedState, GrantRow, ImportMark, LoanRow, LoanState, LoanStatus, SteadyRow,
-};
+use crate::ledger::rows::{CountedLoanRow, DatedState, GrantRow, ImportMark, LoanRow, SteadyRow};
 use crate::ledger::{Column, LedgerError, MetaKey, is_divided};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History};
@@ -18,7 +18,6 @@ use crate::replica::member::loans::counter::{UPHELD, latest_marker};
 use crate::replica::member::loans::defaults::default_date;
 use crate::replica::member::loans::merge::{is_listed, time};
 use crate::replica::member::loans::standing::LoanStanding;
-use crate::replica::replication::erasure::activity_kept;
 use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::{LoanReport, LoanResult};
 

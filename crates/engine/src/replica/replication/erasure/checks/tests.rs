@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 use interlock_record::IdType;
+use interlock_types::loans::BadLoanCriteria;
 
 use super::*;
 use crate::ledger::rows::{
@@ -10,7 +11,7 @@ use crate::ledger::rows::{
 use crate::ledger::{CHECKS, Ledger as _, MemoryLedger, loan_key, row};
 use crate::local::{IdentifierTags, Mode};
 use crate::replica::replication::erasure::loans::LoanExpiry;
-use crate::results::{BadLoanCriteria, LenderResults};
+use crate::results::LenderResults;
 
 const TAG: SubjectTag = SubjectTag([1; 32]);
 const PHONE: SubjectTag = SubjectTag([2; 32]);

@@ -4,13 +4,13 @@ use interlock_record::{
     Entry, Erase, EraseGround, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
     statement_id,
 };
+use interlock_rules::charter::{Charters, DAY_MICROS, Limits, day_of};
+use interlock_rules::timeline::{EvaluationContext, explain, planned_end};
 
-use crate::charter::{Charters, DAY_MICROS, Limits, day_of};
 use crate::ledger::rows::{ErasureRow, MissingContentRow};
 use crate::ledger::{Ledger, LedgerError, hole_key, row};
 use crate::replica::evidence::index::{Eligibility, Ineligible, subject_evidence, subject_of};
 use crate::replica::replication::erasure::revival::{flag_accounts, flags_revived_by};
-use crate::timeline::{EvaluationContext, explain, planned_end};
 
 /// From this retention on, statements fall due at the start of a day (UTC). Every node rewrites
 /// nearly all of its evidence for a batch of erasures, so they should not come every hour.

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, MemberId, SeenHead};
+use interlock_rules::charter::{Charters, Status};
+use interlock_rules::finality::NamedHeights;
 
-use crate::charter::{Charters, Status};
-use crate::finality::NamedHeights;
 use crate::replica::replication::forks::Forks;
 use crate::replica::replication::forks::finality::NamedHeads;
 

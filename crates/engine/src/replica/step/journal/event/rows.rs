@@ -3,10 +3,11 @@
 use interlock_record::{
     Digest, FeedId, FeedNumber, MemberId, RecordId, StatementId, SubjectTag, Time,
 };
+use interlock_types::claims::{MissingHead, SignedHead};
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{JournalRow, WrongfulRow, measure};
-use crate::replica::step::interface::{EndCause, Ending, MissingHead, SignedHead, WrongfulMeasure};
+use crate::replica::step::interface::{EndCause, Ending, WrongfulMeasure};
 use crate::replica::step::journal::contains_subject;
 use crate::replica::step::journal::event::{DecidedMeasure, JournalEntry, JournalEvent};
 use crate::replica::step::journal::local_event::{self, LocalEvent};

@@ -295,7 +295,7 @@ impl<'a> Cluster<'a> {
             }
         }
         self.operate(&format!(
-            "restore --from {backup} --data {}/data",
+            "store restore --backup {backup} --data {}/data",
             lender.name()
         ));
         self.launch(&[lender], 1).await;
@@ -341,13 +341,6 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
-            // Each of the three encodings is written by one lender.
-            let rows = match *lender as usize {
-                _ if self.target.is_c1959f6 => "",
-                0 if !self.target.is_release() => "batched_rows = true\n",
-                2 => "",
-                _ => "compact_rows = true\n",
-            };
             let retention = if self.trimming == Some(*lender) {
                 format!(
                     "retention = {{ journal = '{JOURNAL_RETENTION}s', idempotency_keys = '{KEY_RETENTION}s' }}\n"
@@ -356,12 +349,6 @@ impl<'a> Cluster<'a> {
                 String::new()
             };
             let settings = self.settings.get(lender).map_or("", String::as_str);
-            // No release knows this setting.
-            let strict = if self.target.is_release() {
-                ""
-            } else {
-                "api.strict_input = true\n"
-            };
             let four_eyes = if self.strict == Some(*lender) {
                 "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else if self.clerks.contains_key(lender) {
@@ -370,10 +357,11 @@ impl<'a> Cluster<'a> {
                 ""
             };
             let config = format!(
-                "{keys}{listen}{strict}{four_eyes}{rows}{retention}{settings}{counter}member = '{name}'\n\
+                "{keys}{listen}{four_eyes}{retention}{settings}{counter}member = '{name}'\n\
                  pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
-                 clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\nlookups.log = 'lookups'\n"
+                 clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\napi.strict_input = true\n\
+                 lookups.log = 'lookups'\n"
             );
             if has_siblings {
                 self.start_siblings(&config).await;

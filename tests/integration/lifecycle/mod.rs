@@ -10,7 +10,6 @@ mod cluster;
 mod coverage;
 mod driver;
 mod history;
-mod known_faults;
 mod model;
 mod regressions;
 mod violation;
@@ -18,7 +17,7 @@ mod votes;
 mod with_counter;
 
 use self::cluster::Target;
-use self::history::Op;
+use self::history::{Op, add_drafts};
 use self::violation::Violation;
 
 /// Replaces the seeds: `7` or `100..200`.
@@ -85,15 +84,6 @@ fn target() -> Target {
 }
 
 async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
-    // No release exchanges drafts.
-    let has_drafts = !target.is_release();
-    let add_drafts = |seed, ops| {
-        if has_drafts {
-            history::add_drafts(seed, ops)
-        } else {
-            ops
-        }
-    };
     if target.has_siblings {
         check(
             target,

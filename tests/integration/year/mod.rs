@@ -69,9 +69,7 @@ async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>)
         database: Some(database),
         released: released.map(|program| (1, program)),
     };
-    let released = plan.released.as_ref().map(|(lender, _)| *lender);
     let mut year = Year::start(Setup::start(start, plan).await, &stories).await;
-    year.released = released;
     for day in 0..DAYS {
         let mut today = Vec::new();
         for (who, story) in stories.iter().enumerate() {
@@ -112,8 +110,6 @@ struct Year {
     setup: Setup,
     backends: Vec<Backend>,
     staff: Vec<Staff>,
-    /// The lender that runs a released program.
-    released: Option<usize>,
     /// The lender whose node is restored before it sends tonight's list.
     failing: Option<usize>,
     /// The end of the measure in the first drawdown check of each borrower and day that expects one.
@@ -136,7 +132,6 @@ impl Year {
             setup,
             backends,
             staff,
-            released: None,
             failing: None,
             ends: BTreeMap::new(),
             mistakes: Vec::new(),
@@ -324,9 +319,6 @@ impl Year {
         for (lender, node) in self.setup.nodes.iter().enumerate() {
             // Only now, so that the stories show what a dispute or a close does by itself.
             self.backends[lender].report_ended(self.setup.now()).await;
-            if self.released == Some(lender) {
-                continue;
-            }
             back_up(node).await;
             let conditions = fresh_conditions(node).await;
             if !conditions.is_empty() {
@@ -340,9 +332,6 @@ impl Year {
     /// Every lender's exposure must have exactly the loans that the stories name, with their measures.
     async fn check_exposure(&mut self, day: u16, stories: &[Story]) {
         for (lender, node) in self.setup.nodes.iter().enumerate() {
-            if self.released == Some(lender) {
-                continue;
-            }
             let at_risk = (0..stories.len()).filter(|who| stories[*who].is_at_risk(lender, day));
             let expected: BTreeMap<_, _> = at_risk
                 .map(|who| (book::loan_number(who), stories[who].measure(day)))

@@ -143,13 +143,7 @@ impl Setup {
                 adjust(index, config);
             });
             match &plan.released {
-                Some((lender, program)) if *lender == index => {
-                    node.reconfigure(|config| {
-                        config["loans"]["confirm_reinstatement"] = toml_edit::Item::None;
-                        config["loans"]["report_interval"] = toml_edit::Item::None;
-                    });
-                    node.start_program(program);
-                }
+                Some((lender, program)) if *lender == index => node.start_program(program),
                 _ => node.start(),
             }
         }
@@ -314,14 +308,6 @@ impl Setup {
             self.dir.path(),
             &format!("store restore --backup {name}.backup --data {name}/state/data"),
         );
-        self.start_again(lender).await;
-    }
-
-    /// Replaces a released program with today's, and adds the setting that it did not know.
-    pub(crate) async fn upgrade(&mut self, lender: usize) {
-        let node = &mut self.nodes[lender];
-        node.terminate().await;
-        node.reconfigure(|config| config["loans"]["confirm_reinstatement"] = true.into());
         self.start_again(lender).await;
     }
 

@@ -63,7 +63,7 @@ impl Cluster<'_> {
 
     /// Drafts the removal of a lender, with the proposer as its trustee.
     pub(in super::super) fn propose_removal(&self, proposer: Lender, lender: Lender) -> Proposal {
-        let (name, key) = (lender.name(), self.operate("keygen --out trustee"));
+        let (name, key) = (lender.name(), self.operate("key generate --out trustee"));
         let trustee = format!("{name}/{TRUSTEE_FEED}={}:{key}", proposer.name());
         self.propose(
             proposer,

@@ -62,7 +62,7 @@ impl Cluster<'_> {
         }
         let (name, old) = (lender.name(), self.status(lender).await?.feed);
         let new = old + 1;
-        let key = self.operate(&format!("keygen --out {name}/new.{new}"));
+        let key = self.operate(&format!("key generate --out {name}/new.{new}"));
         let quota = format!("quota={QUOTA}/{QUOTA_WINDOW}s");
         self.amend(&format!(
             "--retire {name}/{old} --add-feed {name}/{new}={key},{quota}"

@@ -25,7 +25,7 @@ impl Driver<'_> {
             ..Default::default()
         });
         let command = format!(
-            "protect {} {}",
+            "flag protect {} {}",
             if end { "--end" } else { "" },
             self.options(lender, person)
         );
@@ -79,7 +79,7 @@ impl Driver<'_> {
         request.set_reason(v1::Reason::Overdue);
         request.set_cause(v1::WithdrawCause::SystemFault);
         // The preview counts by tag, and a rotation spreads a person's flags over several.
-        if !self.cluster.target.is_release() && self.model.rotations == 0 {
+        if self.model.rotations == 0 {
             let mut parts = super::reports::all(
                 self.platform(lender)
                     .preview_recall(request.clone())
@@ -123,7 +123,10 @@ impl Driver<'_> {
                     until,
                     ..Default::default()
                 };
-                let command = format!("override --measure {} --until {end}", measure_name(to));
+                let command = format!(
+                    "review override --measure {} --until {end}",
+                    measure_name(to)
+                );
                 (command, Action::Override(request))
             }
             Op::Exempt(.., to) => {
@@ -134,15 +137,18 @@ impl Driver<'_> {
                     until,
                     ..Default::default()
                 };
-                let command = format!("exempt --greatest {} --until {end}", measure_name(to));
+                let command = format!(
+                    "review exempt --greatest {} --until {end}",
+                    measure_name(to)
+                );
                 (command, Action::Exempt(request))
             }
             Op::LiftOverride(..) => (
-                "lift override".to_owned(),
+                "review lift override".to_owned(),
                 lift(borrower, ActKind::Override),
             ),
             Op::LiftExemption(..) => (
-                "lift exemption".to_owned(),
+                "review lift exemption".to_owned(),
                 lift(borrower, ActKind::Exemption),
             ),
             _ => unreachable!("{op:?} is not a manual action"),

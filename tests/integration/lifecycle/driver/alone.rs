@@ -328,23 +328,23 @@ impl Driver<'_> {
                     format!("dispute open {id}"),
                     format!("dispute resolve {id} --outcome UPHELD"),
                     format!("flag withdraw {id} --cause ERROR"),
-                    format!("erase {id} --ground ERROR"),
+                    format!("flag erase {id} --ground ERROR"),
                 ]);
             }
             let report = format!("loan report {loan} --as-of {now}");
             commands.extend([
-                format!("{FLAG} {who} --case-ref {loan} --severity CRITICAL --applied-measure LOCK --expires-at {soon}"),
+                format!("{FLAG} {who} --case-ref {loan} --severity CRITICAL --applied-measure LOCK --until {soon}"),
                 format!("{FLAG} {who} --case-ref {loan} --severity LOW --applied-measure OBSERVE"),
                 format!("{FLAG} {who} --case-ref other --severity CRITICAL --applied-measure LOCK"),
-                format!("cure {who} --kind REPAID"),
-                format!("cure --phone {} --kind REPAID --case-ref {loan}", PHONE.1),
+                format!("flag cure {who} --kind REPAID"),
+                format!("flag cure --phone {} --kind REPAID --case-ref {loan}", PHONE.1),
                 format!("{report} {who} --status SETTLED"),
                 format!("{report} {who} --status WRITTEN_OFF --applied-measure LOCK --correction"),
                 format!("{report} {} --status CURRENT --correction", named(person.other())),
                 format!("{report} {who} --status REPORTED_IN_ERROR --correction"),
-                format!("exempt {who} --greatest OBSERVE --until {later} --by clerk --why asked"),
-                format!("override {who} --measure LOCK --until {later} --by clerk --why asked"),
-                format!("lift override {who} --by clerk --why asked"),
+                format!("review exempt {who} --greatest OBSERVE --until {later} --by clerk --why asked"),
+                format!("review override {who} --measure LOCK --until {later} --by clerk --why asked"),
+                format!("review lift override {who} --by clerk --why asked"),
                 format!("customers remove {}", person.reference()),
             ]);
         }

@@ -71,9 +71,7 @@ impl Driver<'_> {
         let Some(v1::Approval { id, .. }) = self.pending(lender).await?.pop() else {
             return result;
         };
-        if !self.cluster.target.is_release() {
-            Box::pin(self.check_listed_effect(lender, id)).await?;
-        }
+        Box::pin(self.check_listed_effect(lender, id)).await?;
         let approve = format!("review approve {id} --by checker --why checked");
         let is_refused = self.cluster.cli_as(lender, "clerk", &approve).is_err();
         self.compare(
@@ -88,14 +86,10 @@ impl Driver<'_> {
             v1::ListOwnRequestsRequest {},
             self.cluster.token(lender, "clerk"),
         );
-        let own = match CaseworkClient::new(self.cluster.channel(lender))
+        let own = CaseworkClient::new(self.cluster.channel(lender))
             .list_own_requests(request)
-            .await
-        {
-            // Released programs lack the call.
-            Err(status) if status.code() == tonic::Code::Unimplemented => return Ok(()),
-            response => response?.into_inner(),
-        };
+            .await?
+            .into_inner();
         let latest = own
             .decided
             .first()

@@ -89,10 +89,6 @@ impl Driver<'_> {
             &(got.days_since_overdue.map(i64::from), windows),
             &(self.model.days_since_overdue(person, at), expected),
         );
-        // No release counts calendar months.
-        if self.cluster.target.is_release() {
-            return;
-        }
         let repaid = self.model.repaid_lenders(&self.before, person);
         self.compare(
             Check::PastAttributes,

@@ -8,7 +8,6 @@ use super::{Answer, Check, Driver, Lender, Op};
 impl Driver<'_> {
     pub(super) async fn check_audit(&self, answer: Answer) -> tonic::Result<()> {
         let (lender, act) = match (self.op, answer) {
-            _ if self.cluster.target.is_c1959f6 => return Ok(()),
             (Op::Prove(at, who), _) => {
                 self.check_last_audit_entry(at, "EXPORT").await?;
                 return self.check_reports(at, who).await;
@@ -49,9 +48,6 @@ impl Driver<'_> {
             &last,
             &Some(act),
         );
-        if !self.cluster.target.is_current {
-            return Ok(());
-        }
         let filter = Some(v1::AuditFilter {
             act: act.to_owned(),
             ..Default::default()

@@ -193,7 +193,6 @@ impl Driver<'_> {
                 .loans
                 .iter()
                 .find(|it| it.loan == loan.number())
-            && !self.cluster.target.is_release()
         {
             self.check_standing(loan, stored).await?;
         }

@@ -31,9 +31,7 @@ impl Driver<'_> {
                     .await?;
                 let what = format!("the case of {person:?} at {lender:?}");
                 self.compare(Check::Casework, what, &got, &applied);
-                if self.cluster.target.is_current {
-                    self.check_restricted(lender, person, applied).await?;
-                }
+                self.check_restricted(lender, person, applied).await?;
             }
             if before > Some(applied) && before >= Some(Measure::ReduceLimit) {
                 self.check_wrongful(lender, person).await?;

@@ -18,7 +18,6 @@ impl Driver<'_> {
     /// Opens the case that the current operation changes, if that is a manual action.
     pub(super) async fn open_case(&self) -> tonic::Result<Option<OpenCase>> {
         match self.op {
-            _ if self.cluster.target.is_c1959f6 => Ok(None),
             Op::Override(at, who, _)
             | Op::Exempt(at, who, _)
             | Op::LiftOverride(at, who)

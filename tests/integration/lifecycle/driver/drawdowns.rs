@@ -16,7 +16,7 @@ impl Driver<'_> {
         lender: Lender,
         person: Person,
     ) -> tonic::Result<()> {
-        if self.cluster.target.is_release() || self.model.split.contains(&person) {
+        if self.model.split.contains(&person) {
             return Ok(());
         }
         let Some(drawable) = self.model.drawable(lender, person) else {

@@ -13,9 +13,6 @@ use crate::lifecycle::violation::Check;
 
 impl Driver<'_> {
     pub(super) async fn check_exposure(&self, lender: Lender) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
         let mut client = ReportsClient::new(self.channel(lender));
         let parts = all(client
             .export_exposure(v1::ExportExposureRequest::default())

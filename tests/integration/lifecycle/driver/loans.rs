@@ -120,12 +120,7 @@ impl Driver<'_> {
                         .report_over_quota(loan, request.clone(), excess)
                         .await?
                 {
-                    if self.cluster.target.is_release() {
-                        // A release signs the flags that had to wait only when the report is repeated.
-                        self.report_loans(loan.0, request).await?;
-                    } else {
-                        self.await_waiting_flags(loan).await;
-                    }
+                    self.await_waiting_flags(loan).await;
                     return Ok(self.expected);
                 }
                 if let [item] = &request.loans[..]
@@ -135,10 +130,7 @@ impl Driver<'_> {
                     return Ok(Answer::Done);
                 }
                 // Every other time, a reinstatement follows the report in place of its `new_facts`.
-                if self.op == Op::NewFacts(loan)
-                    && report.as_of % 2 == 0
-                    && !self.cluster.target.is_release()
-                {
+                if self.op == Op::NewFacts(loan) && report.as_of % 2 == 0 {
                     return self.report_and_reinstate(loan, request).await;
                 }
                 let request = self.with_invalid_phone(loan.0, request).await;
@@ -257,7 +249,7 @@ impl Driver<'_> {
         let code = outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code);
         let is_assumed = code == Some(v1::DiagnosticCode::LoanBorrowerAssumed);
         let is_moved = (outcome.borrower_corrected || is_assumed) && !item.correction;
-        if !is_moved && !self.cluster.target.is_release() {
+        if !is_moved {
             let (reworded, map) = lists::with_map(&table);
             self.cluster.write("loans-map.toml", map);
             table = reworded;

@@ -227,17 +227,13 @@ impl Driver<'_> {
             }
             let before = PEOPLE.map(|person| self.applied.get(&(lender, person)).copied());
             self.check_views(lender).await?;
-            if !self.cluster.target.is_c1959f6 {
-                self.check_casework(lender, before).await?;
-            }
+            self.check_casework(lender, before).await?;
             self.check_owners(lender).await?;
             self.check_drafts(lender).await;
             self.check_stream(lender).await?;
             self.check_unreported_arrears(lender).await?;
         }
-        if let (Op::Resolve(_, outcome), Answer::Done) = (self.op, answer)
-            && self.cluster.target.is_current
-        {
+        if let (Op::Resolve(_, outcome), Answer::Done) = (self.op, answer) {
             self.check_untold(outcome).await?;
         }
         Box::pin(self.check_named_applications()).await
@@ -381,7 +377,7 @@ impl Driver<'_> {
     ) -> (Option<v1::Subject>, Option<v1::Borrower>) {
         let by_document =
             self.is_customer(lender, person) && self.model.spelling(lender) != Spelling::Reference;
-        if by_document || self.cluster.target.is_c1959f6 {
+        if by_document {
             (Some(self.document(lender, person).subject()), None)
         } else {
             (None, Some(self.borrower(lender, person)))

@@ -39,15 +39,13 @@ impl Driver<'_> {
             .lines()
             .position(|it| !is_about_dispute(it))
             .unwrap_or(0);
-        if !self.cluster.target.is_release() {
-            let open = notice
-                .disputes
-                .iter()
-                .filter(|it| it.closed_at.is_none())
-                .count();
-            let what = format!("the letter to {who} starts with the open disputes");
-            self.compare(Check::Notice, what, &(opening >= open), &true);
-        }
+        let open = notice
+            .disputes
+            .iter()
+            .filter(|it| it.closed_at.is_none())
+            .count();
+        let what = format!("the letter to {who} starts with the open disputes");
+        self.compare(Check::Notice, what, &(opening >= open), &true);
         let is_free = response
             .text
             .lines()
@@ -55,8 +53,7 @@ impl Driver<'_> {
             .is_some_and(|it| it.contains("no restriction"));
         let what = format!("{who} is told \"no restriction\"");
         // Every lender reports that it has locked a borrower in arrears.
-        let has_locked = !self.cluster.target.is_c1959f6
-            && self.model.flags(person).any(|(loan, _)| loan.0 == lender);
+        let has_locked = self.model.flags(person).any(|(loan, _)| loan.0 == lender);
         // A letter that explains the measure of a check does not open with these words.
         let expected = applied == Measure::None && !has_locked && notice.last_check.is_none();
         // A rotation under rules 2 can leave a replaced flag on the old tag.
@@ -71,7 +68,7 @@ impl Driver<'_> {
         if has_locked || !(is_split || may_have_locked) {
             self.compare(Check::Notice, what, &is_free, &expected);
         }
-        if has_locked && applied < Measure::Lock && !self.cluster.target.is_release() {
+        if has_locked && applied < Measure::Lock {
             let promises = ["nothing is restricted", "This measure ends on"];
             let promise = promises.into_iter().find(|it| response.text.contains(it));
             self.compare(
@@ -82,11 +79,9 @@ impl Driver<'_> {
             );
         }
         self.check_start(lender, person, &notice);
-        if !self.cluster.target.is_c1959f6 {
-            self.check_advice(lender, person, &notice);
-            if !self.model.split.contains(&person) {
-                self.check_outlook(lender, person, &notice);
-            }
+        self.check_advice(lender, person, &notice);
+        if !self.model.split.contains(&person) {
+            self.check_outlook(lender, person, &notice);
         }
         Ok(())
     }

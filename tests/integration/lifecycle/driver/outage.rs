@@ -58,7 +58,7 @@ impl Driver<'_> {
     /// Kills the node that was restarted last, if the operation is another lender's report.
     pub(super) fn begin_outage(&mut self) -> Option<Lender> {
         match self.op {
-            Op::Restart(lender) if !self.cluster.target.is_c1959f6 => {
+            Op::Restart(lender) => {
                 self.unreliable = Some(lender);
                 None
             }

@@ -17,7 +17,7 @@ impl Driver<'_> {
             self.op,
             Op::Dispute(..) | Op::Disown(..) | Op::ClaimRepaid(..) | Op::DisputeActivity(..)
         );
-        if !self.cluster.target.is_current || (!opens_dispute && self.assigned.is_empty()) {
+        if !opens_dispute && self.assigned.is_empty() {
             return Ok(());
         }
         let request = v1::ListDisputesRequest {

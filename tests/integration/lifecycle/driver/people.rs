@@ -123,7 +123,7 @@ impl Driver<'_> {
             let name = id_type.as_str_name().trim_start_matches("ID_TYPE_");
             format!("--{} '{value}'", name.to_lowercase().replace('_', "-"))
         };
-        if self.is_customer(lender, person) || self.cluster.target.is_c1959f6 {
+        if self.is_customer(lender, person) {
             return option(self.document(lender, person));
         }
         person

@@ -24,9 +24,6 @@ impl Driver<'_> {
         person: Person,
         action: Action,
     ) -> tonic::Result<Option<Preview>> {
-        if self.cluster.target.is_c1959f6 {
-            return Ok(None);
-        }
         let borrower = Some(self.borrower(lender, person));
         let request = v1::PreviewActionRequest {
             borrower,

@@ -67,18 +67,16 @@ impl Driver<'_> {
                 &false,
             );
         }
-        if !self.cluster.target.is_release() {
-            let allowed = self.model.account(loan).flag.map(|it| it.severity);
-            let overstates = after.iter().any(|it| Some(it.2) > allowed);
-            self.compare(
-                Check::Quota,
-                "whether an easing waits for the quota",
-                &overstates,
-                &false,
-            );
-            if let Some(expected) = self.result_over_quota(loan, excess) {
-                self.compare(Check::Quota, "the result", &outcome.result(), &expected);
-            }
+        let allowed = self.model.account(loan).flag.map(|it| it.severity);
+        let overstates = after.iter().any(|it| Some(it.2) > allowed);
+        self.compare(
+            Check::Quota,
+            "whether an easing waits for the quota",
+            &overstates,
+            &false,
+        );
+        if let Some(expected) = self.result_over_quota(loan, excess) {
+            self.compare(Check::Quota, "the result", &outcome.result(), &expected);
         }
         if outcome.result() == LoanResult::Held {
             self.cluster.settle(self.model.now).await?;

@@ -8,9 +8,6 @@ use super::{Check, Driver, Lender};
 
 impl Driver<'_> {
     pub(super) async fn check_warns_of_refusal(&self, lender: Lender) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
         let reports = self.listed_refusals(lender).await?;
         let what = format!("whether {lender:?} is warned of the refusal");
         self.compare(Check::UnreportedArrears, what, &(reports > 0), &true);

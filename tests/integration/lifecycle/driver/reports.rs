@@ -115,9 +115,6 @@ impl Driver<'_> {
 
     /// The export has every check that the report lists in full, and none of an expired application.
     async fn check_stored_checks(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
         let listed = self
             .report_person(lender, person)
             .await?

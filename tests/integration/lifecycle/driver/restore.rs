@@ -15,7 +15,10 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     pub(super) fn back_up(&self, lender: Lender) -> tonic::Result<()> {
         self.cluster
-            .cli(lender, &format!("backup --out backup.{}", self.model.now))
+            .cli(
+                lender,
+                &format!("store backup --out backup.{}", self.model.now),
+            )
             .map(drop)
     }
 
@@ -91,15 +94,12 @@ impl Driver<'_> {
         }
         self.repeat_running_loans(lender).await?;
         self.cluster
-            .cli(lender, "store acknowledge --reason reviewed")?;
+            .cli(lender, "store acknowledge --why reviewed")?;
         Box::pin(self.check_acknowledged(lender)).await
     }
 
     /// A new stream must report the acknowledgement in place of the loss.
     async fn check_acknowledged(&self, lender: Lender) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
         // Streams read the writer's periodic report, which this call refreshes.
         self.cluster.status(lender).await?;
         let start = v1::WatchStart::Tail.into();

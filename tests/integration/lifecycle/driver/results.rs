@@ -50,7 +50,7 @@ impl Driver<'_> {
 
     /// A report's `application`. The other shared loans name A-0, which was never checked.
     pub(super) fn application_number(&self, loan: Loan, report: Report) -> String {
-        if self.cluster.target.is_release() || !loan.is_shared() {
+        if !loan.is_shared() {
             return String::new();
         }
         format!(
@@ -75,8 +75,7 @@ impl Driver<'_> {
         else {
             return Ok(());
         };
-        if self.cluster.target.is_release()
-            || self.model.sharing == Sharing::CounterDown
+        if self.model.sharing == Sharing::CounterDown
             || self.first_applications.keys().all(|it| it.0 != lender)
         {
             return Ok(());
@@ -127,9 +126,6 @@ impl Driver<'_> {
     }
 
     pub(super) async fn check_results(&self, lender: Lender) -> tonic::Result<()> {
-        if self.cluster.target.is_release() {
-            return Ok(());
-        }
         let window = (self.model.now / DAY).clamp(1, 730);
         let (window_days, end) = (u32::try_from(window).ok(), window * DAY);
         let request = v1::ReportResultsRequest {

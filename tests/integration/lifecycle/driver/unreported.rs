@@ -22,7 +22,7 @@ const SILENT_AFTER: i64 = MONTHLY_GAP + FLAG_LIFE / 3;
 impl Driver<'_> {
     pub(super) async fn check_unreported_arrears(&self, lender: Lender) -> tonic::Result<()> {
         let waited = match self.op {
-            Op::WaitDays(days) if !self.cluster.target.is_release() => days * DAY,
+            Op::WaitDays(days) => days * DAY,
             _ => return Ok(()),
         };
         let status = eventually("the arrears are scanned", async || {

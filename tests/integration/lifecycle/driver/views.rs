@@ -19,12 +19,10 @@ impl Driver<'_> {
             .lookup(self.lookup_request(lender))
             .await?
             .into_inner();
-        if (lender == Lender::Acme || self.op.is_maintenance()) && !self.cluster.target.is_c1959f6 {
+        if lender == Lender::Acme || self.op.is_maintenance() {
             self.check_brief(lender, &full.applicants).await?;
         }
-        if !self.cluster.target.is_c1959f6 {
-            self.check_short_path(lender, &full.applicants).await?;
-        }
+        self.check_short_path(lender, &full.applicants).await?;
         Ok(full.applicants)
     }
 
@@ -125,22 +123,16 @@ impl Driver<'_> {
     pub(super) async fn check_views(&mut self, lender: Lender) -> tonic::Result<()> {
         for (person, decision) in PEOPLE.into_iter().zip(self.look_up(lender).await?) {
             let is_unchanged = self.check_lookup(lender, person, &decision);
-            if !self.cluster.target.is_c1959f6 {
-                let loans = (!self.model.uses_counter()).then(|| self.model.counts(person).1);
-                self.check_attributes(lender, person, decision.attributes.as_ref(), loans);
-            }
+            let loans = (!self.model.uses_counter()).then(|| self.model.counts(person).1);
+            self.check_attributes(lender, person, decision.attributes.as_ref(), loans);
             let is_bystander = self
                 .op
                 .loan()
                 .is_some_and(|loan| loan.1 != person && self.model.borrower(loan) != person);
-            // Only a customer's document stands for the phone too, and c1959f6 takes one identifier.
-            let document_suffices =
-                self.is_customer(lender, person) || self.model.phone_flagged.is_none();
-            let cannot_be_named = self.cluster.target.is_c1959f6 && !document_suffices;
             // To save time, Acme stands for all lenders that have nothing of their own on the person.
             let is_redundant = lender != Lender::Acme
                 && self.model.between(lender, person) == Relationship::default();
-            if cannot_be_named || is_redundant {
+            if is_redundant {
                 self.notices.remove(&(lender, person));
             } else if !(is_bystander && is_unchanged) {
                 self.check_explanation(lender, person).await?;
@@ -154,7 +146,7 @@ impl Driver<'_> {
                 self.check_new_watch(lender, person).await?;
             }
         }
-        if lender == Lender::Acme && self.op.is_maintenance() && !self.cluster.target.is_c1959f6 {
+        if lender == Lender::Acme && self.op.is_maintenance() {
             self.check_policy_preview(lender).await?;
         }
         Ok(())
@@ -281,11 +273,11 @@ impl Driver<'_> {
         );
         self.cluster.cli(
             lender,
-            &format!("decision export {options} --names-lenders --out {file}"),
+            &format!("proof export {options} --names-lenders --out {file}"),
         )?;
         let verdict = self.cluster.cli(
             lender,
-            &format!("decision verify {file} --charter charter.toml"),
+            &format!("proof verify {file} --charter charter.toml"),
         )?;
         let got = verdict["effective"]
             .as_str()
@@ -318,14 +310,12 @@ impl Driver<'_> {
             }
         }
         let missing = self.cluster.status(lender).await?.missing_old_peppers;
-        if !self.cluster.target.is_c1959f6 {
-            self.compare(
-                Check::MissingPepper,
-                "the epochs in the status",
-                &missing,
-                &vec![1],
-            );
-        }
+        self.compare(
+            Check::MissingPepper,
+            "the epochs in the status",
+            &missing,
+            &vec![1],
+        );
         Ok(())
     }
 }

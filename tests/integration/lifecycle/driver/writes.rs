@@ -112,9 +112,6 @@ impl Driver<'_> {
         write: impl Future<Output = tonic::Result<T>>,
         outcome: impl FnOnce(&T) -> Outcome,
     ) -> tonic::Result<T> {
-        if self.cluster.target.is_release() {
-            return write.await;
-        }
         let heads = Box::pin(self.other_heads(lender)).await?;
         let expected = preview.await;
         let result = write.await;

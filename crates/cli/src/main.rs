@@ -19,6 +19,7 @@ mod founding;
 mod gain;
 mod manual;
 mod private_file;
+mod public_key;
 mod screen;
 mod secret;
 mod service;

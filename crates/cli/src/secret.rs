@@ -12,7 +12,7 @@ use interlock_files::sync_parent;
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
 use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
-use interlock_record::{hex, unhex};
+use interlock_record::{PublicKey, hex, unhex};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::exit::{Exit, Failure};
@@ -116,14 +116,19 @@ pub(crate) fn write_encrypted(path: &Path, key: &EncryptedKey) -> anyhow::Result
     write_new(path, key.to_text().as_bytes(), SECRET_MODE)
 }
 
-/// New secret bytes from the system's randomness.
+/// New secret bytes from the system's randomness. They are never a valid public key, so that no
+/// charter can take them for one. That excludes one value in 16, or 0.1 bits of entropy.
 ///
 /// # Errors
 /// When the system has none.
 pub(crate) fn new_secret() -> Result<Secret, Failure> {
     let mut secret = Zeroizing::new([0; 32]);
-    fill_random(secret.as_mut())?;
-    Ok(secret)
+    loop {
+        fill_random(secret.as_mut())?;
+        if PublicKey::from_bytes(secret.as_ref()).is_err() {
+            return Ok(secret);
+        }
+    }
 }
 
 /// Writes a new file for its owner's eyes only; on disk when this returns.
@@ -213,6 +218,14 @@ mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
     use super::*;
+
+    #[test]
+    fn a_new_secret_is_never_a_valid_public_key() {
+        for _ in 0..400 {
+            let secret = new_secret().expect("randomness");
+            assert!(PublicKey::from_bytes(secret.as_ref()).is_err());
+        }
+    }
 
     #[test]
     fn a_secret_is_read_as_written_and_never_overwritten() {

@@ -13,6 +13,7 @@ mod names;
 mod offline;
 mod online;
 mod policy_cases;
+mod private_keys;
 mod replay;
 mod sharing;
 mod sim;

@@ -4,8 +4,9 @@ use std::str::FromStr;
 
 use interlock_record::{FeedId, MemberId, PublicKey, RecordId};
 
-use super::member::{QuotaLine, public_key};
+use super::member::QuotaLine;
 use crate::exit::Failure;
+use crate::public_key;
 use crate::term;
 use crate::times::{self, Moment};
 
@@ -42,7 +43,7 @@ pub(super) fn of_text(text: &str) -> Result<Of<String>, String> {
 
 /// `MEMBER=KEY`.
 pub(super) fn of_key(text: &str) -> Result<Of<PublicKey>, String> {
-    of(text, "MEMBER=KEY", public_key)
+    of(text, "MEMBER=KEY", public_key::parse)
 }
 
 /// A new feed: `MEMBER/FEED=KEY[,quota=FLAGS/WINDOW]`.
@@ -64,7 +65,7 @@ impl FromStr for NewFeed {
         };
         Ok(Self {
             feed: term::feed(feed)?,
-            key: public_key(key)?,
+            key: public_key::parse(key)?,
             quota,
         })
     }
@@ -202,7 +203,7 @@ impl FromStr for Trusteeship {
         Ok(Self {
             feed: term::feed(feed)?,
             trustee,
-            key: public_key(key)?,
+            key: public_key::parse(key)?,
         })
     }
 }

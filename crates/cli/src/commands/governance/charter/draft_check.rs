@@ -5,8 +5,10 @@ use interlock_rules::charter::Charter;
 use super::warnings::warn_of_other_versions;
 use crate::chain::{Chain, CharterFile};
 use crate::exit::Failure;
+use crate::public_key::check_new_keys;
 
-/// Refuses a draft that no signatures would make the next version, and warns of its side effects.
+/// Refuses a draft that no signatures would make the next version, or that contains a private key.
+/// Warns of its side effects.
 pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure> {
     let version = draft.version;
     if chain.version(draft.id()).is_some() {
@@ -17,6 +19,7 @@ pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure>
     chain.charters.with_draft(draft.clone()).map_err(|error| {
         Failure::bad_input(format!("version {version} would be refused: {error}"))
     })?;
+    check_new_keys(draft, Some(chain.charters.newest()))?;
     warn_of_other_versions(&CharterFile::Chain(chain.clone()), draft);
     Ok(())
 }

@@ -21,6 +21,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::file::read_policy_text;
 use crate::manual;
 use crate::output::{Output, quoted};
+use crate::public_key::check_new_keys;
 use crate::secret::{Secret, fill_random, read_secret, write_public};
 
 const FIRST_VERSION: u32 = 1;
@@ -134,6 +135,7 @@ impl Init {
         let charter = Charter::parse(&out.display().to_string(), &text).map_err(|error| {
             Failure::bad_input(format!("the charter would be refused: {}", error.message))
         })?;
+        check_new_keys(&charter, None)?;
         write_public(&out, &text)?;
         warn_founders(&charter);
         output.result(&Written {

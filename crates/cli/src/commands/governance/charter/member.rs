@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::exit::Failure;
 use crate::file::{read_text, within_toml_limits};
+use crate::public_key;
 
 const FIRST_FEED: u32 = 1;
 const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
@@ -132,7 +133,7 @@ impl FromStr for MemberLine {
         let [id, address, key] = head[..] else {
             return Err(format!("expected {EXPECTED}, got {text:?}"));
         };
-        let key = public_key(key)?;
+        let key = public_key::parse(key)?;
         let id = id.parse().map_err(|error| format!("{error}"))?;
         let mut member = Self::new(id, address.to_owned(), key);
         for part in parts {
@@ -141,20 +142,14 @@ impl FromStr for MemberLine {
                 Some(("group", group)) => member.group = Some(group.to_owned()),
                 Some(("contact", contact)) => member.contact = Some(contact.to_owned()),
                 Some(("borrower_contact", text)) => member.borrower_contact = Some(text.to_owned()),
-                Some(("governance", key)) => member.governance_key = Some(public_key(key)?),
-                Some(("recovery", key)) => member.recovery_key = Some(public_key(key)?),
+                Some(("governance", key)) => member.governance_key = Some(public_key::parse(key)?),
+                Some(("recovery", key)) => member.recovery_key = Some(public_key::parse(key)?),
                 Some(("quota", quota)) => member.feed[0].quota = Some(quota.parse()?),
                 _ => return Err(format!("expected {EXPECTED}, got {part:?}")),
             }
         }
         Ok(member)
     }
-}
-
-/// A public key as `interlock key generate` prints it.
-pub(super) fn public_key(text: &str) -> Result<PublicKey, String> {
-    text.parse()
-        .map_err(|error| format!("{error}, got {text:?}"))
 }
 
 impl FromStr for QuotaLine {

@@ -31,6 +31,7 @@ use crate::commands::operator::JoinRequest;
 use crate::exit::{Exit, Failure};
 use crate::file::read_policy_text;
 use crate::output::Output;
+use crate::public_key::check_new_keys;
 use crate::secret::{read_secret, write_public};
 use crate::times::{self, Moment};
 
@@ -201,6 +202,7 @@ impl Propose {
         charter.may_follow(&previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
+        check_new_keys(&charter, Some(&previous))?;
 
         let charters = match &known {
             CharterFile::Chain(chain) => Some(&chain.charters),

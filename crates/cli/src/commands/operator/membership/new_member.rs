@@ -2,7 +2,7 @@
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 use interlock_import::loans::hourly_quota;
@@ -22,8 +22,8 @@ use crate::commands::operator::production::{
     BRAKE_CUSTOMERS, METRICS, SETTINGS, SettingInputs, check_system, missing,
 };
 use crate::exit::{Failure, say};
-use crate::file::read_text;
 use crate::manual;
+use crate::public_key;
 use crate::secret::{Secret, new_secret, write_public, write_secret};
 
 /// Where the service's API is, and where every command looks for it.
@@ -307,22 +307,8 @@ impl MemberArgs {
     fn public_keys(&self) -> anyhow::Result<(Option<PublicKey>, Option<PublicKey>)> {
         let governance = self.governance_key.as_deref();
         let recovery = self.recovery_key.as_deref();
-        // Half of all private keys also parse as public ones, and the charter would publish them.
-        let mut named = recovery.into_iter().chain(governance);
-        if let Some(file) = named.find(|file| file.extension().is_some_and(|it| it == "key")) {
-            let file = file.display();
-            let why =
-                format!("{file}: expected a public key (.pub), got a private key's file name");
-            if recovery.is_some() {
-                return Err(Failure::bad_input(why).into());
-            }
-            // Released versions accept any file name for --governance-key alone.
-            say(&format!(
-                "warning: {why}. Every member will see its content"
-            ));
-        }
-        let governance = governance.map(public_key).transpose()?;
-        let recovery = recovery.map(public_key).transpose()?;
+        let governance = governance.map(public_key::read).transpose()?;
+        let recovery = recovery.map(public_key::read).transpose()?;
         if recovery.is_some() && recovery == governance {
             let why = "--recovery-key: expected a second key, got the governance key";
             return Err(Failure::bad_input(why).into());
@@ -449,12 +435,6 @@ fn is_free(files: &NodeFiles) -> Result<(), Failure> {
         "{} is there already: a node has one directory, and nothing is overwritten",
         files.config().display()
     )))
-}
-
-fn public_key(file: &Path) -> anyhow::Result<PublicKey> {
-    let text = read_text(file)?;
-    let wrong = |error| Failure::bad_input(format!("{}:1: {error}", file.display()));
-    text.trim().parse().map_err(wrong).map_err(Into::into)
 }
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ use crate::client::NodeArgs;
 use crate::commands::governance::charter::{needed, with_feed};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, quoted};
+use crate::public_key;
 use crate::times::{self, LocalTime, Moment};
 
 /// Replace a running node's feed key without losing a record.
@@ -39,7 +40,7 @@ pub(crate) struct Rotate {
     config: PathBuf,
     /// The new public key, if a signer or secret store holds the key. You then edit the
     /// configuration yourself. Default: generate a key file, protected like the old one.
-    #[arg(long, value_name = "KEY")]
+    #[arg(long, value_name = "KEY", value_parser = public_key::parse)]
     public_key: Option<PublicKey>,
     /// The `effective_from` of a new draft. Signing or applying it later requires --late.
     #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
@@ -154,7 +155,10 @@ impl Rotation {
             {
                 return refuse("--public-key: expected a new key, got one that has been used");
             }
-            Some(key) => (key, None),
+            Some(key) => {
+                public_key::check_keys(&[("--public-key".to_owned(), key)], &[self.charter()])?;
+                (key, None)
+            }
             None => self.files.generate_key(self.unused_number())?,
         };
         let plan = Plan {

@@ -288,7 +288,7 @@ async fn who_was_away_for_ten_versions_or_lost_its_disk_has_the_whole_chain() {
 
 #[tokio::test]
 async fn rivals_take_everybody_back_and_the_version_that_names_both_forward() {
-    let consortium = Consortium::start_governed(&FOUR, 4).await;
+    let consortium = Consortium::start_under_rules(3, &FOUR, 4).await;
     let [acme, bolt, ..] = &consortium.nodes[..] else {
         unreachable!("four")
     };

@@ -7,7 +7,7 @@ use crate::support::process::reserve_address;
 
 #[tokio::test]
 async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_behind_it() {
-    let consortium = Consortium::start_governed(&["acme"], 1).await;
+    let consortium = Consortium::start_under_rules(3, &["acme"], 1).await;
     let acme = &consortium.nodes[0];
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
     let propose = |words: &[&str]| {

@@ -2,9 +2,7 @@
 //! what a node does under a charter that its program cannot read.
 
 use interlock_record::{SigningKey, hex, unhex};
-use interlock_rules::charter::{
-    CharterSignature, DEFAULT_CHARTER_RULES, NEWEST_CHARTER_RULES, Role,
-};
+use interlock_rules::charter::{CharterSignature, NEWEST_CHARTER_RULES, Role};
 use interlock_wire::v1::{ApplyCharterRequest, Measure, Severity};
 use serde_json::Value;
 
@@ -85,10 +83,7 @@ fn version_of_the_future(consortium: &Consortium) -> ApplyCharterRequest {
     let (document, _) = consortium.propose(&consortium.nodes[0], &[]);
     let text = std::fs::read_to_string(document).expect("it was written");
     let rules = |version: u32| format!("rules = {version}\n");
-    let (known, newer) = (
-        rules(DEFAULT_CHARTER_RULES),
-        rules(NEWEST_CHARTER_RULES + 1),
-    );
+    let (known, newer) = (rules(NEWEST_CHARTER_RULES), rules(NEWEST_CHARTER_RULES + 1));
     assert!(text.contains(&known), "{text}");
     let text = text.replace(&known, &newer);
     let signatures = THREE.map(|member| {
@@ -214,13 +209,13 @@ async fn rules_are_raised_to_what_the_program_knows_and_never_lowered() {
         newer.code == Some(3) && newer.stderr.contains("upgrade it"),
         "{newer:?}"
     );
-    let older = propose(DEFAULT_CHARTER_RULES - 1);
+    let older = propose(NEWEST_CHARTER_RULES - 1);
     assert!(
         older.code == Some(3) && older.stderr.contains("rules: expected"),
         "{older:?}"
     );
     // Others do not run; but these rules hold already.
-    let same = propose(DEFAULT_CHARTER_RULES);
+    let same = propose(NEWEST_CHARTER_RULES);
     assert_eq!(
         (same.code, &same.json["newer_rules"]),
         (Some(0), &Value::Null),

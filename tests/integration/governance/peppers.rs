@@ -137,7 +137,7 @@ pub(crate) async fn rotate(consortium: &mut Consortium) {
 async fn two_peppers() -> Consortium {
     let consortium =
         Consortium::found_governed(&["acme", "bolt", "cato", "dune"], |_| String::new())
-            .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
+            .with_rules(2);
     run(&["keygen", "--pepper", word(&consortium.path("pepper-2.key"))]);
     for node in &consortium.nodes[..3] {
         hand_out(&consortium, node);

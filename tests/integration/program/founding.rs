@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::Path;
 
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
+
 use crate::program::terminal::{terminal, typing};
 use crate::program::{ProgramExit, command};
 
@@ -74,6 +76,15 @@ fn a_mistake_leaves_nothing_behind() {
         text.contains("interlock node run --config acme/node.toml"),
         "{made:?}"
     );
+}
+
+#[test]
+fn a_consortium_without_a_counter_is_founded_under_the_newest_rules() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    run_in(dir.path(), &FOUND).warned("too few lenders");
+    let shown = run_in(dir.path(), &["charter", "show", "acme/charter.json"]);
+    let version = format!("version   1, rules {NEWEST_CHARTER_RULES}\n");
+    assert!(shown.stdout.contains(&version), "{shown:?}");
 }
 
 #[test]

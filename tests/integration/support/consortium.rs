@@ -113,6 +113,15 @@ impl Consortium {
         self
     }
 
+    /// The same with these rules in the first charter, before any node runs.
+    pub(crate) fn with_rules(self, rules: u32) -> Self {
+        if rules == self.charter.rules {
+            return self;
+        }
+        let [old, new] = [self.charter.rules, rules].map(|it| format!("\nrules = {it}\n"));
+        self.rewrite_charter(|text| text.replacen(&old, &new, 1))
+    }
+
     /// Puts lines at the head of every node's configuration.
     pub(crate) fn configure(self, lines: &str) -> Self {
         for node in &self.nodes {

@@ -92,6 +92,14 @@ impl Consortium {
         })
     }
 
+    /// As [`Self::start_governed`], under older rules.
+    pub(crate) async fn start_under_rules(rules: u32, members: &[&str], running: usize) -> Self {
+        Self::found_governed(members, |_| String::new())
+            .with_rules(rules)
+            .run(running)
+            .await
+    }
+
     /// Such a consortium of which the first `running` nodes run and reach each other.
     pub(crate) async fn start_governed(members: &[&str], running: usize) -> Self {
         Self::found_governed(members, |_| String::new())

@@ -103,7 +103,7 @@ async fn every_step_warns_of_an_early_pepper_and_prints_a_command_that_avoids_it
     assert!(!remedy.stderr.contains(OUTAGE), "{remedy:?}");
     acme.adopt(&short_hash(&remedy.success()), &[acme]).await;
     acme.warns(
-        "charter propose --supersede --rules 4 --effective-from +1h --out v3.toml",
+        "charter propose --supersede --effective-from +1h --out v3.toml",
         OUTAGE,
     );
     acme.warns(&acme.signing("v3.toml"), OUTAGE);

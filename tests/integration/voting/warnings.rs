@@ -63,12 +63,12 @@ async fn signers_see_the_pending_changes_that_a_draft_brings_forward() {
         &[acme],
     )
     .await;
-    let same_date = acme.attempt("charter propose --supersede --rules 4 --out v3.toml");
+    let same_date = acme.attempt("charter propose --supersede --out v3.toml");
     assert!(
         same_date.code == Some(0) && !same_date.stderr.contains("brought forward"),
         "{same_date:?}"
     );
-    let hash = acme.propose("--supersede --rules 4 --effective-from +1h");
+    let hash = acme.propose("--supersede --effective-from +1h");
     acme.review(&hash).await;
     acme.warns(
         &acme.signing(&format!("{hash}.json")),
@@ -79,8 +79,7 @@ async fn signers_see_the_pending_changes_that_a_draft_brings_forward() {
 #[tokio::test]
 async fn a_fork_is_resolved_by_a_vote_that_names_what_it_undoes() {
     let members = &MEMBERS[..2];
-    let consortium = Consortium::found_governed(members, |_| String::new())
-        .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
+    let consortium = Consortium::found_governed(members, |_| String::new()).with_rules(2);
     let consortium = consortium.run(2).await;
     let [acme, bolt] = &Company::all::<2>(&consortium);
     let nodes = [&consortium.nodes[0], &consortium.nodes[1]];

@@ -196,11 +196,7 @@ async fn a_pending_pepper_cannot_be_cancelled_but_a_lost_one_can_be_superseded()
     let mut consortium = Consortium::start_governed(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     acme.raise(draft(7)).await;
-    consortium.amend(
-        acme,
-        &["--rules", "4", "--pepper", &generate(acme, "lost")],
-        &["acme"],
-    );
+    consortium.amend(acme, &["--pepper", &generate(acme, "lost")], &["acme"]);
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
     let supersede = [
         "charter",
@@ -246,10 +242,9 @@ async fn a_pending_pepper_cannot_be_cancelled_but_a_lost_one_can_be_superseded()
     applies(&consortium.nodes[0], 7, Measure::Review).await;
 }
 
-/// acme and bolt under rules 4. Each has its own `pepper.2`, and acme has installed it.
+/// acme and bolt. Each has its own `pepper.2`, and acme has installed it.
 async fn two_proposers() -> Consortium {
-    let consortium = Consortium::found_governed(&["acme", "bolt"], |_| String::new())
-        .rewrite_charter(|text| text.replace("rules = 3", "rules = 4"));
+    let consortium = Consortium::found_governed(&["acme", "bolt"], |_| String::new());
     for node in &consortium.nodes {
         generate(node, "pepper.2");
     }
@@ -456,7 +451,7 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
 #[tokio::test]
 async fn under_older_rules_a_resolution_warns_of_a_displaced_pepper_whose_epoch_is_not_reused() {
     let members = ["acme", "bolt"];
-    let consortium = Consortium::start_governed(&members, 1).await;
+    let consortium = Consortium::start_under_rules(3, &members, 1).await;
     let acme = &consortium.nodes[0];
     let (displaced, new) = (generate(acme, "pepper.2"), generate(acme, "pepper.3"));
     let (rival, _) = consortium.propose(acme, &["--pepper", &displaced]);

@@ -7,9 +7,7 @@ use std::path::PathBuf;
 use clap::Args;
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Pepper, Span};
-use interlock_rules::charter::{
-    CHARTER_FORMAT, COUNTER_RULES, Charter, CounterTerms, DEFAULT_CHARTER_RULES,
-};
+use interlock_rules::charter::{CHARTER_FORMAT, Charter, CounterTerms, NEWEST_CHARTER_RULES};
 use interlock_rules::policy::Policy;
 use serde::Serialize;
 
@@ -50,7 +48,7 @@ pub(crate) struct Init {
     #[arg(long, value_name = "FILE")]
     pepper: PathBuf,
     /// Make all members use the counter with this key from the start. The charter contains only its
-    /// check value, and has rules 4.
+    /// check value.
     #[arg(long, value_name = "FILE")]
     counter_key: Option<PathBuf>,
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
@@ -242,11 +240,7 @@ impl FirstCharter {
             format: CHARTER_FORMAT,
             name: self.name,
             version: FIRST_VERSION,
-            rules: if self.counter.is_some() {
-                COUNTER_RULES
-            } else {
-                DEFAULT_CHARTER_RULES
-            },
+            rules: NEWEST_CHARTER_RULES,
             nonce: Digest(nonce),
             quorum: self.quorum,
             release_k: self.release_k,
@@ -316,6 +310,7 @@ mod tests {
         let text = init(dir.path(), POLICY, &members).expect("all is well");
         let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
         assert_eq!((charter.members.len(), charter.release_k), (3, 1));
+        assert_eq!(charter.rules, NEWEST_CHARTER_RULES);
         let again = init(dir.path(), POLICY, &members).expect("all is well");
         assert_ne!(
             text, again,

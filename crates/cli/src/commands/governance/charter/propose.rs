@@ -47,7 +47,7 @@ Example:
   interlock charter propose --policy policy-2.toml --effective-from +48h --publish
   interlock charter propose --retire acme/1 --add-feed acme/2=$(cat new/feed.pub) --out v3.toml
   interlock charter propose --base chain.json --allow acme/1=20000:+1h:+25h --out v4.toml
-  interlock charter propose --rules 3 --effective-from +24h --out v5.toml")]
+  interlock charter propose --rules 4 --effective-from +24h --out v5.toml")]
 pub(crate) struct Propose {
     /// The charter or chain to start from. Default: the node's.
     #[arg(long = "base", alias = "from", value_name = "FILE")]

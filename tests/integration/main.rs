@@ -32,6 +32,7 @@ mod standing;
 mod storage;
 mod support;
 mod torture;
+mod upgrade;
 mod voting;
 mod year;
 

@@ -2,7 +2,6 @@
 
 use std::ffi::OsString;
 use std::future::Future;
-use std::io::{self, IsTerminal as _};
 
 use anyhow::Context as _;
 use clap::error::ErrorKind;
@@ -20,6 +19,9 @@ use crate::exit::{self, Exit, Failure, say};
 use crate::output::{Format, Output};
 use crate::screen;
 
+/// The options that may stand before the command. Each takes a value.
+const PROGRAM_OPTIONS: [&str; 3] = ["-o", "--output", "--node"];
+
 /// Share loan risk with other lenders, and act on it together.
 #[derive(Debug, Parser)]
 #[command(
@@ -34,9 +36,6 @@ pub(crate) struct Cli {
     options: ProgramOptions,
     #[command(subcommand)]
     command: Command,
-    /// Shown at a terminal before the command runs.
-    #[arg(skip)]
-    note: Option<&'static str>,
 }
 
 #[derive(Debug, Args)]
@@ -79,29 +78,18 @@ impl Cli {
     /// # Errors
     /// When it is not understood, or help is asked for.
     pub(crate) fn read(words: impl Iterator<Item = OsString>) -> Result<Self, clap::Error> {
-        let typed: Vec<OsString> = words.collect();
-        let note = commands::note_on_name(&typed);
-        let words = commands::with_current_names(typed);
+        let words: Vec<OsString> = words.collect();
 
         // Building every command and its help takes longer than many commands run, and only an
         // error can show the difference.
-        let cli = Self::parse_with(Self::command_for(&words), &words)
-            .or_else(|_| Self::parse_with(Self::command_with_help_for(&words), &words));
-
-        // Somebody who meant the other command has probably used its options.
-        if let Some(note) = note
-            && cli.is_err()
-            && io::stderr().is_terminal()
-        {
-            say(note);
-        }
-        Ok(Self { note, ..cli? })
+        Self::parse_with(Self::command_for(&words), &words)
+            .or_else(|_| Self::parse_with(Self::command_with_help_for(&words), &words))
     }
 
     /// The command tree with only the group of commands that `words` needs.
     fn command_for(words: &[OsString]) -> clap::Command {
         let program = ProgramOptions::augment_args(clap::Command::new("interlock"));
-        match commands::first_command_word(words) {
+        match first_command_word(words) {
             Some(name) => commands::with_group_of(name, program),
             None => program,
         }
@@ -143,12 +131,6 @@ impl Cli {
         {
             say(&format!("interlock: {why}: times are shown in UTC"));
         }
-        if let Some(note) = self.note
-            && screen::is_for_people()
-            && io::stderr().is_terminal()
-        {
-            say(note);
-        }
 
         let mut output = Output::new(self.options.format);
         if let Some(address) = self.options.node {
@@ -165,6 +147,20 @@ impl Cli {
         output.flush()?;
         Ok(exit)
     }
+}
+
+/// The word that names the command or its group.
+fn first_command_word(words: &[OsString]) -> Option<&str> {
+    let mut words = words.iter().skip(1);
+    while let Some(word) = words.next() {
+        let word = word.to_str()?;
+        if PROGRAM_OPTIONS.contains(&word) {
+            words.next();
+        } else if !word.starts_with('-') {
+            return Some(word);
+        }
+    }
+    None
 }
 
 /// Whether the command that was given has an option that names a node.
@@ -219,9 +215,9 @@ mod tests {
     fn a_node_may_be_named_before_a_command_that_asks_one() {
         let read = |line: &str| Cli::read(line.split(' ').map(OsString::from));
         for line in [
-            "interlock --node unix:a status",
+            "interlock --node unix:a node status",
             "interlock -o json --node=unix:a flag list --live",
-            "interlock --node unix:a status --node unix:b",
+            "interlock --node unix:a node status --node unix:b",
         ] {
             assert!(
                 read(line).is_ok_and(|cli| cli.options.node.is_some()),
@@ -230,7 +226,7 @@ mod tests {
         }
         for line in [
             "interlock --node unix:a policy check a.toml",
-            "interlock --node a status",
+            "interlock --node a node status",
         ] {
             let error = read(line).expect_err(line).to_string();
             assert!(error.contains("--node"), "{error}");
@@ -245,6 +241,30 @@ mod tests {
             let part = Cli::command_for(&["interlock", "-o", "json", name].map(OsString::from));
             assert!(part.find_subcommand(name).is_some(), "{name}");
             assert!(part.get_subcommands().count() < whole.get_subcommands().count());
+        }
+    }
+
+    #[test]
+    fn every_option_has_one_name_and_times_are_named_alike() {
+        let mut left = vec![Cli::command()];
+        while let Some(command) = left.pop() {
+            let name = command.get_name();
+            for option in command.get_arguments() {
+                let long = option.get_long().unwrap_or_default();
+                let is_other = ["from", "to", "start", "expires", "expires-at"].contains(&long);
+                assert!(!is_other || name == "step-down", "{name} --{long}");
+                assert_eq!(option.get_all_aliases(), None, "{name} --{long}");
+            }
+            left.extend(command.get_subcommands().cloned());
+        }
+    }
+
+    #[test]
+    fn a_command_is_unknown_without_its_group() {
+        for name in ["status", "check", "keygen", "doctor"] {
+            let words = ["interlock", name].into_iter().map(OsString::from);
+            let error = Cli::read(words).expect_err(name);
+            assert_eq!(error.kind(), ErrorKind::InvalidSubcommand, "{name}");
         }
     }
 

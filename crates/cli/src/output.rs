@@ -7,8 +7,6 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use crate::screen;
-
 /// How results are written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Format {
@@ -106,9 +104,11 @@ pub(crate) fn quoted(path: &Path) -> String {
 
 /// "1 flag", "2 flags", "2 entries".
 pub(crate) fn counted(count: impl TryInto<u64>, noun: &str) -> String {
-    match count.try_into().unwrap_or(u64::MAX) {
-        1 => format!("1 {noun}"),
-        count => in_plural(count, noun),
+    let count = count.try_into().unwrap_or(u64::MAX);
+    match noun.strip_suffix("ry") {
+        _ if count == 1 => format!("1 {noun}"),
+        Some(stem) => format!("{count} {stem}ries"),
+        None => format!("{count} {noun}s"),
     }
 }
 
@@ -121,29 +121,12 @@ pub(crate) fn people(count: u64) -> String {
     }
 }
 
-/// As [`counted`] for people. Other programs always get the plural: the released program wrote it for one, too.
-pub(crate) fn tallied(count: impl TryInto<u64>, noun: &str) -> String {
-    let count = count.try_into().unwrap_or(u64::MAX);
-    if screen::is_for_people() {
-        counted(count, noun)
-    } else {
-        in_plural(count, noun)
-    }
-}
-
 /// "LAG", "LAG and RULES", "LAG, RULES and CLOCK".
 pub(crate) fn listed(words: &[&str]) -> String {
     match words {
         [] => String::new(),
         [word] => (*word).to_owned(),
         [words @ .., last] => format!("{} and {last}", words.join(", ")),
-    }
-}
-
-fn in_plural(count: u64, noun: &str) -> String {
-    match noun.strip_suffix("ry") {
-        Some(stem) => format!("{count} {stem}ries"),
-        None => format!("{count} {noun}s"),
     }
 }
 
@@ -172,10 +155,5 @@ mod tests {
         assert_eq!(counted(1u32, "flag"), "1 flag");
         assert_eq!(counted(0u32, "flag"), "0 flags");
         assert_eq!(counted(2u32, "journal entry"), "2 journal entries");
-        assert_eq!(
-            tallied(1u32, "burst"),
-            "1 bursts",
-            "no terminal reads the tests' output"
-        );
     }
 }

@@ -37,11 +37,6 @@ pub(crate) fn is_for_people() -> bool {
     ZONE.get().is_some()
 }
 
-/// The words for a terminal, or the released ones that scripts may match in piped output.
-pub(crate) fn worded(on_terminal: &'static str, piped: &'static str) -> &'static str {
-    if is_for_people() { on_terminal } else { piped }
-}
-
 /// In which time zone times are shown; none: in UTC with all digits.
 pub(crate) fn time_zone() -> Option<&'static TimeZone> {
     ZONE.get()

@@ -93,7 +93,7 @@ impl Moment {
     }
 }
 
-/// The beginning of something past, such as `--from`: 2h is two hours ago, a day is its beginning.
+/// The beginning of something past, such as `--since`: 2h is two hours ago, a day is its beginning.
 pub(crate) fn since(text: &str) -> Result<Moment, String> {
     read(
         text,
@@ -105,7 +105,7 @@ pub(crate) fn since(text: &str) -> Result<Moment, String> {
     )
 }
 
-/// The end of something past, such as `--to`: 2h is two hours ago, a day is included.
+/// The end of something past, such as `--until`: 2h is two hours ago, a day is included.
 pub(crate) fn before(text: &str) -> Result<Moment, String> {
     read(
         text,

@@ -325,7 +325,7 @@ async fn rivals_take_everybody_back_and_the_version_that_names_both_forward() {
             "at {}",
             node.name
         );
-        let status = run(&["status", "--node", &node.api()]);
+        let status = run(&["node", "status", "--node", &node.api()]);
         assert!(status.starts_with("CHARTER FORK"), "{status}");
     }
     let (resolving, _) = consortium.propose(acme, &["--resolves", "--limit", "disputes_a_day=9"]);
@@ -345,7 +345,7 @@ async fn a_lost_governance_key_is_replaced_with_the_recovery_key() {
     let consortium = Consortium::start_governed(&FOUR, 1).await;
     let acme = &consortium.nodes[0];
     let new = consortium.path("new");
-    let key = run(&["keygen", "--governance", word(&new)]);
+    let key = run(&["key", "generate", "--governance", word(&new)]);
     let change = format!("dune={}", key.trim());
     let (document, _) = consortium.propose(acme, &["--governance-key", &change]);
     // Dune's old key is lost: the recovery key speaks for version 1, the new key for version 2.

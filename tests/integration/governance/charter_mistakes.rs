@@ -71,7 +71,7 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
         &["--policy", word(&right), "--supersede", "--rules", "4"],
         &["acme"],
     );
-    let status = said(&["status", "--node", &api]);
+    let status = said(&["node", "status", "--node", &api]);
     let next = &status["charters"]["pending"][0];
     assert_eq!(next["version"], 4, "{status}");
     assert_eq!(next["effective_from"], proposed.json["effective_from"]);
@@ -105,7 +105,7 @@ async fn a_late_replacement_is_refused_and_raises_the_alarm_if_a_peer_sends_it()
     assert_eq!(consortium.apply(acme, &late, &members).code, Some(1));
     assert_eq!(unresolved().await.as_deref(), Some("0"));
     consortium.offer(acme, &late, &members).await;
-    let status = run(&["status", "--node", &acme.api()]);
+    let status = run(&["node", "status", "--node", &acme.api()]);
     assert!(status.contains("has displaced version 2"), "{status}");
     assert_eq!(unresolved().await.as_deref(), Some("1"));
 

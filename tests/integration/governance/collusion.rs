@@ -94,7 +94,12 @@ async fn a_quorum_that_colludes_changes_the_rules_for_all_and_is_seen_to_have_si
         "--until",
         &until,
     ];
-    run(&[&["override", "--node", &dune.api()], &what[..], &by].concat());
+    run(&[
+        &["review", "override", "--node", &dune.api()],
+        &what[..],
+        &by,
+    ]
+    .concat());
     eventually("dune applies nothing", async || {
         let (at_dune, at_bolt) = (applied(dune, 1).await, applied(bolt, 1).await);
         let expected = (at_dune, at_bolt) == (Measure::None, Measure::Lock);

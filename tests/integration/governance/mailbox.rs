@@ -197,7 +197,7 @@ async fn drafts_are_announced_and_audited_once_and_only_governors_read_signature
             .call(&proposal.publication())
             .await
             .expect("the draft is open");
-        let status = run(&["status", "--node", &acme.api()]);
+        let status = run(&["node", "status", "--node", &acme.api()]);
         assert_eq!(
             status.contains("from acme awaits your signature"),
             is_first,
@@ -297,7 +297,8 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
         Some("1")
     );
     assert!(
-        run(&["status", "--node", &acme.api()]).contains("from bolt, which this node cannot read")
+        run(&["node", "status", "--node", &acme.api()])
+            .contains("from bolt, which this node cannot read")
     );
     for offers in [
         vec![offer(MAX_DRAFTS_PER_NODE + 1, 1, 0, 0)],

@@ -86,7 +86,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let acme_node = run_node(at, "acme").await;
     let node = ["--node", "unix:acme/interlock.sock"];
     eventually("acme's node signs", async || {
-        let status = interlock(at, &[&["status"][..], &node].concat());
+        let status = interlock(at, &[&["node", "status"][..], &node].concat());
         let text = String::from_utf8_lossy(&status.stdout).into_owned();
         if text.contains("signing      yes") {
             Ok(())
@@ -211,7 +211,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let text = String::from_utf8_lossy(&level.stdout);
     assert!(level.status.success(), "{text}");
     assert!(
-        text.contains("bolt is level with the other members"),
+        text.contains("bolt has caught up with the other members"),
         "{text}"
     );
     // What it waits for is told once.
@@ -233,7 +233,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
 
 /// What `interlock node doctor` finds wrong or worth a look, by the names for scripts.
 fn findings(at: &Path, config: &str) -> (Option<i32>, Vec<String>) {
-    let output = interlock(at, &["doctor", "--config", config, "-o", "json"]);
+    let output = interlock(at, &["node", "doctor", "--config", config, "-o", "json"]);
     let text = String::from_utf8(output.stdout).expect("text");
     let lines = text
         .lines()
@@ -285,11 +285,11 @@ async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
 
     let key = at.join("acme/feed.key");
     std::fs::set_permissions(&key, Permissions::from_mode(0o644)).expect("it is ours");
-    let output = interlock(at, &["doctor", "--config", config]);
+    let output = interlock(at, &["node", "doctor", "--config", config]);
     assert_eq!(output.status.code(), Some(1));
     let text = String::from_utf8(output.stdout).expect("text");
     assert!(text.contains("do: chmod 600 acme/feed.key"), "{text}");
-    let output = interlock(at, &["doctor", "--config", config, "--lang", "zh"]);
+    let output = interlock(at, &["node", "doctor", "--config", config, "--lang", "zh"]);
     let text = String::from_utf8(output.stdout).expect("text");
     assert!(text.contains("其他用户可以读取 acme/feed.key"), "{text}");
 }

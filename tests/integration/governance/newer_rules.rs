@@ -19,7 +19,7 @@ const THREE: [&str; 3] = ["acme", "bolt", "cato"];
 
 /// Which rules a node says that a member's program knows; null: it has not heard it.
 fn known_to(node: &Node, member: &str) -> Value {
-    let peers = said(&["peers", "--node", &node.api()]);
+    let peers = said(&["node", "peers", "--node", &node.api()]);
     let peers = peers["peers"].as_array().expect("a list");
     let peer = peers
         .iter()
@@ -34,7 +34,7 @@ async fn nodes_remember_which_rules_a_peers_program_knows_until_they_end() {
     let newest = Value::from(NEWEST_CHARTER_RULES);
     let acme = &consortium.nodes[0];
     assert_eq!(
-        said(&["status", "--node", &acme.api()])["newest_rules"],
+        said(&["node", "status", "--node", &acme.api()])["newest_rules"],
         newest
     );
     assert_eq!(
@@ -141,7 +141,7 @@ async fn a_node_that_cannot_read_the_charter_says_so_everywhere_and_goes_on() {
         "{refused:?}"
     );
 
-    let status = run(&["status", "--node", &acme.api()]);
+    let status = run(&["node", "status", "--node", &acme.api()]);
     let newer = NEWEST_CHARTER_RULES + 1;
     let says =
         format!("charter version 2 has rules {newer}, which the node's program does not know");

@@ -120,7 +120,7 @@ pub(crate) fn hand_out(consortium: &Consortium, node: &Node) {
 /// Hands out a second pepper to acme and bolt, and waits until it is in force.
 pub(crate) async fn rotate(consortium: &mut Consortium) {
     let pepper = consortium.path("pepper-2.key");
-    run(&["keygen", "--pepper", word(&pepper)]);
+    run(&["key", "generate", "--pepper", word(&pepper)]);
     for index in 0..2 {
         hand_out(consortium, &consortium.nodes[index]);
         consortium.nodes[index].restart().await;
@@ -138,7 +138,12 @@ async fn two_peppers() -> Consortium {
     let consortium =
         Consortium::found_governed(&["acme", "bolt", "cato", "dune"], |_| String::new())
             .with_rules(2);
-    run(&["keygen", "--pepper", word(&consortium.path("pepper-2.key"))]);
+    run(&[
+        "key",
+        "generate",
+        "--pepper",
+        word(&consortium.path("pepper-2.key")),
+    ]);
     for node in &consortium.nodes[..3] {
         hand_out(&consortium, node);
     }
@@ -169,9 +174,9 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
     // Before its time tags are made with the old one, and dune is warned.
     assert!(now() < from, "the version came late: nothing is shown");
     applies(dune, 7, Measure::Review).await;
-    let shown = said(&["status", "--node", &dune.api()]);
+    let shown = said(&["node", "status", "--node", &dune.api()]);
     assert_eq!(shown["missing_pepper"], 2);
-    let text = run(&["status", "--node", &dune.api()]);
+    let text = run(&["node", "status", "--node", &dune.api()]);
     assert!(text.contains("MISSING: that of epoch 2"), "{text}");
     eventually("dune's log says so", async || {
         let log = dune.log();
@@ -180,7 +185,7 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
     })
     .await;
     assert_eq!(
-        said(&["status", "--node", &acme.api()])["missing_pepper"],
+        said(&["node", "status", "--node", &acme.api()])["missing_pepper"],
         serde_json::Value::Null
     );
 

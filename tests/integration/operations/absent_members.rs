@@ -15,7 +15,7 @@ async fn many_absent_members_are_one_warning_but_programs_get_each() {
     let consortium = Consortium::start(&members, 2).await;
     let acme = &consortium.nodes[0];
     let config = acme.path("node.toml");
-    let command = ["doctor", "--config", word(&config), "--lang", "en"];
+    let command = ["node", "doctor", "--config", word(&config), "--lang", "en"];
     let shown = typing(terminal(&command), "").stdout;
     assert!(
         shown.contains("5 of 6") && !shown.contains("cannot reach"),
@@ -55,6 +55,7 @@ async fn an_erasure_is_reported_as_blocked_until_enough_members_return() {
     let api = acme.api();
     let (id, _) = acme.raise(flag(tag(1), Severity::High)).await;
     run(&[
+        "flag",
         "erase",
         &id.to_string(),
         "--ground",

@@ -62,7 +62,7 @@ async fn metrics_tell_of_the_review_queue_disputes_and_backups() {
     assert_eq!(value("last_backup_timestamp_seconds").await, Some(0));
     let before = seconds(now());
     let file = acme.path("one.backup").display().to_string();
-    run(&["backup", "--node", &acme.api(), "--out", &file]);
+    run(&["store", "backup", "--node", &acme.api(), "--out", &file]);
     let backup = eventually("the call has ended", async || {
         let time = value("last_backup_timestamp_seconds").await;
         time.filter(|time| *time > 0)

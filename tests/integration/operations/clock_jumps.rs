@@ -50,11 +50,11 @@ async fn a_lone_member_keeps_its_data_until_the_operator_confirms() {
     let api = acme.api();
     let cli = |line: &str| run(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>());
     cli(&format!(
-        "override --tag {} --measure LOCK --until 1d --by li --why fraud",
+        "review override --tag {} --measure LOCK --until 1d --by li --why fraud",
         tag(1)
     ));
     assert_eq!(look_up(acme).await, Measure::Lock);
-    assert!(cli("clock confirm").starts_with("nothing to confirm"));
+    assert!(cli("node clock confirm").starts_with("nothing to confirm"));
 
     let clock = restart_ahead(acme, YEAR_MS).await;
     let logs = std::fs::read_dir(acme.path("lookups")).expect("the log exists");
@@ -64,7 +64,7 @@ async fn a_lone_member_keeps_its_data_until_the_operator_confirms() {
         .expect("the look-up is still logged")
         .path();
     acme.signs().await;
-    assert!(cli("status").contains("interlock node clock confirm"));
+    assert!(cli("node status").contains("interlock node clock confirm"));
     clock.set(ClockError::None).expect("the file is writable");
     clock_is(acme, ClockState::Good).await;
     assert_eq!(look_up(acme).await, Measure::Lock);
@@ -74,7 +74,7 @@ async fn a_lone_member_keeps_its_data_until_the_operator_confirms() {
         .expect("the file is writable");
     clock_is(acme, ClockState::Wrong).await;
     assert!(log.exists());
-    assert!(cli("clock confirm").starts_with("confirmed"));
+    assert!(cli("node clock confirm").starts_with("confirmed"));
     assert!(cli("audit").contains("CLOCK_CONFIRMED"));
     acme.kill();
     acme.start_with_clock(&clock);
@@ -142,7 +142,7 @@ async fn a_lone_member_is_degraded_while_its_last_record_lies_in_the_future() {
     acme.terminate().await;
     acme.start();
     acme.answers().await;
-    let confirm = ["clock", "confirm", "--node", &acme.api()];
+    let confirm = ["node", "clock", "confirm", "--node", &acme.api()];
     run(&confirm);
     clock_is(acme, ClockState::Good).await;
     acme.degraded(&[DegradedReason::Clock]).await;

@@ -236,7 +236,7 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
             "--node",
             &node.api(),
         ]);
-        let status = run(&["status", "--node", &node.api()]);
+        let status = run(&["node", "status", "--node", &node.api()]);
         for (shown, title) in [(lookup, "CLOCK WRONG: "), (status, "clock        WRONG: ")] {
             let line = shown.lines().find(|line| line.starts_with(title));
             assert!(line.is_some_and(|line| line.contains(&problem)), "{shown}");
@@ -252,7 +252,7 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
             "{peer:?}"
         );
     }
-    let shown = run(&["peers", "--node", &coil.api()]);
+    let shown = run(&["node", "peers", "--node", &coil.api()]);
     assert!(
         shown
             .lines()

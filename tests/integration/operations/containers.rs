@@ -63,7 +63,7 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
         let output = run(line);
         assert!(output.status.success(), "{output:?}");
     }
-    let findings = String::from_utf8(run("doctor --lang en").stdout).expect("UTF-8");
+    let findings = String::from_utf8(run("node doctor --lang en").stdout).expect("UTF-8");
     assert!(
         findings.contains("INTERLOCK__*: settings, charter and keys are consistent"),
         "{findings}"
@@ -71,7 +71,7 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
     assert!(!findings.contains("others may read"), "{findings}");
     acme.start_told(&VARIABLES);
     acme.answers().await;
-    cli(acme, &token, "status").expect("the token still works");
+    cli(acme, &token, "node status").expect("the token still works");
 
     for mode in [0o444, 0o662] {
         acme.set_mode("feed.key", mode);

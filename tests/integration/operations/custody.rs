@@ -79,7 +79,14 @@ async fn a_new_key_can_be_encrypted_and_is_the_same_one_without() {
     write_secret(acme, "passphrase", "correct horse battery\n");
     let path = |name: &str| acme.path(name).display().to_string();
     let (file, home, plain) = (path("passphrase"), path("new"), path("plain.key"));
-    let public = run(&["keygen", "--out", &home, "--passphrase-file", &file]);
+    let public = run(&[
+        "key",
+        "generate",
+        "--out",
+        &home,
+        "--passphrase-file",
+        &file,
+    ]);
     let key = format!("{home}/feed.key");
     for shown in [
         run(&["key", "show", &key]),
@@ -118,7 +125,8 @@ async fn a_new_key_can_be_encrypted_and_is_the_same_one_without() {
     write_secret(acme, "passphrase", "too short\n");
     let short = program()
         .args([
-            "keygen",
+            "key",
+            "generate",
             "--out",
             &path("short"),
             "--passphrase-file",

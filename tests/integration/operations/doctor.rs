@@ -184,6 +184,7 @@ async fn a_wrong_clock_is_one_fault_and_one_that_drifts_is_named_before() {
     .await;
     let zh = program()
         .args([
+            "node",
             "doctor",
             "--config",
             &config(&consortium.nodes[0]),
@@ -213,7 +214,7 @@ async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
         "loans",
         "--role",
         "lookup,flag",
-        "--expires",
+        "--until",
         "1s",
     ];
     run(&[&make[..], &["--node", &acme.api()]].concat());

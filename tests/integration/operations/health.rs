@@ -168,7 +168,7 @@ fn doctor_says_when_it_lacks_the_passphrase_or_timedatectl() {
     assert_eq!(finding(acme, "PASSPHRASE")["skipped"], true);
     let mut doctor = program();
     doctor
-        .args(["doctor", "--lang", "en", "--config"])
+        .args(["node", "doctor", "--lang", "en", "--config"])
         .arg(acme.path("node.toml"));
     let output = doctor
         .env("PATH", &acme.home)
@@ -192,7 +192,7 @@ async fn doctor_with_a_token_finds_the_backup_but_cannot_list_tokens() {
         .success();
     let mut doctor = program();
     doctor
-        .args(["doctor", "--lang", "en", "--config"])
+        .args(["node", "doctor", "--lang", "en", "--config"])
         .arg(acme.path("node.toml"));
     let output = doctor
         .env("INTERLOCK_TOKEN", token)
@@ -249,7 +249,7 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
         install(acme, files);
         assert_eq!(finding(acme, "API_TLS")["state"], state, "{case}");
         let mut status = program();
-        status.args(["status", "--node", &format!("https://{listen}")]);
+        status.args(["node", "status", "--node", &format!("https://{listen}")]);
         let output = status
             .env("INTERLOCK_CA", acme.path(trusted))
             .output()

@@ -21,7 +21,7 @@ async fn a_statement_that_a_quorum_wants_erased_is_gone_at_every_node() {
     consortium.agreed().await;
     let id = wrong.to_string();
     let erase = |api: &str| {
-        let words = ["erase", &id, "--ground", "error", "--node", api];
+        let words = ["flag", "erase", &id, "--ground", "error", "--node", api];
         said(&words)["statements"].as_array().map(Vec::len)
     };
     // Its issuer alone has to keep it for the charter's min_keep.
@@ -40,7 +40,15 @@ async fn a_statement_that_a_quorum_wants_erased_is_gone_at_every_node() {
         })
         .await;
     }
-    let again = say(&["erase", &id, "--ground", "LAW", "--node", &cato.api()]);
+    let again = say(&[
+        "flag",
+        "erase",
+        &id,
+        "--ground",
+        "LAW",
+        "--node",
+        &cato.api(),
+    ]);
     assert_eq!(
         again.code,
         Some(5),
@@ -58,7 +66,7 @@ async fn an_erasure_that_would_revive_a_replaced_flag_is_refused() {
     let (latest, _) = acme.raise(flag(tag(1), Severity::Low)).await;
     consortium.agreed().await;
     let (replaced, latest) = (replaced.to_string(), latest.to_string());
-    let erase = |id: &str, api: &str| say(&["erase", id, "--ground", "LAW", "--node", api]);
+    let erase = |id: &str, api: &str| say(&["flag", "erase", id, "--ground", "LAW", "--node", api]);
     for api in [acme.api(), bolt.api()] {
         let refused = erase(&latest, &api);
         assert_eq!(refused.code, Some(5), "{refused:?}");
@@ -80,11 +88,12 @@ async fn a_fork_is_listed_with_what_is_void_and_its_proof_goes_into_a_file() {
     let acme = &consortium.nodes[0];
     let api = acme.api();
     assert_eq!(
-        run(&["forks", "--node", &api]).trim(),
+        run(&["node", "forks", "--node", &api]).trim(),
         "no forked feed is known"
     );
     let proof = consortium.path("mallory.fork");
     let wanted = [
+        "node",
         "forks",
         "mallory/1",
         "--proof-out",

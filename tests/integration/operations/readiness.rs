@@ -88,7 +88,10 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
     let (acme, api) = (&consortium.nodes[0], consortium.nodes[0].api());
     acme.degraded(&[DegradedReason::Isolated]).await;
     let verdict = json!({ "ready": false, "reasons": ["ISOLATED"] });
-    assert_eq!(said(&["status", "--node", &api])["readiness"], verdict);
+    assert_eq!(
+        said(&["node", "status", "--node", &api])["readiness"],
+        verdict
+    );
     assert_eq!(
         said(&["explain", "--borrower", "--device", "d-1", "--node", &api])["readiness"],
         verdict

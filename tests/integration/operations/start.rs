@@ -95,7 +95,7 @@ const MISTAKES: &[Mutant] = &[
         &["pepper.key", "epoch 1"],
         |consortium, node| {
             let other = consortium.path("other.key");
-            run(&["keygen", "--pepper", &other.display().to_string()]);
+            run(&["key", "generate", "--pepper", &other.display().to_string()]);
             std::fs::copy(other, node.path("pepper.key")).expect("both are ours");
         },
     ),
@@ -104,7 +104,7 @@ const MISTAKES: &[Mutant] = &[
         &["feed.key", "acme/1"],
         |consortium, node| {
             let other = consortium.path("other");
-            run(&["keygen", "--out", &other.display().to_string()]);
+            run(&["key", "generate", "--out", &other.display().to_string()]);
             std::fs::copy(other.join("feed.key"), node.path("feed.key")).expect("both are ours");
         },
     ),

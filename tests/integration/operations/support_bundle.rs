@@ -46,7 +46,14 @@ async fn a_support_bundle_has_no_secret_and_no_borrower() {
 
     let config = acme.path("node.toml").display().to_string();
     let bundle = consortium.path("bundle.tar.gz").display().to_string();
-    let made = say(&["support-bundle", "--config", &config, "--out", &bundle]);
+    let made = say(&[
+        "node",
+        "support-bundle",
+        "--config",
+        &config,
+        "--out",
+        &bundle,
+    ]);
     assert_eq!(made.code, Some(0), "{made:?}");
     // No service runs the node, so the file has no log, and says so.
     let missing = "log.txt is missing: no service of systemd runs the node";

@@ -165,7 +165,7 @@ fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
         let file = corpus.join(file).display().to_string();
         assert_keeps(
             stored,
-            run(&["decision", "verify", &file, "-o", "json"]).ended(0),
+            run(&["proof", "verify", &file, "-o", "json"]).ended(0),
         );
     }
 }

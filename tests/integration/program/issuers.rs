@@ -114,9 +114,7 @@ fn without_a_copier_nothing_is_found() {
         .collect();
     let ended = issuers(&honest.join("\n"), &[]);
     assert!(
-        ended
-            .ended(0)
-            .starts_with("no member follows another too faithfully\n"),
+        ended.ended(0).starts_with("no member copies another\n"),
         "{ended:?}"
     );
     let all = issuers(&honest.join("\n"), &["--all"]);

@@ -10,9 +10,6 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 /// Directories that hold build output or installed dependencies.
 const GENERATED: [&str; 4] = ["target", "build", "node_modules", "venv"];
 
-/// The pages and headings that releases name.
-const RELEASED_LINKS: &str = include_str!("../../released/links.txt");
-
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }
@@ -117,52 +114,6 @@ fn pages_named_in_the_source_exist() {
     let mut named = named_pages();
     named.retain(|(_, page)| !resolves(&index, page));
     assert!(named.is_empty(), "missing pages: {named:#?}");
-}
-
-/// Whether a file only says where its contents are now.
-fn is_redirect(file: &Path) -> bool {
-    let is_notice = |line: &str| line.starts_with("This page has moved");
-    fs::read_to_string(file).is_ok_and(|text| text.lines().any(is_notice))
-}
-
-/// The file that a link names, without its anchor.
-fn file_of(link: &str) -> &str {
-    link.split_once('#').map_or(link, |(file, _)| file)
-}
-
-#[test]
-fn only_released_files_lead_to_redirects() {
-    let manual = root().join("docs");
-    let mut links = relative_links();
-    links.retain(|(page, link)| is_redirect(&page.with_file_name(file_of(link))));
-    assert!(links.is_empty(), "links to redirects: {links:#?}");
-
-    // A comment in a policy is part of a charter's hash, so it cannot change.
-    let sample = root().join("node-config/policy-reviewed.toml");
-    let mut named = named_pages();
-    named.retain(|(file, page)| *file != sample && is_redirect(&manual.join(file_of(page))));
-    assert!(named.is_empty(), "redirects that are named: {named:#?}");
-}
-
-#[test]
-fn every_redirect_is_for_a_released_link() {
-    let manual = root().join("docs");
-    let is_released = |page: &Path| {
-        let mut links = RELEASED_LINKS.lines();
-        links.any(|link| manual.join(file_of(link)) == page)
-    };
-    for (page, _) in text_files(&manual) {
-        let is_obsolete = is_redirect(&page) && !is_released(&page);
-        assert!(!is_obsolete, "no release names {}", page.display());
-    }
-}
-
-#[test]
-fn links_in_released_programs_resolve() {
-    let index = root().join("docs/README.md");
-    let links = RELEASED_LINKS.lines();
-    let broken: Vec<_> = links.filter(|link| !resolves(&index, link)).collect();
-    assert!(broken.is_empty(), "broken links: {broken:#?}");
 }
 
 fn is_reason(text: &str) -> bool {

@@ -9,7 +9,6 @@ mod founding;
 mod issuers;
 mod logs;
 mod manual;
-mod names;
 mod offline;
 mod online;
 mod policy_cases;

@@ -172,11 +172,11 @@ fn a_reader_that_has_enough_is_no_failure() {
 fn keys_and_a_charter_are_made_and_shown() {
     let case = Case::new(POLICY, "");
     let pepper = case.text("pepper");
-    run(&["keygen", "--pepper", &pepper]).ended(0);
-    run(&["keygen", "--pepper", &pepper]).failed(3, "is there already");
+    run(&["key", "generate", "--pepper", &pepper]).ended(0);
+    run(&["key", "generate", "--pepper", &pepper]).failed(3, "is there already");
     let mut members = Vec::new();
     for (number, member) in ["acme", "bolt"].iter().enumerate() {
-        let ended = run(&["keygen", "--out", &case.text(member)]);
+        let ended = run(&["key", "generate", "--out", &case.text(member)]);
         let key = ended.ended(0).trim();
         assert_eq!(
             key,
@@ -211,7 +211,11 @@ fn keys_and_a_charter_are_made_and_shown() {
 fn help_has_examples_and_exit_codes() {
     let help = run(&["--help"]);
     assert!(help.ended(0).contains("Exit codes:"), "{help:?}");
-    assert!(run(&["replay", "--help"]).ended(0).contains("Example:"));
+    assert!(
+        run(&["events", "replay", "--help"])
+            .ended(0)
+            .contains("Example:")
+    );
 }
 
 #[test]

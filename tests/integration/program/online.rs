@@ -36,9 +36,11 @@ pub(crate) const RAISE: [&str; 12] = [
 
 #[test]
 fn a_node_that_is_not_there_is_told_in_one_line() {
-    run(&["status", "--node", "http://127.0.0.1:1"]).failed(4, "no node at http://127.0.0.1:1");
-    run(&["peers", "--node", "unix:/nowhere.sock"]).failed(4, "no node at unix:/nowhere.sock");
-    run(&["peers", "--node", "127.0.0.1:1"]).failed(2, "expected http://HOST:PORT");
+    run(&["node", "status", "--node", "http://127.0.0.1:1"])
+        .failed(4, "no node at http://127.0.0.1:1");
+    run(&["node", "peers", "--node", "unix:/nowhere.sock"])
+        .failed(4, "no node at unix:/nowhere.sock");
+    run(&["node", "peers", "--node", "127.0.0.1:1"]).failed(2, "expected http://HOST:PORT");
 }
 
 /// A node records the time of the last backup only if its call succeeded.
@@ -49,6 +51,7 @@ async fn a_backup_does_not_cancel_its_call_after_the_last_message() {
     ask(
         &acme,
         &[
+            "store",
             "backup",
             "--out",
             &dir.path().join("copy").display().to_string(),
@@ -94,8 +97,8 @@ async fn a_lock_of_two_flags_is_seen_by_a_script() {
         explained.ended(0).contains("LOCK announced, LOCK in force"),
         "{explained:?}"
     );
-    ask(&acme, &["status"]).await.ended(0);
-    ask(&acme, &["peers"]).await.ended(0);
+    ask(&acme, &["node", "status"]).await.ended(0);
+    ask(&acme, &["node", "peers"]).await.ended(0);
     ask(&acme, &["flag", "list"]).await.ended(0);
 }
 
@@ -212,7 +215,10 @@ async fn what_follows_a_node_goes_on_after_its_cursor_when_the_node_is_back() {
     let (numbers, mut watch) = followed(&["watch", "--tail", "--limit", "4"]).await;
     assert_eq!(numbers, [1, 2, 3, 4]);
     assert!(watch.wait().await.expect("it ends").success());
-    assert_eq!(followed(&["journal", "--follow"]).await.0, [1, 2, 3, 4]);
+    assert_eq!(
+        followed(&["node", "journal", "--follow"]).await.0,
+        [1, 2, 3, 4]
+    );
 }
 
 fn event_number(line: &str) -> Option<u64> {

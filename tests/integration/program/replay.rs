@@ -11,7 +11,12 @@ async fn replay(nodes: &[(&str, &FakeNode)], csv: &str, more: &[&str]) -> Progra
     let dir = tempfile::tempdir().expect("a directory of our own");
     let path = dir.path().join("events.csv");
     fs::write(&path, with_content(csv)).expect("written");
-    let mut words = vec!["replay".to_owned(), path.display().to_string()];
+    let mut words = vec![
+        "events".to_owned(),
+        "events",
+        "replay".to_owned(),
+        path.display().to_string(),
+    ];
     for (issuer, node) in nodes {
         words.extend(["--map".to_owned(), format!("{issuer}={}", node.url())]);
     }

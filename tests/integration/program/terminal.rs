@@ -224,7 +224,7 @@ async fn a_table_fits_the_terminal() {
 async fn only_people_are_told_that_check_records_no_application() {
     const ADVICE: &str = "use `interlock activity check`";
     let node = FakeNode::start(&Shared::default(), "acme").await;
-    let check = ["check", "--device", "d1"];
+    let check = ["lookup", "--device", "d1"];
     let seen = at_terminal(&node, &check, "").await;
     assert!(seen.ended(0).contains(ADVICE), "{seen:?}");
 
@@ -309,7 +309,7 @@ async fn the_end_of_a_flag_for_good_is_asked_for() {
 async fn a_time_zone_that_there_is_not_is_told_once() {
     let node = FakeNode::start(&Shared::default(), "acme").await;
     let status = async |zone: &'static str| {
-        let mut terminal = terminal(&["status"]);
+        let mut terminal = terminal(&["node", "status"]);
         terminal.env("INTERLOCK_NODE", node.url()).env("TZ", zone);
         spawn_blocking(move || typing(terminal, ""))
             .await
@@ -328,23 +328,17 @@ async fn a_time_zone_that_there_is_not_is_told_once() {
 async fn a_journal_without_entries_says_so_to_people_and_wrong_questions_are_refused() {
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "acme").await;
-    let seen = at_terminal(&node, &["journal", "--all"], "").await;
+    let seen = at_terminal(&node, &["node", "journal", "--all"], "").await;
     assert!(
         seen.code == Some(0) && seen.stdout.starts_with("nothing since 20"),
         "{seen:?}"
     );
-    assert_eq!(ask(&node, &["journal"]).await.ended(0), "");
-    ask(&node, &["journal", "--kind", "decision"])
+    assert_eq!(ask(&node, &["node", "journal"]).await.ended(0), "");
+    ask(&node, &["node", "journal", "--kind", "decision"])
         .await
         .failed(2, "DECISION_EFFECTIVE");
-    let to_come = ["--since", "+30d"];
-    for command in ["journal", "lookup-log"] {
-        let option = if command == "journal" {
-            to_come
-        } else {
-            ["--from", "+30d"]
-        };
-        let words = [&[command][..], &option].concat();
+    for command in [["node", "journal"], ["audit", "lookup-log"]] {
+        let words = [command, ["--since", "+30d"]].concat();
         ask(&node, &words)
             .await
             .failed(2, "expected a time that is not in the future");
@@ -356,7 +350,7 @@ async fn a_command_that_acts_on_a_day_says_which_instant_that_is() {
     let node = FakeNode::start(&Shared::default(), "acme").await;
     let words = [
         &crate::program::online::RAISE[..],
-        &["--expires-at", "2026-12-31"],
+        &["--until", "2026-12-31"],
     ]
     .concat();
     let raised = at_terminal(&node, &words, "").await;
@@ -368,7 +362,7 @@ async fn a_command_that_acts_on_a_day_says_which_instant_that_is() {
     );
     let words = [
         &crate::program::online::RAISE[..],
-        &["--expires-at", "31.12.2026"],
+        &["--until", "31.12.2026"],
     ]
     .concat();
     ask(&node, &words)
@@ -393,10 +387,10 @@ async fn a_node_may_be_named_before_the_command_and_empty_variables_name_none() 
     };
     let words = |line: &str| line.split(' ').map(str::to_owned).collect::<Vec<_>>();
     for variable in ["", "unix:/nowhere.sock"] {
-        let before: ProgramExit = run(words(&format!("--node {url} status")), variable).await;
+        let before: ProgramExit = run(words(&format!("--node {url} node status")), variable).await;
         assert!(before.ended(0).contains("acme"), "{before:?}");
     }
-    let wrong = run(words("status"), "nowhere").await;
+    let wrong = run(words("node status"), "nowhere").await;
     wrong.failed(2, "INTERLOCK_NODE: expected http://HOST:PORT");
 }
 

@@ -131,7 +131,10 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
         &format!("explain {OWES}"),
         "applications and loans are unknown",
     );
-    sandbox.assert_prints(&format!("protect {OWES}"), "loans in this name: unknown");
+    sandbox.assert_prints(
+        &format!("flag protect {OWES}"),
+        "loans in this name: unknown",
+    );
 
     let checked = sandbox.json(&format!("activity check {OWES} --case-ref B --attributes"));
     assert_eq!(

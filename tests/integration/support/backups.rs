@@ -9,6 +9,7 @@ use crate::support::node::{Node, program};
 pub(crate) fn back_up(node: &Node, file: &str) -> PathBuf {
     let path = node.path(file);
     run(&[
+        "store",
         "backup",
         "--node",
         &node.api(),
@@ -20,7 +21,9 @@ pub(crate) fn back_up(node: &Node, file: &str) -> PathBuf {
 
 pub(crate) fn restore(from: &Path, node: &Node, more: &[&str]) -> Output {
     let mut command = program();
-    command.args(["restore", "-o", "json", "--from"]).arg(from);
+    command
+        .args(["store", "restore", "-o", "json", "--backup"])
+        .arg(from);
     command.arg("--data").arg(node.path("data")).args(more);
     command.output().expect("the program starts")
 }

@@ -28,7 +28,7 @@ pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
 /// The exit code and the JSON lines of `doctor`, including its notes.
 pub(crate) fn doctor_output(node: &Node) -> (Option<i32>, String) {
     let output = program()
-        .args(["doctor", "--config", &config(node), "-o", "json"])
+        .args(["node", "doctor", "--config", &config(node), "-o", "json"])
         .output();
     let output = output.expect("the program starts");
     (output.status.code(), text(&output.stdout))

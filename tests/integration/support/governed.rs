@@ -69,7 +69,7 @@ pub(crate) fn word(path: &Path) -> &str {
 
 /// A new governance key in a directory of its own; its public half.
 fn governance(dir: &Path) -> String {
-    run(&["keygen", "--governance", word(dir)])
+    run(&["key", "generate", "--governance", word(dir)])
         .trim()
         .to_owned()
 }
@@ -204,7 +204,9 @@ impl Consortium {
     /// A new node's home with a new key; its public half too. No charter names it yet.
     pub(crate) fn enrol(&self, name: &str) -> (Node, String) {
         let home = self.path(&fresh(name));
-        let key = run(&["keygen", "--out", word(&home)]).trim().to_owned();
+        let key = run(&["key", "generate", "--out", word(&home)])
+            .trim()
+            .to_owned();
         let address = reserve_address();
         let node = Node::new(name, home, address);
         std::fs::copy(self.path("pepper.key"), node.path("pepper.key")).expect("both are ours");

@@ -39,6 +39,7 @@ pub(crate) fn signer(consortium: &Consortium, node: &Node) -> Vec<String> {
     let path = |name: &str| node.path(name).display().to_string();
     let (feed, id) = (format!("{}/1", node.name), consortium.id().to_string());
     [
+        "key",
         "signer",
         "--key",
         &path("held.key"),

@@ -16,7 +16,7 @@ const VARIABLE: &str = "INTERLOCK_NODE";
 /// Where a node of this machine listens that does not run as the service.
 const LOOPBACK: &str = "http://127.0.0.1:7200";
 
-/// The node that stands before the command: `interlock --node ADDR status`.
+/// The node that stands before the command: `interlock --node ADDR node status`.
 static BEFORE_COMMAND: OnceLock<NodeAddress> = OnceLock::new();
 
 /// From now on commands ask this node, unless they name another themselves.

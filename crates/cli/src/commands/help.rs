@@ -242,7 +242,7 @@ mod tests {
                 let source = std::fs::read_to_string(&path).expect("the file is readable");
                 let comments = source.lines().filter_map(|line| line.split_once("//"));
                 let comments: Vec<&str> = comments.map(|(_, comment)| comment).collect();
-                // Identifiers in backticks are exempt, because released names cannot change.
+                // Identifiers in backticks are exempt, because callers depend on them.
                 let prose = comments
                     .join(" ")
                     .split('`')

@@ -10,7 +10,6 @@ mod program;
 mod reference;
 mod review;
 mod simulation;
-mod spellings;
 
 pub(crate) use examples::with_whole_lines;
 pub(crate) use governance::GovernanceCommand;
@@ -20,4 +19,3 @@ pub(crate) use platform::PlatformCommand;
 pub(crate) use program::ProgramCommand;
 pub(crate) use review::ReviewerCommand;
 pub(crate) use simulation::SimulationCommand;
-pub(crate) use spellings::{first_command_word, note_on_name, with_current_names};

@@ -10,15 +10,13 @@ use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
 use crate::output::counted;
-use crate::screen::worded;
 use crate::table::Table;
 
 impl Render for SeenView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lenders = counted(self.lenders as usize, "lender");
         let loans = counted(self.loans as usize, "running loan");
-        let applied = worded("applied to", "asked");
-        write!(f, "{applied} {lenders} within {}, {loans}", self.within)
+        write!(f, "applied to {lenders} within {}, {loans}", self.within)
     }
 }
 
@@ -34,10 +32,16 @@ impl Render for Option<SeenView> {
 /// A table with a final newline, or nothing.
 impl Render for Vec<ActivityView> {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let threshold = worded("THRESHOLD", "OF");
-        let titles = ["MEASURE", "COUNTS", "WITHIN", "LENDERS", threshold, "UNTIL"];
+        let titles = [
+            "MEASURE",
+            "COUNTS",
+            "WITHIN",
+            "LENDERS",
+            "THRESHOLD",
+            "UNTIL",
+        ];
         let mut table = Table::new(&titles)
-            .right(&["LENDERS", threshold])
+            .right(&["LENDERS", "THRESHOLD"])
             .indented(2);
         for rule in self {
             table.row([

@@ -1,4 +1,4 @@
-//! The arithmetic of `explain` and `decision verify` as text.
+//! The arithmetic of `explain` and `proof verify` as text.
 
 use std::fmt;
 

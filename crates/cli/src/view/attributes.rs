@@ -8,7 +8,6 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::Render;
-use crate::screen;
 use crate::table::Table;
 
 /// The client's [`Attributes`], and the attributes that only the API has.
@@ -89,27 +88,28 @@ impl Render for Scorecard {
         )?;
         if let Some(days) = self.days_since_overdue {
             writeln!(f, "days since the last arrears {days}")?;
-            // Piped output keeps its released lines.
-            if screen::is_for_people() {
-                let lenders = known(self.repaid_lenders);
-                writeln!(
-                    f,
-                    "lenders that reported their last arrears as repaid {lenders}"
-                )?;
-            }
+            let lenders = known(self.repaid_lenders);
+            writeln!(
+                f,
+                "lenders that reported their last arrears as repaid {lenders}"
+            )?;
         }
 
-        let mut titles = vec![
-            "REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY",
+        let titles = [
+            "REPORTED",
+            "WITHIN",
+            "LENDERS",
+            "MONTHS",
+            "WORST",
+            "HISTORY",
+            "CALENDAR MONTHS",
         ];
-        // Piped output keeps its released columns.
-        titles.extend(screen::is_for_people().then_some("CALENDAR MONTHS"));
         let mut table = Table::new(&titles);
         let mut row = |what: &str, within: String, lenders: u32, rest: [String; 4]| {
             let cells = [what.to_owned(), within, lenders.to_string()]
                 .into_iter()
                 .chain(rest);
-            table.row(cells.take(titles.len()));
+            table.row(cells);
         };
         let dash = || "-".to_owned();
 

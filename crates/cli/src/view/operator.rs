@@ -6,7 +6,7 @@ use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, Status
 use interlock_node::custody::peppers::FETCH_ADVICE;
 
 use super::{Render, short, time_or_dash};
-use crate::output::{counted, people, printable, tallied};
+use crate::output::{counted, people, printable};
 use crate::table::Table;
 use crate::times::{LocalTime, localised};
 
@@ -79,7 +79,7 @@ fn fmt_missing(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(
             f,
             "missing      {}, which {source}: its counts of lenders may be too low",
-            tallied(status.missing_statements, "statement")
+            counted(status.missing_statements, "statement")
         )?;
     }
     Ok(())
@@ -135,7 +135,7 @@ impl Render for StatusView {
             "records      {} accepted, {} held by the breaker, {} known",
             self.records,
             self.held_records,
-            tallied(self.equivocations, "equivocation")
+            counted(self.equivocations, "equivocation")
         )?;
         fmt_missing(self, f)?;
         if let Some(quota) = &self.quota {
@@ -143,18 +143,18 @@ impl Render for StatusView {
         }
         fmt_customers(self, f)?;
 
-        let late = tallied(self.late_records, "record");
+        let late = counted(self.late_records, "record");
         write!(
             f,
             "late         {late}, {}",
-            tallied(self.late_bursts, "burst")
+            counted(self.late_bursts, "burst")
         )?;
         match self.late_feeds.as_slice() {
             [] => writeln!(f)?,
             feeds => writeln!(f, ", ALARM for {}", feeds.join(", "))?,
         }
 
-        let entries = tallied(self.journal, "entry");
+        let entries = counted(self.journal, "entry");
         writeln!(f, "journal      {entries}, cursor {}", self.cursor)?;
         if let Some(disk) = &self.disk {
             writeln!(f, "disk         {}", disk.shown())?;
@@ -214,7 +214,7 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(
             f,
             "CHARTER FORK {} follow version {}, which stays in force until a version that names them all is signed (charter propose --resolves)",
-            tallied(status.charter_rivals.len(), "rival"),
+            counted(status.charter_rivals.len(), "rival"),
             status.charter_version
         )?;
     }

@@ -6,7 +6,7 @@ use interlock_client::view::{PeerView, PeersView, Withholding};
 
 use super::clock::signed_seconds;
 use super::{Render, or_dash, time_or_dash};
-use crate::output::{printable, tallied};
+use crate::output::{counted, printable};
 use crate::table::Table;
 use crate::times::{LocalTime, localised};
 
@@ -67,7 +67,7 @@ impl Render for PeersView {
             write!(
                 f,
                 "\nrefused {}: {}",
-                tallied(refusal.count, "time"),
+                counted(refusal.count, "time"),
                 refusal.reason
             )?;
         }
@@ -117,10 +117,9 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
 
     if peer.pauses + peer.shut_outs > 0 {
         remarks.push(format!(
-            "paused {} and {} {}, last for {}",
-            tallied(peer.pauses, "time"),
-            crate::screen::worded("banned", "shut out"),
-            tallied(peer.shut_outs, "time"),
+            "paused {} and banned {}, last for {}",
+            counted(peer.pauses, "time"),
+            counted(peer.shut_outs, "time"),
             or_dash(peer.overdrawn.as_ref())
         ));
     }
@@ -144,10 +143,10 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
                 .map(Withholding::name)
                 .collect::<Vec<_>>()
                 .join(", "),
-            tallied(peer.lag_records, "record"),
+            counted(peer.lag_records, "record"),
             peer.lag_seconds,
             peer.lag_feed.as_deref().unwrap_or("-"),
-            tallied(peer.undelivered_pulls, "pull"),
+            counted(peer.undelivered_pulls, "pull"),
         ));
     }
     remarks
@@ -208,7 +207,7 @@ mod tests {
             [
                 "mallory: its program knows charter rules up to 1, and the charter has rules 2: it accepts no record made under that charter until it is upgraded",
                 "mallory: reached at 10.0.0.1:7100, its earlier address: it does not answer at 10.0.0.2:7100",
-                "mallory: paused 6 times and shut out 1 times, last for REFUSED_FRAMES",
+                "mallory: paused 6 times and banned 1 time, last for REFUSED_FRAMES",
                 "mallory: refused: 21 BAD_SIGNATURE",
                 "mallory: seems to withhold (HIDDEN_FEED): lags 3 records and 12 s (of bolt/1), 0 pulls undelivered, hides bolt/1",
             ]

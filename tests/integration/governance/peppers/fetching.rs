@@ -30,7 +30,7 @@ pub(super) fn fetch(node: &Node, options: &[&str]) -> CommandOutput {
 /// Generates a pepper in a node's directory, and returns its path.
 fn generate(node: &Node, name: &str) -> String {
     let file = word(&node.path(name)).to_owned();
-    run(&["keygen", "--pepper", &file]);
+    run(&["key", "generate", "--pepper", &file]);
     file
 }
 
@@ -63,7 +63,7 @@ async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_ha
     look_up(bolt, 7)
         .await
         .expect("the first pepper is still in force");
-    assert!(run(&["status", "--node", &bolt.api()]).contains("key fetch-pepper"));
+    assert!(run(&["node", "status", "--node", &bolt.api()]).contains("key fetch-pepper"));
     assert!(
         found(&doctor(bolt).1, "PEPPER")
             .to_string()

@@ -33,7 +33,7 @@ Example:
 )]
 pub(crate) struct Restore {
     /// The backup file.
-    #[arg(long = "backup", alias = "from", value_name = "FILE")]
+    #[arg(long = "backup", value_name = "FILE")]
     from: PathBuf,
     /// The data directory to create.
     #[arg(long, value_name = "DIR")]

@@ -104,7 +104,7 @@ pub(crate) struct Create {
     holder: Holder,
     /// Expiry time, such as 90d (from now) or 2027-06-30 (end of day). Default: valid until
     /// revoked.
-    #[arg(long = "until", alias = "expires", value_name = "TIME", value_parser = times::until)]
+    #[arg(long = "until", value_name = "TIME", value_parser = times::until)]
     expires: Option<Moment>,
     /// Maximum calls per second. Default: unlimited.
     #[arg(long, value_name = "CALLS", value_parser = clap::value_parser!(u32).range(1..))]

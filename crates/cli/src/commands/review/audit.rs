@@ -13,9 +13,8 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::Exit;
-use crate::output::{Output, printable, tallied};
+use crate::output::{Output, counted, printable};
 use crate::screen;
-use crate::screen::worded;
 use crate::table::Table;
 use crate::times::localised;
 use crate::view::{Render, or_dash, short, time_or_dash};
@@ -37,7 +36,7 @@ pub(crate) struct Audit {
     #[command(subcommand)]
     command: Option<AuditCommand>,
     /// Start at this entry.
-    #[arg(long = "first-entry", alias = "from", value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long = "first-entry", value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
     from: u64,
     /// Maximum number of results.
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
@@ -210,13 +209,8 @@ impl Render for AuditVerdict {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.broken {
             None => {
-                let entries = tallied(self.entries, "entry");
-                let intact = worded("intact", "whole");
-                write!(
-                    f,
-                    "{entries}, the chain is {intact}; head {}",
-                    self.head_hash
-                )
+                let entries = counted(self.entries, "entry");
+                write!(f, "{entries}, the chain is intact; head {}", self.head_hash)
             }
             Some(broken) => write!(f, "broken: {broken}"),
         }

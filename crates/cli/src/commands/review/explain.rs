@@ -8,7 +8,7 @@ use clap::Args;
 use interlock_client::Borrower;
 use interlock_client::explanation::{Explanation, partial_counts};
 use interlock_client::view::{
-    DecisionView, EndingView, ExplanationDetails, ExplanationView, Hint, Notice, group_periods,
+    DecisionView, EndingView, ExplanationDetails, ExplanationView, Notice, group_periods,
 };
 use interlock_i18n::{Language, msg};
 use interlock_wire::{timestamp, v1};
@@ -215,34 +215,9 @@ impl Render for Explained {
             writeln!(f, "\nhint: {}", note.text(Language::English))?;
         }
         for hint in &account.hints {
-            let text = if screen::is_for_people() {
-                for_terminal(hint)
-            } else {
-                hint.to_string()
-            };
-            writeln!(f, "\nhint: {text}")?;
+            writeln!(f, "\nhint: {hint}")?;
         }
         write!(f, "\n{}", account.freshness.shown())
-    }
-}
-
-/// A hint in the glossary's words. JSON and piped output keep the released ones.
-fn for_terminal(hint: &Hint) -> String {
-    match hint {
-        Hint::Unheard { members } => {
-            format!(
-                "this node may be behind: no recent contact with {}",
-                members.join(", ")
-            )
-        }
-        Hint::CountOnce {
-            issuer,
-            reason,
-            flags,
-        } => format!(
-            "{issuer} has {flags} cases of {reason}: only the one with the most points counts"
-        ),
-        other => other.to_string(),
     }
 }
 

@@ -98,17 +98,17 @@ Example:
 #[derive(Debug, Args)]
 pub(crate) struct PeriodArgs {
     /// Only rows from this time on.
-    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// Only rows before this time. A date includes that day.
-    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct ExposureArgs {
     /// Only loans whose applied, decided or announced measure is at least this severe.
-    #[arg(long, alias = "at-least", value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     min_measure: Option<Measure>,
     /// Only news since this time: a more severe measure, or a newly reported loan.
     #[arg(long, value_name = "TIME", value_parser = times::since)]

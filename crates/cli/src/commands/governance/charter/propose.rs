@@ -50,7 +50,7 @@ Example:
   interlock charter propose --rules 4 --effective-from +24h --out v5.toml")]
 pub(crate) struct Propose {
     /// The charter or chain to start from. Default: the node's.
-    #[arg(long = "base", alias = "from", value_name = "FILE")]
+    #[arg(long = "base", value_name = "FILE")]
     from: Option<PathBuf>,
     /// The record time at which the policy and limits take effect: a future time such as +24h,
     /// 2026-12-24 or "2026-12-24 18:30". Allow time for signing, and for the version to reach every

@@ -9,7 +9,6 @@ use serde::Serialize;
 use super::seen::Seen;
 use super::witnesses::LocksView;
 use crate::output::counted;
-use crate::screen::worded;
 use crate::table::Table;
 
 const DAY_MICROS: i64 = 86_400_000_000;
@@ -196,21 +195,15 @@ fn percent(permille: u64) -> String {
 impl fmt::Display for IndependenceView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.pairs.is_empty() {
-            let none = worded(
-                "no member copies another",
-                "no member follows another too faithfully",
-            );
-            writeln!(f, "{none}")?;
+            writeln!(f, "no member copies another")?;
         } else {
             writeln!(f, "{}", self.table())?;
         }
         writeln!(
             f,
-            "{} compared, {} {} {}",
+            "{} compared, and {} skipped for too few flags",
             counted(self.tested, "pair"),
-            worded("and", "of"),
             self.too_few,
-            worded("skipped for too few flags", "too few flags to say anything"),
         )?;
         for group in &self.groups {
             writeln!(f, "not independent by this report: {}", group.join(", "))?;
@@ -263,12 +256,8 @@ fn write_locks(f: &mut fmt::Formatter<'_>, locks: &LocksView) -> fmt::Result {
     let groups: Vec<String> = locks.groups.iter().map(|group| group.join(" + ")).collect();
     writeln!(
         f,
-        "\nlocks among {}{}: {}",
+        "\nlocks among {}; GROUPED counts as one witness: {}",
         counted(locks.subjects, "subject"),
-        worded(
-            "; GROUPED counts as one witness",
-            ", each member a witness, and with one witness each"
-        ),
         if groups.is_empty() {
             "nobody".to_owned()
         } else {

@@ -126,11 +126,10 @@ impl fmt::Display for Level {
         } else if self.is_level() && self.other_members == 0 {
             write!(
                 f,
-                "{}, as the only member in its charter, and signs",
-                caught_up()
+                "has caught up, as the only member in its charter, and signs"
             )?;
         } else if self.is_level() {
-            write!(f, "{} with the other members, and signs", caught_up())?;
+            write!(f, "has caught up with the other members, and signs")?;
         } else {
             write!(f, "has what the other members have, and does not sign yet")?;
         }
@@ -203,11 +202,6 @@ impl Level {
     }
 }
 
-/// Scripts may wait for the released wording.
-fn caught_up() -> &'static str {
-    crate::screen::worded("has caught up", "is level")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -228,7 +222,7 @@ mod tests {
         };
         let text = level.to_string();
         for said in [
-            "is level",
+            "has caught up",
             "not connected to it yet: acme",
             "10.0.0.2:7100",
             "doctor",
@@ -260,7 +254,7 @@ mod tests {
             "{text}"
         );
         assert!(
-            !text.contains("is level") && !text.contains("0 records"),
+            !text.contains("has caught up") && !text.contains("0 records"),
             "{text}"
         );
     }

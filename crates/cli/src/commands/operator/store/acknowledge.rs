@@ -26,7 +26,7 @@ Example:
   interlock store acknowledge --why \"disk replaced, exemptions of today entered again\"")]
 pub(crate) struct Acknowledge {
     /// Why it is safe to continue. Recorded in the journal.
-    #[arg(long = "why", alias = "reason", value_name = "TEXT")]
+    #[arg(long = "why", value_name = "TEXT")]
     reason: String,
     #[command(flatten)]
     consent: Consent,

@@ -2,7 +2,6 @@
 
 mod acknowledge;
 mod check;
-mod forget_checks;
 mod repair;
 
 use clap::Subcommand;
@@ -20,7 +19,6 @@ pub(crate) enum StoreCommand {
     Check(check::Check),
     Repair(repair::Repair),
     Acknowledge(acknowledge::Acknowledge),
-    ForgetChecks(forget_checks::ForgetChecks),
 }
 
 impl StoreCommand {
@@ -30,7 +28,6 @@ impl StoreCommand {
             Self::Restore(command) => command.run(output),
             Self::Check(command) => command.run(output),
             Self::Repair(command) => command.run(output),
-            Self::ForgetChecks(command) => command.run(output),
             Self::Acknowledge(command) => block_on(command.run(output)),
         }
     }

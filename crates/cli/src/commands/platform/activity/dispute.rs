@@ -105,10 +105,7 @@ impl fmt::Display for Summary {
             None
         };
         let Some(deadline) = deadline else {
-            return f.write_str(crate::screen::worded(
-                "no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag",
-                "nothing is counted that was not objected to before",
-            ));
+            return f.write_str("no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag");
         };
         if self.over_limit == self.disputed {
             return f.write_str("no dispute was opened");
@@ -120,17 +117,10 @@ impl fmt::Display for Summary {
                 counted(self.disputed - self.over_limit, "identifier")
             );
         }
-        if crate::screen::is_for_people() {
-            let disputes = counted(self.disputed - self.over_limit, "dispute");
-            return write!(
-                f,
-                "{disputes} opened: an entry stops counting unless its lender answers by {deadline}"
-            );
-        }
+        let disputes = counted(self.disputed - self.over_limit, "dispute");
         write!(
             f,
-            "{} objected to: what is not answered by {deadline} counts no more after that",
-            self.disputed - self.over_limit
+            "{disputes} opened: an entry stops counting unless its lender answers by {deadline}"
         )
     }
 }

@@ -60,6 +60,7 @@ pub(super) async fn play(
     std::fs::write(&map, nodes)?;
 
     let words = [
+        "events",
         "replay",
         &events,
         "--id-type",

@@ -47,7 +47,7 @@ pub(crate) struct Raise {
     observed_at: Option<Moment>,
     /// When the flag expires, such as 90d (from now) or 2027-06-30 (end of day). Default: set by
     /// the policy.
-    #[arg(long = "until", alias = "expires-at", value_name = "TIME", value_parser = times::until)]
+    #[arg(long = "until", value_name = "TIME", value_parser = times::until)]
     expires_at: Option<Moment>,
     /// SHA-256 of the evidence that this member keeps, 64 hexadecimal digits.
     #[arg(long, value_name = "HEX")]

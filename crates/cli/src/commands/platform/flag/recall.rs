@@ -14,7 +14,6 @@ use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
 use crate::consent::{Consent, is_interactive};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
-use crate::screen::is_for_people;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Moment};
@@ -30,10 +29,10 @@ Example:
 )]
 pub(crate) struct Recall {
     /// Flags at or after this time, such as 7d (ago), 2026-12-24 or "2026-12-24 18:30".
-    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// Flags before this time; a date includes that whole day.
-    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     /// Flags with this rule version.
     #[arg(long, value_name = "TEXT")]
@@ -216,12 +215,7 @@ async fn recall_and_restore(
         let flags = counted(summary.flags, "flag");
         let borrowers = counted(summary.subjects, "borrower");
         let counts = format!("{flags} on {borrowers}");
-        // Scripts may match the released words in piped output.
-        say(&if is_for_people() {
-            recalled(plan.order, &counts)
-        } else {
-            format!("{counts} taken back")
-        });
+        say(&recalled(plan.order, &counts));
     }
 
     if !is_one_write {

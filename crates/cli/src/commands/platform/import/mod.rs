@@ -30,7 +30,6 @@ use crate::exit::{Exit, Failure, say};
 use crate::file::{is_gzipped, read_bytes};
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
-use crate::screen;
 use crate::view::Render as _;
 
 const MAP_ADVICE: &str = "run the command in a terminal with --confirm-map and without --yes, or edit the draft from --write-map FILE";
@@ -150,14 +149,9 @@ impl ImportArgs {
             ))?;
         } else {
             output.line(&summary.changes)?;
-            // The released commands wrote one line to a pipe.
-            if screen::is_for_people() {
-                output.line(view::rows(counts))?;
-                if let Some(id) = input.import_id() {
-                    output.line(format_args!("Recorded as import {id}."))?;
-                }
-            } else if counts.skipped + counts.refused > 0 {
-                say(&view::rows(counts));
+            output.line(view::rows(counts))?;
+            if let Some(id) = input.import_id() {
+                output.line(format_args!("Recorded as import {id}."))?;
             }
         }
         output.flush()?;

@@ -72,7 +72,7 @@ impl ImportArgs {
             .iter()
             .any(|it| it.is_required && !it.choices.is_empty());
 
-        // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
+        // A dry run or an undo prompts only where it could not go on without an answer.
         let may_guess = (self.dry_run || reading.is_undo) && !map.is_confirmed() && !is_stopped;
         let may_draft = self.consent.is_asked() || self.write_map.is_some();
         let required = match &node {

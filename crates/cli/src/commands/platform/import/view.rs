@@ -7,7 +7,6 @@ use serde::Serialize;
 
 use super::Summary;
 use crate::output::{counted, printable};
-use crate::screen::worded;
 use crate::times::localised;
 
 /// How many refused rows, and how many other causes, are named in text. JSON has all.
@@ -128,11 +127,10 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
                 .moves()
                 .try_for_each(|(from, to, count)| writeln!(f, "  {from} -> {to}: {count}"))?;
         } else {
-            let why = worded(
-                "the node is too old, the token may not look borrowers up, or a counter holds the activity",
-                "the node is too old, or the token may not look borrowers up",
-            );
-            writeln!(f, "Measures: unknown; {why}")?;
+            writeln!(
+                f,
+                "Measures: unknown; the token may not look borrowers up, or a counter holds the activity"
+            )?;
         }
         writeln!(f, "{}", rows(input.rows.counts()))?;
 

@@ -42,7 +42,7 @@ pub(crate) struct Report {
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     as_of: Moment,
     /// Days past due; required with OVERDUE.
-    #[arg(long, alias = "days", value_name = "DAYS")]
+    #[arg(long, value_name = "DAYS")]
     days_overdue: Option<u32>,
     /// The measure that this member applied; required with OVERDUE and for a written-off loan.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]

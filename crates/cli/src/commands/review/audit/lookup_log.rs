@@ -28,10 +28,10 @@ JSON: {\"at\",\"caller\",\"purpose\",\"consent\",\"subject\",\"apply\"}")]
 pub(crate) struct LookupLog {
     /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: the oldest retained
     /// entry.
-    #[arg(long = "since", alias = "from", value_name = "TIME", value_parser = times::since)]
+    #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
     from: Option<Moment>,
     /// End time (exclusive); a date includes that whole day. Default: now.
-    #[arg(long = "until", alias = "to", value_name = "TIME", value_parser = times::before)]
+    #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
     to: Option<Moment>,
     #[command(flatten)]
     subject: BorrowerArgs,

@@ -19,7 +19,6 @@ use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, counted};
-use crate::screen::worded;
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
 /// with code 1 on any difference. For a stopped node, pass --data and --charter. Needs disk space
@@ -123,17 +122,9 @@ impl fmt::Display for ReplayView {
             writeln!(f, "{}", difference.detail)?;
         }
         write!(f, "{} and ", counted(self.records, "record"))?;
-        write!(
-            f,
-            "{} {}: ",
-            counted(self.subjects, "subject"),
-            worded("checked", "gone through")
-        )?;
+        write!(f, "{} checked: ", counted(self.subjects, "subject"))?;
         if self.differ == 0 {
-            f.write_str(worded(
-                "every stored decision follows from the log",
-                "everything kept follows from the log",
-            ))
+            f.write_str("every stored decision follows from the log")
         } else {
             write!(f, "{}", counted(self.differ, "difference"))
         }

@@ -11,7 +11,6 @@ use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
 use crate::output::{counted, printable};
-use crate::screen::worded;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Arithmetic, or_dash, short};
@@ -380,8 +379,7 @@ impl VerdictView {
         for fork in &self.forks {
             writeln!(f, "\nproof of equivocation: {fork}")?;
         }
-        let claimed = worded("unproven claims", "taken on the word");
-        writeln!(f, "\n{claimed} of the node that made the file:")?;
+        writeln!(f, "\nunproven claims of the node that made the file:")?;
         writeln!(
             f,
             "  - that {} had come to it by then, and the instant itself",
@@ -392,8 +390,7 @@ impl VerdictView {
         }
         write!(f, "\nno such file can show:")?;
         for limit in self.cannot_show {
-            let command = worded("audit recompute", "audit replay");
-            write!(f, "\n  - {}", limit.replace("audit replay", command))?;
+            write!(f, "\n  - {limit}")?;
         }
         Ok(())
     }

@@ -10,7 +10,6 @@ use interlock_wire::v1;
 use crate::client::NodeArgs;
 use crate::exit::{Exit, say};
 use crate::output::Output;
-use crate::screen::worded;
 use crate::table::Table;
 use crate::term::term;
 use crate::view::{Render, time_or_dash};
@@ -60,10 +59,7 @@ impl List {
 impl Render for QueuePage {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.items.is_empty() {
-            return f.write_str(worded(
-                "no measure is awaiting approval",
-                "nothing waits for a person",
-            ));
+            return f.write_str("no measure is awaiting approval");
         }
 
         let mut table = Table::new(&[

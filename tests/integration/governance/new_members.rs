@@ -187,7 +187,7 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     let pepper =
         |member: &str| std::fs::read(at.join(member).join("pepper.key")).expect("it is there");
     assert_eq!(pepper("bolt"), pepper("acme"));
-    // A pepper that somebody has put there, as members with an older program must, stays.
+    // A pepper that somebody has put there stays.
     std::fs::copy(at.join("acme/charter.json"), at.join("bolt/charter.json"))
         .expect("both are ours");
     assert!(done(at, &["join", "--dir", "bolt"]).contains("bolt is a member"));

@@ -158,7 +158,7 @@ fn following_the_doctor_gives_every_production_setting() {
         "{text}"
     );
 
-    // A node that an earlier release has set up for production stays fit for it.
+    // The absence of an advised setting is only a warning.
     let earlier = text.replace("loans.confirm_reinstatement = true", "");
     fs::write(&config, earlier).expect("the file is writable");
     let found = findings(at, "--production", "PRODUCTION_SETTING");

@@ -48,10 +48,6 @@ async fn look_up(node: &Node) -> (Measure, Vec<DegradedReason>) {
     let freshness = answer.freshness.expect("always set");
     let verdict = freshness.readiness.expect("always set");
     assert_eq!(verdict.ready, verdict.reasons.is_empty());
-    assert!(
-        verdict.ready || !freshness.members_unheard.is_empty(),
-        "released clients are told"
-    );
     let decision = answer.decisions.remove(0).consortium.unwrap_or_default();
     (decision.announced(), verdict.reasons().collect())
 }

@@ -256,6 +256,13 @@ async fn answer(
     })
 }
 
+fn ready() -> v1::Readiness {
+    v1::Readiness {
+        ready: true,
+        ..Default::default()
+    }
+}
+
 #[derive(Clone)]
 struct Service {
     shared: Shared,
@@ -335,8 +342,13 @@ impl Service {
             .iter()
             .map(|subject| memory.decision(Some(subject)))
             .collect();
+        let freshness = v1::Freshness {
+            readiness: Some(ready()),
+            ..Default::default()
+        };
         Ok(Response::new(v1::LookupResponse {
             decisions,
+            freshness: Some(freshness),
             ..Default::default()
         }))
     }
@@ -450,6 +462,7 @@ impl Service {
             member: self.member.clone(),
             records: memory.publishes,
             frontier_digest: vec![7; 32],
+            readiness: Some(ready()),
             ..Default::default()
         }))
     }

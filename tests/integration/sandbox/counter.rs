@@ -1,6 +1,6 @@
-//! `interlock dev --counter`, through today's command line and the released ones.
+//! `interlock dev --counter`.
 
-use std::process::{Command, Output};
+use std::process::Output;
 
 use serde_json::{Value, json};
 
@@ -16,7 +16,8 @@ async fn start() -> Sandbox {
 }
 
 impl Sandbox {
-    fn run(&self, mut program: Command, words: &str) -> Output {
+    fn run(&self, words: &str) -> Output {
+        let mut program = program();
         program.env(
             "INTERLOCK_NODE",
             self.facts()["socket"].as_str().expect("text"),
@@ -28,12 +29,12 @@ impl Sandbox {
     }
 
     fn json(&self, words: &str) -> Value {
-        parsed(&self.run(program(), &format!("{words} -o json")))
+        parsed(&self.run(&format!("{words} -o json")))
     }
 
     #[track_caller]
     fn assert_prints(&self, words: &str, expected: &str) {
-        let Output { stdout, stderr, .. } = self.run(program(), words);
+        let Output { stdout, stderr, .. } = self.run(words);
         let printed = String::from_utf8([stdout, stderr].concat()).expect("text");
         assert!(printed.contains(expected), "{words}: {printed}");
     }
@@ -106,7 +107,7 @@ async fn a_ring_is_checked_explained_and_disputed() {
 async fn unknown_counts_are_opt_in_and_never_zero() {
     let sandbox = start().await;
     let check = format!("activity check {UNKNOWN} --case-ref A --allow-unrecorded --attributes");
-    assert_counter_failure(&sandbox.run(program(), &check));
+    assert_counter_failure(&sandbox.run(&check));
     let checked = sandbox.json(&format!("{check} --allow-unknown-counts"));
     let fields = [
         "seen",
@@ -157,35 +158,6 @@ async fn a_drawdown_is_checked_once_the_customer_has_a_loan() {
         "activity record --kind GRANTED --case-ref L-1 {OWES}"
     ));
     sandbox.assert_prints(&check, "apply REDUCE_LIMIT");
-    assert_counter_failure(&sandbox.run(program(), &format!("loan check L-1 {UNKNOWN}")));
+    assert_counter_failure(&sandbox.run(&format!("loan check L-1 {UNKNOWN}")));
     sandbox.end().await;
-}
-
-mod ci {
-    use super::*;
-    use crate::released::releases::{RELEASE_2D1D4D7F, RELEASE_C1959F6};
-
-    #[tokio::test]
-    #[ignore = "needs released programs: runs in `scripts/test ci`"]
-    async fn released_programs_get_counts_or_an_error() {
-        let Some((older, newer)) = RELEASE_C1959F6.program().zip(RELEASE_2D1D4D7F.program()) else {
-            return;
-        };
-        let sandbox = start().await;
-        for (path, options) in [(&older, ""), (&newer, " --allow-unrecorded")] {
-            let check = |who| {
-                let words = format!("activity check {who} --case-ref A -o json{options}");
-                sandbox.run(Command::new(path), &words)
-            };
-            let seen = &parsed(&check(OWES))["seen"];
-            assert_eq!([&seen["lenders"], &seen["loans"]], [1, 3]);
-            assert_eq!(parsed(&check(RING))["apply"], "REVIEW");
-            assert_counter_failure(&check(UNKNOWN));
-        }
-        let lookup = format!("lookup --person {OWES} --attributes -o json");
-        assert!(
-            parsed(&sandbox.run(Command::new(newer), &lookup))["person"]["attributes"].is_null()
-        );
-        sandbox.end().await;
-    }
 }

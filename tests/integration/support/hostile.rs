@@ -11,6 +11,7 @@ use interlock_record::{
     Severity, SigningKey, Span, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
     unhex,
 };
+use interlock_rules::charter::{Charter, Charters, NEWEST_CHARTER_RULES};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use tokio::sync::mpsc;
@@ -82,6 +83,8 @@ impl Consortium {
             feed,
             time: now(),
             charter_version: self.charter.version,
+            newest_rules: NEWEST_CHARTER_RULES,
+            charters: charters.known_digest().0.to_vec(),
             tag_scheme: TAG_SCHEME,
             pepper_epoch: self.charter.pepper_epoch,
         }
@@ -115,6 +118,7 @@ impl Consortium {
     /// What the last member ought to say first.
     pub(crate) fn hello(&self) -> peer::Hello {
         let mask = self.traitor();
+        let charters = Charters::first(Charter::clone(&self.charter));
         peer::Hello {
             protocol: 1,
             consortium: mask.consortium.0.to_vec(),

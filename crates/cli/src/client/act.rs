@@ -2,7 +2,7 @@
 
 use clap::Args;
 use interlock_client::view::ActView;
-use interlock_client::{Client, Error, random_key, v1};
+use interlock_client::{Borrower, Client, Error, random_key, v1};
 
 use super::{BorrowerArgs, NodeArgs, PersonArgs, warn_of_gap};
 use crate::exit::Exit;
@@ -43,26 +43,20 @@ impl ActArgs {
     pub(crate) async fn act<Q>(
         self,
         output: &mut Output,
-        request: impl Fn(ActFields) -> Q,
+        request: impl FnOnce(ActFields) -> Q,
         send: impl AsyncFn(&Client, Q) -> Result<ActView, Error>,
     ) -> anyhow::Result<Exit> {
-        let borrower = self.subject.required()?;
+        let (subject, borrower) = Borrower::from(self.subject.required()?).into_tag_fields();
         let (by, why) = self.person.fields(&self.node).await?;
         let node = self.node.connect().await?;
-        let done = node.for_borrower(borrower, async |subject, borrower| {
-            send(
-                &node,
-                request(ActFields {
-                    subject,
-                    borrower,
-                    by: by.clone(),
-                    why: why.clone(),
-                    idempotency_key: random_key()?,
-                }),
-            )
-            .await
-        });
-        let done = Box::pin(done).await?;
+        let fields = ActFields {
+            subject,
+            borrower,
+            by,
+            why,
+            idempotency_key: random_key()?,
+        };
+        let done = Box::pin(send(&node, request(fields))).await?;
         warn_of_gap([&done.decision]);
         output.result(&done.shown())?;
         Ok(Exit::Done)

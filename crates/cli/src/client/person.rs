@@ -71,13 +71,10 @@ async fn author(by: Option<&str>, node: &NodeArgs) -> Result<String, Failure> {
     ))
 }
 
-/// Whether the caller's token names a person. A node that is too old to tell has no such tokens.
+/// Whether the caller's token names a person.
 async fn is_person(node: &Client) -> Result<bool, Error> {
-    match node.call(&v1::GetCallerRequest {}).await {
-        Ok(caller) => Ok(caller.token.is_some_and(|it| !it.person.is_empty())),
-        Err(error) if error.code() == Some(tonic::Code::Unimplemented) => Ok(false),
-        Err(error) => Err(error),
-    }
+    let caller = node.call(&v1::GetCallerRequest {}).await?;
+    Ok(caller.token.is_some_and(|it| !it.person.is_empty()))
 }
 
 /// The reason for a write whose request has no field for it.

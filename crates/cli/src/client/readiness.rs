@@ -16,7 +16,12 @@ pub(crate) struct ReadinessArgs {
 impl ReadinessArgs {
     /// Warns or fails unless the node was ready.
     pub(crate) fn check(&self, freshness: &FreshnessView) -> Result<(), Failure> {
-        self.check_verdict(freshness.readiness.as_ref())
+        let verdict = freshness.readiness.as_ref();
+        self.check_verdict(
+            verdict.ok_or_else(|| {
+                Failure::new(Exit::Failed, "the node did not report its readiness")
+            })?,
+        )
     }
 
     /// The same for an export or a report, which also suffers if the node has lost data.
@@ -26,24 +31,18 @@ impl ReadinessArgs {
                 "warning: the node has lost data, so rows may be missing: see `interlock node status`, or LOSS_ACKNOWLEDGED in `interlock audit`",
             );
         }
-        self.check_verdict(Some(&source.readiness))
+        self.check_verdict(&source.readiness)
     }
 
-    /// The same for a verdict, which an older node does not give.
-    pub(crate) fn check_verdict(&self, verdict: Option<&ReadinessView>) -> Result<(), Failure> {
-        match (verdict, self.require_ready) {
-            (Some(verdict), _) if verdict.ready => {}
-            (Some(verdict), false) => say(&format!("warning: {verdict}")),
-            (Some(verdict), true) => {
-                return Err(Failure::new(Exit::Unreachable, verdict.to_string()));
-            }
-            (None, false) => {}
-            (None, true) => {
-                let message =
-                    "--require-ready needs a newer node: this one does not report its readiness";
-                return Err(Failure::new(Exit::Refused, message));
-            }
+    /// The same for a verdict.
+    pub(crate) fn check_verdict(&self, verdict: &ReadinessView) -> Result<(), Failure> {
+        if verdict.ready {
+            return Ok(());
         }
+        if self.require_ready {
+            return Err(Failure::new(Exit::Unreachable, verdict.to_string()));
+        }
+        say(&format!("warning: {verdict}"));
         Ok(())
     }
 }

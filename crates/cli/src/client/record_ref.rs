@@ -61,14 +61,7 @@ impl RecordRef {
             reference: digits.clone(),
             borrower: borrower.cloned(),
         };
-        let ids = match node.connect().await?.call(&request).await {
-            Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
-                let text =
-                    format!("the node is too old to find {digits}: give all {ID_DIGITS} digits");
-                return Err(Failure::usage(text));
-            }
-            response => response?.ids,
-        };
+        let ids = node.connect().await?.call(&request).await?.ids;
         if let [only] = &ids[..]
             && let Some(id) = StatementId::from_slice(only)
         {

@@ -41,7 +41,7 @@ impl From<Error> for Failure {
             Error::Disconnected { cause, .. } => {
                 Self::new(exit, format!("{error}: {}", disconnect_advice(cause)))
             }
-            Error::TimedOut { .. } | Error::IncompletePreview(_) | Error::Unsupported { .. } => {
+            Error::TimedOut { .. } | Error::IncompletePreview(_) => {
                 Self::new(exit, error.to_string())
             }
             Error::Unavailable { .. } | Error::Refused { .. } => {

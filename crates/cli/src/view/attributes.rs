@@ -33,8 +33,7 @@ pub(crate) struct Scorecard {
 struct Arrears {
     #[serde(flatten)]
     window: OverdueWindow,
-    /// `None` if the node is too old to count them.
-    calendar_months: Option<u32>,
+    calendar_months: u32,
 }
 
 impl From<v1::Attributes> for Scorecard {
@@ -42,7 +41,7 @@ impl From<v1::Attributes> for Scorecard {
         let months: Vec<_> = message
             .overdue
             .iter()
-            .map(|it| it.calendar_months)
+            .map(v1::OverdueWindow::calendar_months)
             .collect();
         let arrears = |(window, calendar_months)| Arrears {
             window,
@@ -128,7 +127,7 @@ impl Render for Scorecard {
                 window.overdue_months.to_string(),
                 severity(window.worst_severity),
                 history(window.partial),
-                known(*calendar_months),
+                calendar_months.to_string(),
             ];
             row(
                 "overdue",
@@ -166,8 +165,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn json_adds_calendar_months_which_are_null_from_an_older_node() {
-        for calendar_months in [None, Some(0), Some(2)] {
+    fn json_adds_calendar_months() {
+        for calendar_months in [Some(0), Some(2)] {
             let overdue = vec![v1::OverdueWindow {
                 calendar_months,
                 ..Default::default()

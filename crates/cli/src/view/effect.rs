@@ -10,10 +10,9 @@ use crate::output::{people, printable};
 use crate::times::localised;
 
 /// The answer of `Client::effect_of`. A failed preview must not prevent a write, which may be urgent.
-pub(crate) fn previewed(effect: &Result<Option<EffectView>, Error>) -> String {
+pub(crate) fn previewed(effect: &Result<EffectView, Error>) -> String {
     match effect {
-        Ok(Some(effect)) => effect.shown().to_string(),
-        Ok(None) => "unknown, because the node is too old".to_owned(),
+        Ok(effect) => effect.shown().to_string(),
         Err(error) => format!("unknown: {}", printable(&error.to_string())),
     }
 }

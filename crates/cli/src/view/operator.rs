@@ -55,9 +55,6 @@ fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result
 }
 
 fn write_clock(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
-    let Some(clock) = &status.clock else {
-        return Ok(());
-    };
     let is_standby = status
         .cluster
         .as_ref()
@@ -67,7 +64,7 @@ fn write_clock(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
     } else {
         ""
     };
-    writeln!(f, "clock        {}{whose}", clock.shown())
+    writeln!(f, "clock        {}{whose}", status.clock.shown())
 }
 
 fn fmt_missing(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -202,10 +199,7 @@ fn fmt_readiness(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result
     if let Some(counter) = &status.counter {
         writeln!(f, "counter      {}", counter.shown())?;
     }
-    status
-        .readiness
-        .iter()
-        .try_for_each(|verdict| writeln!(f, "readiness    {verdict}"))
+    writeln!(f, "readiness    {}", status.readiness)
 }
 
 /// The lines that come first: somebody has to act on them.
@@ -222,11 +216,7 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "UPGRADE      this node is behind {}", charter.shown())?;
     }
 
-    if let since @ Some(_) = status
-        .clock
-        .as_ref()
-        .and_then(|clock| clock.unconfirmed_since)
-    {
+    if let since @ Some(_) = status.clock.unconfirmed_since {
         writeln!(
             f,
             "CLOCK        unconfirmed since {}, after a jump or downtime: expired data is kept (interlock node clock confirm)",

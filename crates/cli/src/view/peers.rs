@@ -83,9 +83,9 @@ fn budget(peer: &PeerView) -> String {
 }
 
 /// What is not as it should be under a charter with these rules, a line each.
-fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
+fn remarks(peer: &PeerView, rules: u32) -> Vec<String> {
     let mut remarks = Vec::new();
-    if let (Some(known), Some(rules)) = (peer.newest_rules, charter_rules)
+    if let Some(known) = peer.newest_rules
         && known < rules
         && !peer.has_left
     {

@@ -39,7 +39,7 @@ impl Render for LossView {
     }
 }
 
-/// Names the data that a loss may affect; `None` if an older node does not say.
+/// Names the data that a loss may affect; `None` if the loss names no kinds.
 pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
     if loss.is_store_intact() {
         return Some(

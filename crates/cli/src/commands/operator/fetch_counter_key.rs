@@ -172,7 +172,7 @@ mod tests {
             let response = JoinResponse {
                 from: "acme".parse().expect("a member id"),
                 charters: Vec::new(),
-                peppers: None,
+                peppers: Vec::new(),
                 counter_key: Some(CounterKey::new(&[byte; 32])),
             };
             key_in(&response, CounterKey::new(&[1; 32]).check()).is_some()

@@ -206,7 +206,6 @@ impl MissingPepper {
     fn find_in(&self, response: &JoinResponse) -> Option<Secret> {
         let (_, pepper) = response
             .peppers
-            .as_ref()?
             .iter()
             .find(|(_, it)| it.check() == self.check)?;
         Some(Zeroizing::new(*pepper.reveal()))
@@ -261,7 +260,7 @@ mod tests {
             file: PathBuf::new(),
         };
         let found = [1, 9].map(|byte| {
-            let peppers = Some(vec![(2, Pepper::from_bytes([byte; 32]))]);
+            let peppers = vec![(2, Pepper::from_bytes([byte; 32]))];
             let from = "acme".parse().expect("a member id");
             wanted
                 .find_in(&JoinResponse {

@@ -11,7 +11,7 @@ use toml_edit::{DocumentMut, Value};
 
 use crate::exit::Failure;
 
-/// The released default. The manual avoids it, because Prometheus' node exporter has the same port.
+/// The default address for metrics. The manual avoids it, because Prometheus' node exporter has the same port.
 pub(super) const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9100);
 /// The brake's initial threshold, per hour.
 pub(super) const BRAKE_CUSTOMERS: i64 = 200;
@@ -20,7 +20,7 @@ pub(super) const BRAKE_CUSTOMERS: i64 = 200;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Importance {
     Required,
-    /// An earlier release accepted a production node without it.
+    /// Its absence is a warning, and no fault.
     Advised,
     /// The right value depends on the lender.
     Optional,

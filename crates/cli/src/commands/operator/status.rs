@@ -32,13 +32,14 @@ impl Status {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         let mut status = node.call(&v1::GetStatusRequest {}).await?;
-        let charters = status.charters.take().map(|it| CharterStatus {
-            unresolved: it.unresolved.iter().map(Version::of).collect(),
-            pending: it.pending.iter().map(Version::of).collect(),
-            drafts: it.drafts.into_iter().map(Draft::of).collect(),
-            overtaken_drafts: it.overtaken_drafts.iter().map(Version::of).collect(),
-            members_with_unreadable_drafts: it.members_with_unreadable_drafts,
-        });
+        let versions = status.charters.take().unwrap_or_default();
+        let charters = CharterStatus {
+            unresolved: versions.unresolved.iter().map(Version::of).collect(),
+            pending: versions.pending.iter().map(Version::of).collect(),
+            drafts: versions.drafts.into_iter().map(Draft::of).collect(),
+            overtaken_drafts: versions.overtaken_drafts.iter().map(Version::of).collect(),
+            members_with_unreadable_drafts: versions.members_with_unreadable_drafts,
+        };
         let absence = status.absence.take().map(AbsenceView::from);
         output.result(&Report {
             status: status.into(),
@@ -53,9 +54,8 @@ impl Status {
 struct Report {
     #[serde(flatten)]
     status: StatusView,
-    /// None if the node is too old to report them.
-    charters: Option<CharterStatus>,
-    /// None if the node is too old to report it, or its cluster has no leader.
+    charters: CharterStatus,
+    /// None if the node belongs to a cluster without a leader.
     absence: Option<AbsenceView>,
 }
 
@@ -113,9 +113,7 @@ impl Draft {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(charters) = &self.charters else {
-            return self.status.render(f);
-        };
+        let charters = &self.charters;
 
         // A fork has an alarm of its own.
         if self.status.charter_rivals.is_empty() {

@@ -190,12 +190,6 @@ impl Create {
         let node = self.node.connect().await?;
         let v1::CreateTokenResponse { token, text } = node.call(&request).await?;
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
-        if (token.backend, &token.person) != (request.backend, &request.person) {
-            node.call(&v1::RevokeTokenRequest { name: token.name })
-                .await?;
-            let why = "this node is too old to mark tokens, so the new token was revoked: upgrade the node, or omit --backend and --person";
-            return Err(Failure::new(Exit::Failed, why).into());
-        }
 
         warn_of_second_identity(&node, &token).await;
         output.result(&NewToken {

@@ -7,13 +7,10 @@ use std::fmt;
 use clap::Args;
 use interlock_client::Borrower;
 use interlock_client::explanation::{Explanation, partial_counts};
-use interlock_client::view::{
-    DecisionView, EndingView, ExplanationDetails, ExplanationView, Notice, group_periods,
-};
+use interlock_client::view::{DecisionView, EndingView, ExplanationView, Notice, group_periods};
 use interlock_i18n::{Language, msg};
 use interlock_wire::{timestamp, v1};
 use jiff::tz::TimeZone;
-use serde::Serialize;
 
 use staff::ForStaff;
 
@@ -105,33 +102,28 @@ impl Explain {
             consent,
             ..Default::default()
         };
-        let (account, details) = node.explain_request(request).await?;
+        let account = node.explain_request(request).await?;
 
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
             let explanation = if self.all_flags || !screen::is_for_people() {
-                Explanation::with_details(&account, &details, language, &zone)
+                Explanation::new(&account, language, &zone)
             } else {
-                in_periods(&account, &details, language, &zone)
+                in_periods(&account, language, &zone)
             };
             output.line(ForStaff(explanation))?;
         } else {
             warn_of_gap([&account.decision]);
-            output.result(&Explained { account, details }.shown())?;
+            output.result(&account.shown())?;
         }
         Ok(Exit::Done)
     }
 }
 
 /// The explanation with periods and, if there are any, a note on how to see their flags.
-fn in_periods(
-    account: &ExplanationView,
-    details: &ExplanationDetails,
-    language: Language,
-    zone: &TimeZone,
-) -> Explanation {
-    let mut explanation = Explanation::with_periods(account, details, language, zone);
-    if group_periods(&account.flags, &details.cures, |flag| flag).len() < account.flags.len() {
+fn in_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Explanation {
+    let mut explanation = Explanation::with_periods(account, language, zone);
+    if group_periods(&account.flags, |flag| flag).len() < account.flags.len() {
         let note = msg!(explain_note, note = msg!(explain_note_periods));
         explanation.notes.push(note.text(language));
     }
@@ -139,20 +131,11 @@ fn in_periods(
 }
 
 /// The fixed form, for programs. People get the text for staff.
-#[derive(Debug, Serialize)]
-struct Explained {
-    #[serde(flatten)]
-    account: ExplanationView,
-    #[serde(flatten)]
-    details: ExplanationDetails,
-}
-
-impl Render for Explained {
+impl Render for ExplanationView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { account, details } = self;
-        let decision = &account.decision;
+        let decision = &self.decision;
         writeln!(f, "subject  {}", decision.subject)?;
-        writeln!(f, "at       {}", time_or_dash(account.at))?;
+        writeln!(f, "at       {}", time_or_dash(self.at))?;
         let until = decision.apply_until.map(|until| format!(", until {until}"));
         let until = until.unwrap_or_default();
         writeln!(
@@ -170,7 +153,7 @@ impl Render for Explained {
             flag,
             since,
             at: Some(at),
-        }) = &account.borrower.ended
+        }) = &self.borrower.ended
         {
             let flag = flag
                 .as_ref()
@@ -181,25 +164,25 @@ impl Render for Explained {
                 .unwrap_or_default();
             writeln!(f, "ended: {measure}, {since}until {at}: {because}{flag}")?;
         }
-        for act in &account.local {
+        for act in &self.local {
             writeln!(f, "local: {}", act.shown())?;
         }
 
-        if account.flags.is_empty() {
+        if self.flags.is_empty() {
             writeln!(f, "\nno flag is known")?;
         }
         let arithmetic = Arithmetic {
-            flags: (1..).zip(&account.flags).collect(),
-            measures: &account.measures,
-            transitions: &account.transitions,
-            now: account.freshness.as_of.max(account.at),
+            flags: (1..).zip(&self.flags).collect(),
+            measures: &self.measures,
+            transitions: &self.transitions,
+            now: self.freshness.as_of.max(self.at),
             standing_name,
         };
-        write!(f, "{arithmetic}{}", ActivityTable(account))?;
+        write!(f, "{arithmetic}{}", ActivityTable(self))?;
 
-        if let Some(check) = &details.last_check {
+        if let Some(check) = &self.last_check {
             check.render(f)?;
-        } else if let Some(counter) = &account.counter {
+        } else if let Some(counter) = &self.counter {
             let why = counter
                 .problem
                 .as_deref()
@@ -211,13 +194,13 @@ impl Render for Explained {
             )?;
         }
 
-        for note in partial_counts(details) {
+        for note in partial_counts(self) {
             writeln!(f, "\nhint: {}", note.text(Language::English))?;
         }
-        for hint in &account.hints {
+        for hint in &self.hints {
             writeln!(f, "\nhint: {hint}")?;
         }
-        write!(f, "\n{}", account.freshness.shown())
+        write!(f, "\n{}", self.freshness.shown())
     }
 }
 

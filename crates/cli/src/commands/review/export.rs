@@ -250,8 +250,7 @@ impl ExportArgs {
         };
 
         if was_ready {
-            self.readiness
-                .check_verdict(Some(&export.source().readiness))?;
+            self.readiness.check_verdict(&export.source().readiness)?;
         }
         if format == Format::Csv && rows > MAX_EXCEL_ROWS {
             say(&format!(

@@ -138,7 +138,7 @@ impl Apply {
 
         // None if the node knows the version already, or will say why it is invalid.
         let result = chain.charters.with("charter", &document).ok().flatten();
-        // Nodes up to 0.3.0 do not check this themselves.
+        // A version that conflicts is refused before anybody is asked to confirm it.
         let advance = match result {
             Some(result) if resolves_unreadable(&node, &result, &charter).await => Some(Ok(())),
             result => result.map(|result| chain.charters.may_advance_to(&result)),

@@ -134,7 +134,7 @@ pub(super) fn problems(next: &Charter, status: &v1::GetStatusResponse) -> Vec<St
     }
     let Some(configured) = &status.configured_counter else {
         return vec![
-            "this node cannot check the counter: use an upgraded node that has [counter], or add that table with wait_for_charter = true and restart".to_owned(),
+            "this node cannot check the counter: use a node that has [counter], or add that table with wait_for_charter = true and restart".to_owned(),
         ];
     };
 

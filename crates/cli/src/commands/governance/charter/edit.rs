@@ -10,8 +10,8 @@ use super::hints::without_admission_hint;
 use super::member::{MemberLine, QuotaLine};
 use crate::exit::Failure;
 
-/// Marks the end of a feed that its proposer chose. It is a comment because older nodes reject
-/// unknown keys; the signatures cover it all the same.
+/// Marks the end of a feed that its proposer chose. It is a comment because the charter's format
+/// has no key for it; the signatures cover it all the same.
 const DELIBERATE_END: &str = "# later records are deliberately voided";
 
 /// The next version's document.

@@ -1,5 +1,5 @@
 //! Comments that describe a draft to a signer who has no earlier version to compare it with. They are
-//! comments because older nodes reject unknown keys. They are the proposer's claim, so `apply` ignores them.
+//! comments because the charter's format has no keys for them. They are the proposer's claim, so `apply` ignores them.
 
 use interlock_rules::charter::Charter;
 use interlock_text::FileError;

@@ -8,12 +8,11 @@ use interlock_rules::charter::{Charter, Signers};
 use interlock_text::FileError;
 use interlock_wire::v1;
 use serde::Serialize;
-use tonic::Code;
 
 use super::draft_name::HashPrefix;
 use super::late::late_option;
 use super::signers::abridged;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Failure, say};
 use crate::output::printable;
 use crate::table::Table;
 use crate::times::LocalTime;
@@ -34,7 +33,6 @@ pub(super) struct OpenDrafts {
 /// The members with which the node cannot exchange drafts.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct DeliveryProblems {
-    members_needing_files: Vec<String>,
     pub unreachable_members: Vec<String>,
     members_with_unreadable_drafts: Vec<String>,
 }
@@ -61,23 +59,9 @@ pub(super) struct OpenDraft {
 }
 
 impl OpenDrafts {
-    pub(super) async fn fetch(node: &Client) -> Result<Self, Failure> {
-        Self::fetch_if_supported(node).await?.ok_or_else(|| {
-            let message = format!(
-                "the node at {} is too old to exchange drafts: upgrade it, or exchange the draft and its signatures as files",
-                node.address()
-            );
-            Failure::new(Exit::Refused, message)
-        })
-    }
-
-    /// None if the node is too old to exchange drafts.
-    pub(super) async fn fetch_if_supported(node: &Client) -> Result<Option<Self>, Error> {
-        let listed = match node.call(&v1::ListDraftsRequest {}).await {
-            Err(error) if error.code() == Some(Code::Unimplemented) => return Ok(None),
-            listed => listed?,
-        };
-        Ok(Some(Self {
+    pub(super) async fn fetch(node: &Client) -> Result<Self, Error> {
+        let listed = node.call(&v1::ListDraftsRequest {}).await?;
+        Ok(Self {
             member: listed.member,
             drafts: listed.drafts.into_iter().map(OpenDraft::from).collect(),
             overtaken_drafts: listed
@@ -86,11 +70,10 @@ impl OpenDrafts {
                 .map(OpenDraft::from)
                 .collect(),
             problems: DeliveryProblems {
-                members_needing_files: listed.members_needing_files,
                 unreachable_members: listed.unreachable_members,
                 members_with_unreadable_drafts: listed.members_with_unreadable_drafts,
             },
-        }))
+        })
     }
 
     /// The draft with this document. If several members have published it, prefers this node's.
@@ -276,10 +259,6 @@ impl fmt::Display for DeliveryProblems {
     /// Each problem starts a new line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (members, problem) in [
-            (
-                &self.members_needing_files,
-                "these members run an older release, and need drafts as files (charter review HASH --plain --out FILE)",
-            ),
             (
                 &self.unreachable_members,
                 "drafts and votes are delayed until these members are reachable",

@@ -21,10 +21,9 @@ use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts};
 use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
 use super::signature_file::with_swapped_line_endings;
-use super::warnings::{warn_of_policy, warn_of_signed_rivals};
+use super::warnings::warn_of_signed_rivals;
 use crate::chain::Chain;
 use crate::client::NodeArgs;
-use crate::clock::now;
 use crate::commands::operator::JoinRequest;
 use crate::draft_file::DraftFile;
 use crate::exit::{Exit, say};
@@ -50,7 +49,7 @@ pub(crate) struct Review {
     /// Save the draft with all earlier versions, so that `charter sign` can check it offline.
     #[arg(long, value_name = "FILE", requires = "draft")]
     out: Option<PathBuf>,
-    /// Save only the draft's TOML, for a signer whose program cannot read the full file.
+    /// Save only the draft's TOML, without the earlier versions.
     #[arg(long, requires = "out")]
     plain: bool,
     #[command(flatten)]
@@ -63,8 +62,7 @@ struct ReviewedDraft<'a> {
     hash: String,
     effective_from: Option<LocalTime>,
     changes: Vec<Change>,
-    /// None if the node is too old to compute it.
-    review: Option<CharterReviewView>,
+    review: CharterReviewView,
     /// The fingerprint of each new member's entry; none if no request to join can produce it.
     joining: BTreeMap<MemberId, Option<String>>,
     newer_rules: Option<NewerRules>,
@@ -86,12 +84,10 @@ impl Review {
 
         let name = DraftName::read(argument)?;
         let node = self.node.connect().await?;
-        let (draft, open) = match name {
-            DraftName::Hash(prefix) => {
-                let open = OpenDrafts::fetch(&node).await?;
-                (open.find(&prefix)?.charter()?, Some(open))
-            }
-            DraftName::File(draft) => (*draft, OpenDrafts::fetch_if_supported(&node).await?),
+        let open = OpenDrafts::fetch(&node).await?;
+        let draft = match name {
+            DraftName::Hash(prefix) => open.find(&prefix)?.charter()?,
+            DraftName::File(draft) => *draft,
         };
 
         let chain = Chain::fetch(&node).await?;
@@ -102,16 +98,9 @@ impl Review {
 
         // Saved first, so that a slow or failed evaluation cannot hold up an urgent change.
         self.save(&draft, &chain)?;
-        let review = if let Some(open) = &open {
-            warn_of_other_drafts(open, &draft);
-            Some(draft_effect::fetch(&node, &draft).await?)
-        } else {
-            say("warning: this node is too old to show what the draft does to your customers");
-            warn_of_policy(&draft);
-            None
-        };
+        warn_of_other_drafts(&open, &draft);
+        let review = draft_effect::fetch(&node, &draft).await?;
 
-        let open = open.unwrap_or_default();
         let previous = chain.charters.newest();
         let published = open.with_document(&draft.text);
         let ask = async || RulesSupport::ask(&node).await;
@@ -179,11 +168,8 @@ impl Review {
     }
 
     fn late_option_for_signer(&self, previous: &Charter, draft: &Charter) -> &'static str {
-        // A plain file is for an older release, which needs the option even for an admission.
-        if self.plain && draft.effective_from < Some(now()) {
-            return " --late";
-        }
-        late_option(self.out.is_some().then_some(previous), draft)
+        let signer_has_chain = self.out.is_some() && !self.plain;
+        late_option(signer_has_chain.then_some(previous), draft)
     }
 
     fn voting_step(&self, draft: &OpenDraft, member: &str, late: &str, node: &str) -> String {
@@ -263,13 +249,7 @@ impl fmt::Display for ReviewedDraft<'_> {
         }
         writeln!(f, "hash {}\n", self.hash)?;
 
-        match &self.review {
-            Some(review) => writeln!(f, "{}", review.shown())?,
-            None => self
-                .changes
-                .iter()
-                .try_for_each(|change| writeln!(f, "{change}"))?,
-        }
+        writeln!(f, "{}", self.review.shown())?;
         if let Some(newer) = &self.newer_rules {
             write!(f, "{newer}")?;
         }

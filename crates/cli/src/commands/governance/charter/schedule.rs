@@ -108,7 +108,7 @@ pub(super) fn superseding(
 }
 
 /// The displaced versions whose epochs a draft with this pepper should skip. Stored loans, and
-/// customers at nodes up to 0.3.0, record only the epoch of their tags.
+/// some stored customers, record only the epoch of their tags.
 fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Charter> {
     let CharterFile::Chain(chain) = known else {
         return Vec::new();

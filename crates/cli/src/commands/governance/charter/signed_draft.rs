@@ -37,7 +37,7 @@ impl SignedDraft {
                 Self::published(open.find(&prefix)?, from_files)
             }
             DraftName::File(charter) => {
-                let listed = OpenDrafts::fetch_if_supported(node).await;
+                let listed = OpenDrafts::fetch(node).await;
                 match drafts_if_needed(listed, from_files.len())?.with_document(&charter.text) {
                     Some(draft) => Self::published(draft, from_files),
                     None => Ok(Self {
@@ -95,7 +95,7 @@ impl SignedDraft {
 
 /// Signature files must work even if the node cannot list its drafts.
 fn drafts_if_needed(
-    listed: Result<Option<OpenDrafts>, Error>,
+    listed: Result<OpenDrafts, Error>,
     signature_files: usize,
 ) -> Result<OpenDrafts, Failure> {
     match listed {
@@ -105,7 +105,7 @@ fn drafts_if_needed(
             ));
             Ok(OpenDrafts::default())
         }
-        listed => Ok(listed?.unwrap_or_default()),
+        listed => Ok(listed?),
     }
 }
 
@@ -117,6 +117,6 @@ mod tests {
     fn a_failed_listing_is_an_error_unless_there_are_signature_files() {
         assert!(drafts_if_needed(Err(Error::InvalidToken), 0).is_err());
         assert!(drafts_if_needed(Err(Error::InvalidToken), 1).is_ok());
-        assert!(drafts_if_needed(Ok(None), 0).is_ok());
+        assert!(drafts_if_needed(Ok(OpenDrafts::default()), 0).is_ok());
     }
 }

@@ -115,12 +115,7 @@ async fn evaluate(node: &Client, feed: FeedId, last: u64) -> Result<v1::VoidedEf
         with_effect: true,
     };
     let effect = node.call(&request).await?.effect;
-    effect.ok_or_else(|| {
-        Failure::new(
-            Exit::Refused,
-            "this node is too old to evaluate voided records",
-        )
-    })
+    effect.ok_or_else(|| Failure::new(Exit::Failed, "the node did not evaluate the voided records"))
 }
 
 /// What borrowers lose when a feed's last records are void.

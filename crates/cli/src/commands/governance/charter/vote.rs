@@ -121,7 +121,7 @@ impl Vote {
         Ok(Exit::Done)
     }
 
-    /// A signature file does not name its draft, because older releases reject unknown fields.
+    /// A signature file does not name its draft, so the signature is tried against each open one.
     fn signed_draft<'a>(
         &self,
         open: &'a OpenDrafts,

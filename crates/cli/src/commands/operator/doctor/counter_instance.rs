@@ -125,7 +125,7 @@ fn recovery(health: &Health) -> Option<Finding> {
             "COUNTER_HISTORY",
             what,
             why,
-            see(manual::COUNTER_ENABLE_HISTORY),
+            see(manual::UPGRADE),
         ));
     }
     let what = msg!(doctor_instance_awaited, members = health.awaited.join(", "));

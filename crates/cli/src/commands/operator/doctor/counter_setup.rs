@@ -34,18 +34,8 @@ pub(super) fn check(
         ));
     }
 
-    // A node of release 0.3.0 reports neither its configured counter nor the history.
     let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
-    if usable.is_some() && status.configured_counter.is_none() {
-        let what = msg!(doctor_counter_old_node);
-        let why = msg!(doctor_counter_old_node_why);
-        findings.push(Finding::note(
-            "COUNTER_OLD_NODE",
-            what,
-            why,
-            msg!(doctor_counter_old_node_fix),
-        ));
-    } else if usable.is_some_and(|it| !it.keeps_history) {
+    if usable.is_some_and(|it| !it.keeps_history) {
         let what = msg!(doctor_counter_cannot_recover);
         let why = msg!(doctor_counter_cannot_recover_why);
         findings.push(Finding::note(

@@ -7,7 +7,6 @@ use interlock_i18n::{Message, msg};
 use interlock_node::config::LoansConfig;
 use interlock_record::Span;
 use interlock_wire::v1;
-use tonic::Code;
 
 use super::finding::{Finding, see};
 use super::site::Site;
@@ -32,18 +31,7 @@ pub(super) async fn check(
     status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
 ) -> anyhow::Result<Option<v1::ReportingStatus>> {
-    let response = match fetch(node).await {
-        // The running node is older than this program.
-        Err(error) if error.code() == Some(Code::Unimplemented) => {
-            findings.push(Finding::skipped(
-                "STALE_LOANS",
-                msg!(doctor_arrears_skipped),
-            ));
-            return Ok(None);
-        }
-        result => result?,
-    };
-
+    let response = fetch(node).await?;
     findings.extend(disputed_loans(site, &response));
     let reporting = response.status;
     match &reporting {

@@ -238,6 +238,9 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
 pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Exit> {
     let config = Config::load(path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
     let name = interlock_node::config::Environment::of_process().describe(path);
+    if let Some(warning) = config.retired_keys.warning() {
+        say(&format!("warning: {warning}"));
+    }
 
     if !files::has_keys(&config) {
         let mut problems = config.problems().into_iter();

@@ -134,14 +134,8 @@ fn unreachable(site: &Site<'_>) -> Finding {
 
 /// Whether nothing answers at the peer's address, as opposed to a refusal or a wrong key.
 fn is_silent(peer: &v1::Peer) -> bool {
-    match &peer.last_error_diagnostic {
-        Some(cause) => cause.code() == v1::DiagnosticCode::PeerUnreachable,
-        // Released nodes send no diagnostic.
-        None => matches!(
-            peer.last_error.split(':').next(),
-            Some("UNREACHABLE" | "BAD_ADDRESS")
-        ),
-    }
+    let cause = peer.last_error_diagnostic.as_ref();
+    cause.is_some_and(|it| it.code() == v1::DiagnosticCode::PeerUnreachable)
 }
 
 fn not_connected(peer: &v1::Peer) -> Finding {
@@ -211,8 +205,6 @@ mod tests {
             "cannot connect to [::1]:7100: Connection refused",
         );
         assert!(text.contains("do: nc -vz ::1 7100\n"), "{text}");
-        let released = report("UNREACHABLE: cannot connect", None, Language::English);
-        assert!(released.contains("do: nc -vz ::1 7100\n"), "{released}");
         let text = fix(Code::PeerError, "STRANGER: the charter does not have acme");
         assert!(
             text.contains("do: see \"A peer is not connected\""),

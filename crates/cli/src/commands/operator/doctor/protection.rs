@@ -3,10 +3,9 @@
 
 use interlock_client::Client;
 use interlock_i18n::{Message, msg};
-use interlock_node::protection::{self, Facts, stacking_gap};
+use interlock_node::protection::{self, stacking_gap};
 use interlock_rules::charter::ProtectionGap;
 use interlock_wire::v1;
-use tonic::Code;
 
 use super::finding::{Finding, State, see};
 use super::site::Site;
@@ -30,14 +29,7 @@ pub(super) async fn check(
     details: &Details<'_>,
     findings: &mut Vec<Finding>,
 ) -> anyhow::Result<()> {
-    let list = match node.call(&v1::GetProtectionRequest {}).await {
-        Err(error) if error.code() == Some(Code::Unimplemented) => {
-            findings.push(Finding::skipped("BACKUP", msg!(doctor_backup_skipped)));
-            details.list_of_older_node()
-        }
-        result => result?,
-    };
-
+    let list = node.call(&v1::GetProtectionRequest {}).await?;
     for condition in &list.conditions {
         let described = details.describe(condition);
         // The checks of this node's own certificate and connection may have named the cause already.
@@ -80,21 +72,6 @@ fn summary(condition: &v1::UnprotectedCondition) -> Finding {
 }
 
 impl Details<'_> {
-    /// Runs the node's function on the facts that a node up to 0.5.0 tells.
-    fn list_of_older_node(&self) -> v1::GetProtectionResponse {
-        let facts = Facts {
-            counter: self.status.counter.clone(),
-            reporting: self.reporting.clone(),
-            brake: self.status.brake.unwrap_or_default(),
-            tokens: self.tokens.clone(),
-            ..Facts::default()
-        };
-        v1::GetProtectionResponse {
-            conditions: protection::conditions(&facts, &self.chain.charters, now()),
-            ..Default::default()
-        }
-    }
-
     /// The findings that name a condition's members, tokens or figures. Empty if there are no details.
     fn describe(&self, condition: &v1::UnprotectedCondition) -> Vec<Finding> {
         let Self {

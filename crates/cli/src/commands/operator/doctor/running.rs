@@ -130,18 +130,18 @@ fn check_signing(
     findings: &mut Vec<Finding>,
 ) {
     if status.not_signing.is_empty() {
-        findings.push(signer::signing(site, status));
+        findings.push(Finding::good("SIGNING", msg!(doctor_signing)));
         return;
     }
 
     // One clock is one fault.
-    let says_clock = status.clock.as_ref().is_some_and(|clock| {
-        match (&clock.problem_diagnostic, &status.not_signing_diagnostic) {
-            (Some(clock), Some(signing)) => clock.code == signing.code,
-            // Released nodes send no diagnostics.
-            _ => clock.problem == status.not_signing,
-        }
-    });
+    let clock_problem = status
+        .clock
+        .as_ref()
+        .and_then(|it| it.problem_diagnostic.as_ref());
+    let says_clock = clock_problem
+        .zip(status.not_signing_diagnostic.as_ref())
+        .is_some_and(|(clock, signing)| clock.code == signing.code);
     if is_clock_wrong && says_clock {
         return;
     }

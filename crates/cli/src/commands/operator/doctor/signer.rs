@@ -1,7 +1,6 @@
 //! Whether the feed key can be used. A running node reports that itself.
 
 use interlock_i18n::{Message, msg};
-use interlock_wire::v1;
 
 use super::files::source;
 use super::finding::{Finding, see};
@@ -27,14 +26,6 @@ pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
     })
 }
 
-/// The finding for a node that reports no obstacle to signing.
-pub(super) fn signing(site: &Site<'_>, status: &v1::GetStatusResponse) -> Finding {
-    if site.config.signer.is_some() && !status.polls_signer {
-        return Finding::skipped("SIGNING", msg!(doctor_signer_old_node));
-    }
-    Finding::good("SIGNING", msg!(doctor_signing))
-}
-
 pub(super) fn fix(site: &Site<'_>) -> Message {
     msg!(
         doctor_signer_unusable_fix,
@@ -47,19 +38,6 @@ pub(super) fn fix(site: &Site<'_>) -> Message {
 mod tests {
     use super::super::site::with_site;
     use super::*;
-
-    #[test]
-    fn a_node_that_does_not_poll_its_signer_is_not_believed() {
-        with_site("signer.socket = 'k'", |site| {
-            for polls_signer in [false, true] {
-                let status = v1::GetStatusResponse {
-                    polls_signer,
-                    ..Default::default()
-                };
-                assert_eq!(signing(site, &status).is_skipped, !polls_signer);
-            }
-        });
-    }
 
     #[test]
     fn a_signers_command_is_not_started() {

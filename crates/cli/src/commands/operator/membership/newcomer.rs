@@ -128,18 +128,12 @@ impl<'a> Newcomer<'a> {
             )));
         }
 
-        // Somebody may have put it there: older programs do not give it.
+        // An earlier run, or the operator, may have put it there.
         if !pepper.exists() {
             let Some(peppers) = secrets(&welcome, &chain)? else {
-                if welcome.peppers.is_some() {
-                    return Ok(Err(
-                        "no member that answers has the newest pepper yet".to_owned()
-                    ));
-                }
-                return Ok(Err(format!(
-                    "the program of {from} is too old to give the pepper: ask a member for the file, put it at {} with mode 600, and run this again",
-                    pepper.display()
-                )));
+                return Ok(Err(
+                    "no member that answers has the newest pepper yet".to_owned()
+                ));
             };
             keep_peppers(self.files, pepper, &peppers)?;
         }

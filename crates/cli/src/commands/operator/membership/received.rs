@@ -18,13 +18,10 @@ pub(super) fn secrets(
     welcome: &JoinResponse,
     chain: &Chain,
 ) -> anyhow::Result<Option<Vec<(PepperKey, Secret)>>> {
-    let Some(peppers) = &welcome.peppers else {
-        return Ok(None);
-    };
     let charters = &chain.charters;
     let needed = PepperKey::needed(charters, &[]);
     let mut secrets: BTreeMap<PepperKey, Secret> = BTreeMap::new();
-    for (epoch, pepper) in peppers {
+    for (epoch, pepper) in &welcome.peppers {
         let check = pepper.check();
         let secret = Zeroizing::new(*pepper.reveal());
         if charters.known().any(|it| it.pepper_check == check) {
@@ -37,9 +34,6 @@ pub(super) fn secrets(
                 welcome.from
             );
             return Err(Failure::new(Exit::Refused, why).into());
-        } else {
-            // Older releases also send a pepper that no version names yet.
-            secrets.insert(PepperKey::scheduled(*epoch), secret);
         }
     }
     let has_newest = secrets.contains_key(&PepperKey::scheduled(charters.newest().pepper_epoch));

@@ -226,12 +226,6 @@ impl Rotation {
         let config = quoted(&self.files.path);
         let is_switching = matches!(step, Step::Restart | Step::Configure { .. });
         let cluster = match &self.status.cluster {
-            Some(cluster) if !knows_feeds(cluster) && matches!(step, Step::RetireFeed(_)) => {
-                say(
-                    "warning: this node's program cannot tell which feed the other nodes use: check that all have the new key",
-                );
-                None
-            }
             Some(_) if is_switching => Some(ClusterSwitch {
                 nodes: self.nodes_without(new),
                 feed: new.number.0,
@@ -258,8 +252,7 @@ impl Rotation {
         };
         let is_running = self.status.feed == feed.number.0;
         let is_switched = |node: &v1::ClusterNode| {
-            node.feed == Some(feed.number.0)
-                || (is_running && (node.name == cluster.node || !knows_feeds(cluster)))
+            node.feed == Some(feed.number.0) || (is_running && node.name == cluster.node)
         };
         cluster
             .nodes
@@ -297,7 +290,6 @@ impl Rotation {
         let (informed, awaited): (Vec<_>, Vec<_>) = peers
             .iter()
             .filter(|peer| !peer.has_left)
-            // Older programs do not report it, but fetch a new version as soon as it is announced.
             .partition(|peer| peer.dialled && !peer.other_charters);
         if awaited.is_empty() {
             return Ok(None);
@@ -355,9 +347,4 @@ impl Rotation {
             node: self.node.address().to_string(),
         })
     }
-}
-
-/// Whether the node reports which feed each node uses. Release 0.2.0 does not.
-fn knows_feeds(cluster: &v1::ClusterStatus) -> bool {
-    cluster.nodes.iter().any(|node| node.feed.is_some())
 }

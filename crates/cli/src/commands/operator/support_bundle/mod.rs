@@ -16,6 +16,7 @@ use flate2::write::GzEncoder;
 use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
+use interlock_node::config::{ConfigFile, Environment};
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -172,8 +173,7 @@ async fn findings(config: &Path) -> anyhow::Result<String> {
 /// The settings without the comments beside them, and of a signer's command the program alone: both may say more than
 /// is meant for others.
 fn configuration(path: &Path) -> anyhow::Result<String> {
-    let mut settings =
-        interlock_node::config::Environment::of_process().settings::<Config>(path)?;
+    let (mut settings, _) = Environment::of_process().settings::<Config>(ConfigFile::Node, path)?;
     let command = settings
         .get_mut("signer")
         .and_then(|signer| signer.get_mut("command"));

@@ -39,7 +39,8 @@ pub(crate) struct Import {
     /// time if the node has another `country`.
     #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
     utc_offset: Option<UtcOffset>,
-    /// Undo the latest import of this file: withdraw what it added as a mistake.
+    /// Undo the latest import of this file: withdraw what it added as a mistake. The file must be
+    /// unchanged since then; otherwise use `interlock imports undo ID`.
     #[arg(long)]
     undo: bool,
     /// With --undo, withdraw all of the file's rows that were recorded at or after this time.

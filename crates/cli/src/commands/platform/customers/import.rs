@@ -125,7 +125,7 @@ fn summary(
     };
     Summary {
         input,
-        measures: measures.as_ref(),
+        measures: Some(measures),
         changes,
     }
 }

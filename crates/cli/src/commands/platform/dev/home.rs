@@ -171,7 +171,7 @@ impl Home {
         self.directory.join(name)
     }
 
-    /// The simulated lenders. A sandbox that an earlier version has founded may have fewer.
+    /// The simulated lenders. A stored sandbox may have fewer.
     pub(super) fn lenders(&self) -> Vec<&'static str> {
         LENDERS
             .into_iter()

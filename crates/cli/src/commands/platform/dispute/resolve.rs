@@ -141,11 +141,7 @@ impl Resolve {
     async fn preview(&self, flag: StatementId) -> Result<String, Failure> {
         let node = self.write.connect().await?;
         let mut what = own_flag(&node, flag).await?;
-        let dispute = match node.own_dispute(flag).await {
-            // A node that lists no disputes has no other cases to warn of.
-            Err(error) if error.code() == Some(tonic::Code::Unimplemented) => None,
-            found => found?,
-        };
+        let dispute = node.own_dispute(flag).await?;
 
         if let Some(dispute) = &dispute
             && let Some(id_type) = dispute.shared_id_type

@@ -115,7 +115,7 @@ impl Planned {
         let effect_line = format!("{label}: {}{approval}", previewed(&effect));
         Ok(Self {
             summary,
-            effect: effect.ok().flatten(),
+            effect: effect.ok(),
             effect_includes_restore,
             effect_line,
         })

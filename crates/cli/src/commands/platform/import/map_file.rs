@@ -59,7 +59,7 @@ pub(in crate::commands) fn write_draft(
     let before = check_target(path)?;
     let old = before.as_deref().unwrap_or_default();
     let saved = if is_first_version(old) && !map.is_confirmed() {
-        // A program that reads only this version may share the file. It knows no codes but statuses.
+        // A map of version 1 has no codes but statuses.
         let mut questions = Questions::find(source, kind, map).unwrap_or_default().list;
         questions.retain(|it| ["", "columns", "status"].contains(&it.entry.table.as_str()));
         map.save(&name, old, &questions)
@@ -141,9 +141,7 @@ impl Destination<'_> {
         let name = path.display().to_string();
         let before = check_target(path)?;
         if before.as_deref().is_some_and(is_first_version) {
-            let question = format!(
-                "{name} has a map of version 1, and 0.3.0 cannot read the new one. Replace it?"
-            );
+            let question = format!("{name} has a map of version 1. Replace it?");
             confirm(&printable(&question)).await?;
         } else if before.is_some() && !self.origin.is_some_and(|origin| is_same(origin, path)) {
             confirm(&printable(&format!(
@@ -158,7 +156,7 @@ impl Destination<'_> {
     }
 }
 
-/// Whether a valid map is of the version that releases up to 0.3.0 read. An empty file has none.
+/// Whether a valid map has version 1. An empty file has none.
 fn is_first_version(text: &str) -> bool {
     let version = || {
         text.parse::<toml::Table>()

@@ -204,7 +204,7 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         Error::Node(error) => return error.into(),
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
-        Error::BackfillUnsupported => return Failure::new(Exit::Refused, error.to_string()).into(),
+        Error::UnknownImport => return Failure::new(Exit::Refused, error.to_string()).into(),
         Error::MapRequired => {
             let text = format!("{error}. To confirm one, {MAP_ADVICE}");
             return Failure::new(Exit::Refused, text).into();

@@ -4,8 +4,8 @@ use std::fmt;
 use std::time::Duration;
 
 use clap::Args;
-use interlock_client::view::{LoanStandingView, LoanView};
-use interlock_client::{Client, Error, PreviewLoans};
+use interlock_client::view::{EffectView, LoanStandingView, LoanView};
+use interlock_client::{Client, PreviewLoans};
 use interlock_wire::v1;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
@@ -16,7 +16,7 @@ use crate::client::NodeArgs;
 use crate::consent::{Consent, confirm};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
-use crate::view::{previewed, time_or_dash};
+use crate::view::{Render as _, time_or_dash};
 
 /// How long the counter has to confirm that the loan counts again.
 const COUNTER_WAIT: Duration = Duration::from_secs(3);
@@ -77,8 +77,8 @@ impl Reinstate {
         };
 
         let preview = node.call(&PreviewLoans(request.clone())).await;
-        let mut preview = preview.map_err(refusal)?;
-        let effect = previewed(&Ok(preview.effect.take().map(Into::into)));
+        let mut preview = preview.map_err(Failure::from)?;
+        let effect = EffectView::from(preview.effect.take().unwrap_or_default());
         let preview = Reported::new(self.loan.clone(), self.dry_run, preview)?;
         if self.dry_run || preview.exit() == Exit::Refused {
             return show_outcome(output, &preview);
@@ -103,7 +103,7 @@ impl Reinstate {
 
         if standing.is_some_and(|it| it.can_reinstate()) {
             say(
-                "the loan does not count as running yet: the counter is unavailable, or is too old to reinstate loans; check again with `interlock loan show`",
+                "the loan does not count as running yet: the counter is unavailable; check again with `interlock loan show`",
             );
             return Ok(Exit::No);
         }
@@ -135,7 +135,7 @@ fn show_outcome(output: &mut Output, reported: &Reported) -> anyhow::Result<Exit
 }
 
 /// What the person is asked to confirm.
-fn question(loan: &LoanView, effect: &str) -> String {
+fn question(loan: &LoanView, effect: &EffectView) -> String {
     let days = match loan.days_overdue {
         0 => String::new(),
         days => format!(", days overdue {days}"),
@@ -145,25 +145,14 @@ fn question(loan: &LoanView, effect: &str) -> String {
         "You confirm that this report is true, and that the borrower has been notified.\n\
          loan          {}\n\
          status        {} as of {}{days}{}\n\
-         effect        {effect}\n\
+         effect        {}\n\
          Reinstate it?",
         printable(&loan.loan),
         loan.status,
         time_or_dash(loan.as_of),
         standing.unwrap_or_default(),
+        effect.shown(),
     )
-}
-
-/// An older node ignores `reinstate`, and so complains that the request has no loans.
-fn refusal(error: Error) -> Failure {
-    let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
-    if violations.any(|(field, _)| field == "loans") {
-        return Failure::new(
-            Exit::Refused,
-            "the node is too old to reinstate a loan: upgrade it to a release after 0.5.0, or report the loan again with --new-facts",
-        );
-    }
-    error.into()
 }
 
 impl fmt::Display for Reinstated {

@@ -4,12 +4,11 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
+use interlock_client::PreviewLoans;
 use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
-use interlock_client::{Client, PreviewLoans};
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
-use tonic::Code;
 
 use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::{Exit, Failure, say};
@@ -136,7 +135,6 @@ impl Report {
         reports.push(self.item()?);
 
         let node = self.audit.attach(&self.node.connect().await?);
-        self.check_release(&node, &request).await?;
         let response = if self.dry_run {
             node.call(&PreviewLoans(request)).await
         } else {
@@ -149,30 +147,6 @@ impl Report {
         output.flush()?;
         reported.say_why();
         Ok(reported.exit())
-    }
-
-    /// Refuses a report of which an older node would ignore a part.
-    async fn check_release(
-        &self,
-        node: &Client,
-        request: &v1::ReportLoansRequest,
-    ) -> anyhow::Result<()> {
-        let details = [&self.buyer, &self.balance, &self.overdue_amount];
-        if !self.backfill && details.iter().all(|it| it.is_none()) {
-            return Ok(());
-        }
-        let unsupported = match node.call(&PreviewLoans(request.clone())).await {
-            Ok(answer) if answer.reads_details => return Ok(()),
-            Ok(_) => "--buyer, --balance and --overdue-amount, and would ignore them",
-            // An older node sees a request without loans.
-            Err(error) if self.backfill && error.code() == Some(Code::InvalidArgument) => {
-                "a back-fill"
-            }
-            Err(error) => return Err(Failure::from(error).into()),
-        };
-        let message =
-            format!("the node is too old for {unsupported}: upgrade it to a release after 0.2.0");
-        Err(Failure::new(Exit::Refused, message).into())
     }
 
     /// Parses `--granted-at`. A repayment or withdrawal is sent without an unreadable date.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Borrower;
 use interlock_report::person::Lookup;
 use interlock_wire::{timestamp, v1};
 
@@ -50,20 +51,17 @@ impl LookupLog {
         let node = self.node.connect().await?;
         let to = self.to.map(|to| timestamp(to.time()));
 
-        let list = async |subject, borrower| {
-            node.list_lookups(v1::ListLookupsRequest {
-                from,
-                to,
-                subject,
-                borrower,
-                filter: None,
-            })
-            .await
+        let (subject, borrower) = borrower
+            .map(|it| Borrower::from(it).into_tag_fields())
+            .unwrap_or_default();
+        let request = v1::ListLookupsRequest {
+            from,
+            to,
+            subject,
+            borrower,
+            filter: None,
         };
-        let mut parts = match borrower {
-            Some(borrower) => node.for_borrower(borrower, list).await?,
-            None => list(Vec::new(), None).await?,
-        };
+        let mut parts = node.list_lookups(request).await?;
 
         let mut is_empty = true;
         let mut missing = BTreeSet::new();

@@ -101,27 +101,13 @@ pub(super) fn response() -> v1::ExplainResponse {
     }
 }
 
-fn explained(response: v1::ExplainResponse) -> Explained {
-    let details = ExplanationDetails::from(&response);
-    Explained {
-        account: response.into(),
-        details,
-    }
-}
-
 #[test]
-fn the_last_check_of_a_released_node_is_shown() {
-    let last_check = Some(v1::LastCheck::default());
-    let counter = Some(v1::CounterPart {
-        problem: String::new(),
-        last_check,
-    });
-    let text = explained(v1::ExplainResponse {
-        counter,
+fn the_last_check_is_shown() {
+    let explained = ExplanationView::from(v1::ExplainResponse {
+        last_check: Some(v1::LastCheck::default()),
         ..response()
-    })
-    .shown()
-    .to_string();
+    });
+    let text = explained.shown().to_string();
     assert!(
         text.contains("last check") && !text.contains("too low"),
         "{text}"
@@ -130,7 +116,7 @@ fn the_last_check_of_a_released_node_is_shown() {
 
 #[test]
 fn the_arithmetic_is_readable() {
-    let text = explained(response()).shown().to_string();
+    let text = ExplanationView::from(response()).shown().to_string();
     for expected in [
         "LOCK announced, REVIEW in force",
         "flag 2 is 0202",
@@ -151,7 +137,7 @@ fn the_arithmetic_is_readable() {
 
 #[test]
 fn a_subject_of_whom_nothing_is_known_is_explained_too() {
-    let text = explained(v1::ExplainResponse::default())
+    let text = ExplanationView::from(v1::ExplainResponse::default())
         .shown()
         .to_string();
     assert!(text.contains("no flag is known"), "{text}");

@@ -246,6 +246,7 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedF
         time: Some(said.position.time),
         observed_at: Some(flag.observed_at),
         expires_at: flag.expires_at,
+        cured_at: None,
         standing: account.standing.into(),
         base: factors.base,
         trust: percent(factors.trust),

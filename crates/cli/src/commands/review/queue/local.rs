@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_client::Borrower;
 use interlock_client::view::{LocalPage, LocalView};
 use interlock_wire::v1;
 
@@ -30,19 +31,16 @@ impl Local {
         let PageArgs { limit, page } = self.part;
         let borrower = self.borrower.optional()?;
         let node = self.node.connect().await?;
-        let list = async |subject, borrower| {
-            node.list_local(v1::ListLocalRequest {
-                subject,
-                limit,
-                page: page.clone(),
-                borrower,
-            })
-            .await
+        let (subject, borrower) = borrower
+            .map(|it| Borrower::from(it).into_tag_fields())
+            .unwrap_or_default();
+        let request = v1::ListLocalRequest {
+            subject,
+            limit,
+            page,
+            borrower,
         };
-        let listed = match borrower {
-            Some(borrower) => node.for_borrower(borrower, list).await?,
-            None => list(Vec::new(), None).await?,
-        };
+        let listed = node.list_local(request).await?;
         output.result(&listed.shown())?;
         Ok(Exit::Done)
     }

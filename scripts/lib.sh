@@ -4,6 +4,10 @@
 unset CDPATH
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
+# The last release's program, in the directory INTERLOCK_RELEASED.
+# shellcheck disable=SC2034 # The scripts that source this file read it.
+RELEASED_PROGRAM=interlock-bec0c64f
+
 # The scripts, cargo and the tests change directory, so relative paths in the environment are resolved once, here.
 resolve_paths() {
     local name value

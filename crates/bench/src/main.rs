@@ -88,7 +88,7 @@ enum Bench {
     Lookup(lookup::Lookup),
     /// Look-ups and writes beside PostgreSQL, Redis and CrowdSec.
     Peers(peers::Peers),
-    /// Look-ups, writes, ingest and an import beside an earlier release.
+    /// Look-ups, writes, ingest and an import beside the last release.
     Release(release::ReleaseComparison),
     /// The web console's pages, on a node with many borrowers and a long queue.
     Console(console::Console),

@@ -7,7 +7,6 @@ mod table;
 
 use std::path::PathBuf;
 
-use anyhow::Context as _;
 use clap::{Args, ValueEnum, value_parser};
 
 use self::lender::{Lender, RENEW_EVERY_DAYS, Sender, Setup};
@@ -26,19 +25,13 @@ const MONTH: u32 = 2 * RENEW_EVERY_DAYS;
 pub(crate) struct Book {
     #[command(flatten)]
     site: Site,
-    /// The program that the part `release` compares with. It runs without `renew_every`.
-    #[arg(long, value_name = "FILE")]
-    reference: Option<PathBuf>,
-    /// The program that the part `shared` compares with. It needs `renew_every`.
-    #[arg(long, value_name = "FILE")]
-    shared_reference: Option<PathBuf>,
     /// The program whose imports the part `recommended` compares with.
     #[arg(long, value_name = "FILE")]
-    import_reference: Option<PathBuf>,
-    /// The number of loans. Default: 2000 for `age`, 10 for `release`, 20000 for `shared`, otherwise 1000000.
+    reference: Option<PathBuf>,
+    /// The number of loans. Default: 2000 for `age`, 20000 for `shared`, otherwise 1000000.
     #[arg(long, value_parser = value_parser!(u64).range(10..))]
     subjects: Option<u64>,
-    /// The number of nights after the first. Default: 730 for `age`, 365 for `release`, 28 for `shared`, otherwise 3.
+    /// The number of nights after the first. Default: 730 for `age`, 28 for `shared`, otherwise 3.
     #[arg(long, value_parser = value_parser!(u32).range(1..))]
     nights: Option<u32>,
     /// Measure only this part; may be repeated.
@@ -48,7 +41,6 @@ pub(crate) struct Book {
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
 enum Part {
-    Release,
     Age,
     Shared,
     Large,
@@ -67,7 +59,6 @@ impl Book {
             &self.parts
         } {
             rows.extend(match part {
-                Part::Release => self.beside_release(schedule).await?,
                 Part::Age => self.aged(schedule).await?,
                 Part::Shared => Box::pin(self.shared()).await?,
                 Part::Large => {
@@ -106,40 +97,6 @@ impl Book {
         .await
     }
 
-    /// Overdue loans on this program and on the reference.
-    async fn beside_release(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let reference = self.reference.as_ref();
-        let reference =
-            reference.context("the part release needs --reference or INTERLOCK_RELEASED")?;
-        let loans = Loans::overdue(self.subjects.unwrap_or(10));
-        let nights = self.nights.unwrap_or(365);
-        let directory = self.site.directory.join("other");
-        let measured = nights.min(RENEW_EVERY_DAYS);
-        let this = self.lender("this", loans, Setup::Feeds).await?;
-        let other = Lender::start(reference, &directory, loans, Setup::Minimal).await?;
-        this.age(nights - measured).await?;
-        other.age(nights - measured).await?;
-        let times = schedule
-            .with_rounds(measured)
-            .compare([this.nights(), other.nights()])
-            .await?;
-        let [rate, other_rate] = times.map(|it| 1e3 / it.millis("", "ms").mean());
-        let rate = Row::of(
-            format!("overdue loans after {nights} nights, to the other program"),
-            rate,
-            "loans/s",
-        );
-        let flags = Row::of(
-            "flags signed, to the other program",
-            this.flags() as f64,
-            "flags",
-        );
-        Ok(vec![
-            rate.over(other_rate).aim(">= 20"),
-            flags.over(other.flags() as f64).aim("<= 0.125"),
-        ])
-    }
-
     /// The last month of an old book, in turns with the first month of a new one.
     async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let loans = Loans::mixed(self.subjects.unwrap_or(2_000));
@@ -159,32 +116,23 @@ impl Book {
         ])
     }
 
-    /// Shared loans, in turns with unshared ones and with the reference. Checks would hide the differences.
+    /// Shared loans, in turns with unshared ones. Checks would hide the differences.
     async fn shared(&self) -> anyhow::Result<Vec<Row>> {
-        let reference = self.shared_reference.as_ref();
-        let reference =
-            reference.context("the part shared needs --reference or INTERLOCK_RELEASED")?;
         let loans = Loans::mixed(self.subjects.unwrap_or(20_000));
         let nights = self.nights.unwrap_or(MONTH);
 
         // A server has one log for all of its databases.
-        let servers = [
-            self.database("shared")?,
-            self.database("unshared")?,
-            self.database("reference")?,
-        ];
-        let [shared, unshared, other] = servers.each_ref().map(|it| it.create("counter"));
-        let directory = self.site.directory.join("reference");
+        let servers = [self.database("shared")?, self.database("unshared")?];
+        let [shared, unshared] = servers.each_ref().map(|it| it.create("counter"));
         let lenders = [
             self.lender("shared", loans, Setup::Sharing(&shared?))
                 .await?,
             self.lender("unshared", loans, Setup::Counter(&unshared?))
                 .await?,
-            Lender::start(reference, &directory, loans, Setup::Sharing(&other?)).await?,
         ];
 
-        let mut cpu_micros: [Vec<f64>; 3] = Default::default();
-        let mut log_bytes: [Vec<f64>; 3] = Default::default();
+        let mut cpu_micros: [Vec<f64>; 2] = Default::default();
+        let mut log_bytes: [Vec<f64>; 2] = Default::default();
         for _ in 0..=nights {
             for (index, lender) in lenders.iter().enumerate() {
                 let cpu = lender.night_without_checks(Sender::Api).await?.cpu;
@@ -196,16 +144,13 @@ impl Book {
 
         let reports = loans.count as f64 * f64::from(nights);
         let per_report = |totals: Vec<f64>| (totals[totals.len() - 1] - totals[0]) / reports;
-        let [cpu, unshared_cpu, other_cpu] = cpu_micros.map(per_report);
-        let [log, _, other_log] = log_bytes.map(per_report);
+        let [cpu, unshared_cpu] = cpu_micros.map(per_report);
+        let [log, _] = log_bytes.map(per_report);
         Ok(vec![
-            Row::of("database log, to the other program", log, "B/report")
-                .over(other_log)
-                .aim("<= 0.1"),
+            Row::of("database log", log, "B/report"),
             Row::of("node CPU, to unshared loans", cpu, "µs/report")
                 .over(unshared_cpu)
                 .aim("<= 1.2"),
-            Row::of("node CPU, to the other program", cpu, "µs/report").over(other_cpu),
         ])
     }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::ensure;
 use clap::Args;
 use interlock_torture::cluster::deployment::{Deployment, Layout, Network, Reads};
-use interlock_torture::consortium::{Consortium, POLICY, Workspace, own_directory, settled};
+use interlock_torture::consortium::{Consortium, Workspace, own_directory, settled};
 use interlock_torture::node::Node;
 use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
@@ -68,8 +68,6 @@ impl Cluster {
             peers: None,
             other_members,
             reads: [Reads::Linearizable, Reads::Linearizable, Reads::Local],
-            // The embedded node has none either, and older releases refuse the setting.
-            batched_rows: false,
             network: Network::Direct,
             dir: own_directory(&self.directory.join(name))?,
         })
@@ -258,7 +256,6 @@ async fn start_embedded(program: &Path, dir: &Path) -> anyhow::Result<Consortium
     let workspace = Workspace {
         program: program.to_owned(),
         dir: own_directory(dir)?,
-        policy: POLICY,
     };
     let consortium = Consortium::found(&workspace, 1, &[])?;
     consortium.nodes[0].start()?;

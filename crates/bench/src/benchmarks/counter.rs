@@ -37,7 +37,7 @@ pub(crate) struct Counter {
     /// The entries in the small database, and the users of the shared device.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(640..))]
     subjects: u64,
-    /// Instead, compare the time per check with that of this program, such as an earlier release.
+    /// Instead, compare the time per check with that of this program, such as the last release.
     #[arg(long, value_name = "FILE")]
     reference: Option<PathBuf>,
 }

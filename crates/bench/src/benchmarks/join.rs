@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use clap::Args;
-use clap::builder::ArgPredicate;
 use interlock_engine::ledger::{Column, Draft, Ledger as _, MemoryLedger};
 use interlock_engine::replica::{
     Effect, Input, Replica, ReplicaConfig, SaltedDraft, SigningPrecondition, WriteResponse,
@@ -42,14 +41,10 @@ const POLL: Duration = Duration::from_millis(20);
 pub(crate) struct Join {
     #[command(flatten)]
     site: Site,
-    /// The number of aged applications, each in a record of its own. Release 0.2.0 stalls with 5,000.
-    #[arg(
-        long,
-        default_value_t = 20_000,
-        default_value_if("reference", ArgPredicate::IsPresent, "900")
-    )]
+    /// The number of aged applications, each in a record of its own.
+    #[arg(long, default_value_t = 20_000)]
     subjects: u64,
-    /// An earlier release to compare with. It runs all ten nodes in its turns.
+    /// Another program to compare with. It runs all ten nodes in its turns.
     #[arg(long, value_name = "FILE")]
     reference: Option<PathBuf>,
 }
@@ -60,9 +55,9 @@ impl Join {
             interlock,
             directory,
         } = &self.site;
-        // Both programs read the same configuration, and an earlier release refuses newer settings.
-        let oldest = self.reference.as_ref().unwrap_or(interlock);
-        let consortium = found(oldest, directory, MEMBERS, Notice::Default)?;
+        // Both programs read the same configuration, and the last release refuses newer settings.
+        let founder = self.reference.as_ref().unwrap_or(interlock);
+        let consortium = found(founder, directory, MEMBERS, Notice::Default)?;
         let configs: Vec<_> = consortium
             .nodes
             .iter()
@@ -88,10 +83,7 @@ impl Join {
             return Ok(vec![own]);
         };
         let reference = reference.millis("  the reference program", "ms");
-        Ok(vec![
-            own.beside(&reference).aim("<= 0.05 of 0.2.0"),
-            reference,
-        ])
+        Ok(vec![own.beside(&reference), reference])
     }
 }
 

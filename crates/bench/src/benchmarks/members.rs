@@ -6,8 +6,6 @@ mod cost;
 mod history;
 mod mesh;
 
-use std::path::PathBuf;
-
 use clap::builder::RangedU64ValueParser;
 use clap::{Args, ValueEnum};
 
@@ -29,9 +27,6 @@ pub(crate) struct Members {
     /// Run only this part; may be repeated.
     #[arg(long, value_enum)]
     only: Vec<Part>,
-    /// A release that acknowledges every minute, to compare with.
-    #[arg(long, value_name = "FILE")]
-    reference: Option<PathBuf>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -60,8 +55,7 @@ impl Members {
             rows.extend(Box::pin(self.in_real_time()).await?);
         }
         if self.runs(Part::Acknowledgements) {
-            let reference = self.reference.as_deref();
-            rows.extend(Box::pin(acknowledgements::run(&self.site, reference, self.nodes)).await?);
+            rows.extend(Box::pin(acknowledgements::run(&self.site, self.nodes)).await?);
         }
         if self.runs(Part::Start) {
             rows.extend(Box::pin(history::run(&self.site, self.nodes)).await?);

@@ -1,4 +1,4 @@
-//! The same loads on this program and on an earlier release, in turns. Each load gets new nodes.
+//! The same loads on this program and on the last release, in turns. Each load gets new nodes.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -126,10 +126,10 @@ impl Load {
         let consortium = found(&site.interlock, &site.directory, members, Notice::Short)?;
         if self == Self::Peppers {
             let home = &consortium.nodes[0].home;
-            let mut keygen = program::command(&site.interlock);
+            let mut command = program::command(&site.interlock);
             process::run(
-                keygen
-                    .args(["keygen", "--pepper"])
+                command
+                    .args(["key", "generate", "--pepper"])
                     .arg(home.join("pepper-2.key")),
             )?;
             let config = std::fs::read_to_string(home.join("node.toml"))?;

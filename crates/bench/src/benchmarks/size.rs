@@ -62,16 +62,11 @@ impl Size {
             for (index, member) in ["issuer", "receiver"].into_iter().enumerate() {
                 let sizes = (&measured[index], reference.as_ref().map(|it| &it[index]));
                 let is_main = input == Input::BatchedFlags && index == 0;
-                let aim = if is_main && reference.is_some() {
-                    "<= 0.65"
-                } else {
-                    ""
-                };
                 let flushed = (&sizes.0.flushed, sizes.1.map(|it| &it.flushed));
                 let compacted = (&sizes.0.compacted, sizes.1.map(|it| &it.compacted));
                 for (state, columns) in [("flushed", flushed), ("compacted", compacted)] {
                     let name = format!("{name}, {member}, {state}");
-                    rows.push(total(name, columns, count).aim(aim));
+                    rows.push(total(name, columns, count));
                     if is_main || (index == 0 && state == "compacted") {
                         rows.extend(by_column(columns, count));
                     }

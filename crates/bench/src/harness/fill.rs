@@ -160,8 +160,5 @@ pub(crate) fn open(materials: LoadedConfig) -> anyhow::Result<Node> {
     };
     // Else the node would decide everybody anew at its start.
     let replica = Replica::open(&store, opening)?.with_settings(&store, settings)?;
-    Ok(Node {
-        store,
-        replica: replica.with_encoding(config.encoding()),
-    })
+    Ok(Node { store, replica })
 }

@@ -101,7 +101,7 @@ impl Questions {
         }
     }
 
-    /// Asks for brief answers. Releases before 0.2 answer in full.
+    /// Asks for brief answers.
     pub(crate) const fn brief(mut self) -> Self {
         self.brief = true;
         self

@@ -1,7 +1,6 @@
 //! Made-up members that flag made-up subjects, and a replica on a real store that takes it in.
 
 use anyhow::Context as _;
-use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::{Input, Replica, SigningPrecondition};
 use interlock_record::{
     Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, SALT_BYTES, SealContext,
@@ -228,10 +227,7 @@ impl Node {
             last_signed: None,
         };
         let replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?;
-        Ok(Self {
-            store,
-            replica: replica.with_encoding(Encoding::Batched),
-        })
+        Ok(Self { store, replica })
     }
 
     /// A step and its commit, one after the other.

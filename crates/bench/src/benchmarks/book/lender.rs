@@ -2,8 +2,6 @@
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, ensure};
@@ -44,11 +42,9 @@ const STEP_EVERY: Duration = Duration::from_millis(100);
 /// A node's configuration, and what it shares.
 #[derive(Clone, Copy)]
 pub(super) enum Setup<'a> {
-    /// Without `renew_every` or a counter.
-    Minimal,
-    /// With `renew_every`.
+    /// Without a counter.
     Feeds,
-    /// Also with a counter, on the database at this URL.
+    /// With a counter, on the database at this URL.
     Counter(&'a str),
     /// The same, and the reports share their loans.
     Sharing(&'a str),
@@ -90,7 +86,6 @@ struct Reports {
     link: Link,
     /// The grant date, if the loans are shared.
     shared_since: Option<SystemTime>,
-    flags: Arc<AtomicU64>,
 }
 
 impl Lender {
@@ -103,10 +98,7 @@ impl Lender {
         let consortium = found(program, directory, 1, Notice::Default)?;
         let file = consortium.nodes[0].home.join("node.toml");
         let started_at = clock::now();
-        let settings = match setup {
-            Setup::Minimal => String::new(),
-            _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
-        };
+        let settings = format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n");
         let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
         std::fs::write(
             file,
@@ -137,7 +129,6 @@ impl Lender {
                 ..online.clone()
             },
             shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
-            flags: Arc::default(),
         };
 
         let this = Self {
@@ -267,11 +258,6 @@ impl Lender {
         })
     }
 
-    /// The flags that the reports have signed so far.
-    pub(super) fn flags(&self) -> u64 {
-        self.reports.flags.load(Ordering::Relaxed)
-    }
-
     pub(super) fn peak_memory_mib(&self) -> anyhow::Result<f64> {
         let file = format!("/proc/{}/status", self.node.process_id());
         Ok(proc_value(&file, "VmHWM:")? as f64 / 1_024.0)
@@ -369,11 +355,6 @@ impl LoanSink for Reports {
             .iter()
             .find(|it| it.result() != v1::LoanResult::Applied);
         ensure!(failed.is_none(), "a report was not applied: {failed:?}");
-        let statements = outcomes.iter().flat_map(|it| &it.statements);
-        let flags = statements
-            .filter(|it| it.kind() == v1::DerivedKind::Flag)
-            .count();
-        self.flags.fetch_add(flags as u64, Ordering::Relaxed);
         Ok(())
     }
 }

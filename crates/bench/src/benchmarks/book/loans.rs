@@ -11,12 +11,13 @@ use crate::harness::borrowers::Borrower;
 use crate::harness::load::BATCH;
 use crate::harness::measurement::Turn;
 
+/// One loan in this many is in arrears.
+const OVERDUE_EVERY: u64 = 20;
+
 /// A book with one loan per borrower. Loans in arrears stay so, which gives the longest histories.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Loans {
     pub count: u64,
-    /// One in this many is in arrears.
-    overdue_every: u64,
 }
 
 /// A loan's state on one night. Amounts are whole yuan.
@@ -40,18 +41,7 @@ pub(super) trait LoanSink: Clone + Send + 'static {
 impl Loans {
     /// A book with 5% in arrears.
     pub(super) const fn mixed(count: u64) -> Self {
-        Self {
-            count,
-            overdue_every: 20,
-        }
-    }
-
-    /// A book that is wholly in arrears.
-    pub(super) const fn overdue(count: u64) -> Self {
-        Self {
-            count,
-            overdue_every: 1,
-        }
+        Self { count }
     }
 
     /// Sends every loan, with one batch in flight on each connection.
@@ -68,7 +58,7 @@ impl Loans {
             callers.spawn(async move {
                 for batch in batches {
                     let numbers = batch * BATCH..self.count.min((batch + 1) * BATCH);
-                    sink.store(numbers.map(|it| self.loan(it, night)).collect(), as_of)
+                    sink.store(numbers.map(|it| Self::loan(it, night)).collect(), as_of)
                         .await?;
                 }
                 anyhow::Ok(())
@@ -92,7 +82,7 @@ impl Loans {
             file,
             "loan,id_number,days_overdue,balance,overdue_amount,granted_at"
         )?;
-        for loan in (0..self.count).map(|number| self.loan(number, night)) {
+        for loan in (0..self.count).map(|number| Self::loan(number, night)) {
             let Loan {
                 borrower,
                 days_overdue,
@@ -110,10 +100,10 @@ impl Loans {
     }
 
     /// Arrears start at 1 to 113 days and grow daily. Other loans pay an instalment every 30 days.
-    fn loan(self, number: u64, night: u32) -> Loan {
+    fn loan(number: u64, night: u32) -> Loan {
         let borrower = Borrower(number);
         let days = 1 + (number * 37 % 113) as u32 + night;
-        if number.is_multiple_of(self.overdue_every) {
+        if number.is_multiple_of(OVERDUE_EVERY) {
             Loan {
                 borrower,
                 days_overdue: days,

@@ -26,7 +26,7 @@ impl Book {
             .await?;
         let mut import = self.describe("import", &import);
 
-        if let Some(program) = &self.import_reference {
+        if let Some(program) = &self.reference {
             let other = self
                 .measure_nights("other", program, Sender::Import)
                 .await?;

@@ -27,17 +27,11 @@ pub(crate) fn set_up_counter(interlock: &Path, home: &Path, url: &str) -> anyhow
     for (file, secret) in [("counter.key", COUNTER_KEY), ("signing.key", SIGNING_SEED)] {
         program::write_secret(&home.join(file), &hex(&secret));
     }
-    // The program may be 0.3.0, which does not know the setting.
-    let help = process::run(program::command(interlock).args(["counter", "init", "-h"]))?;
-    let history = if help.contains("--recover") {
-        "history = true"
-    } else {
-        ""
-    };
     let key_check = CounterKey::new(&COUNTER_KEY).check();
+    // As the reference program, 0.6.0 needs `history` to do the same work.
     let config = format!(
         "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
-             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\n{history}"
+             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\nhistory = true\n"
     );
     std::fs::write(home.join("counter.toml"), config)?;
     let config = format!(

@@ -27,32 +27,17 @@ const ROUNDS: u32 = 3;
 /// The clocks pause this long before and after the end of an interval, within the permitted clock skew.
 const MARGIN: Span = Span::from_millis(100);
 
-pub(super) async fn run(
-    site: &Site,
-    reference: Option<&Path>,
-    members: usize,
-) -> anyhow::Result<Vec<Row>> {
-    let mut reference_round = None;
-    if let Some(program) = reference {
-        let directory = site.directory.join("reference");
-        reference_round = Some(bytes_per_round(program, &directory, members, SEEN_EVERY).await?);
-    }
+pub(super) async fn run(site: &Site, members: usize) -> anyhow::Result<Vec<Row>> {
     let every = default_seen_every(members);
     let directory = site.directory.join("seen");
     let round = bytes_per_round(&site.interlock, &directory, members, every).await?;
-    let floor = reference_round.unwrap_or(round);
     let daily = |every: Span| Span::from_days(1).micros() as f64 / every.micros() as f64;
-    let beside = if reference.is_some() {
-        "the reference"
-    } else {
-        "a round a minute"
-    };
-    let name = format!("a day's acknowledgements, beside {beside}");
+    let name = "a day's acknowledgements, beside a round a minute";
     Ok(vec![
         Row::of(name, round * daily(every) / 1e6, "MB")
-            .over(floor * daily(SEEN_EVERY) / 1e6)
+            .over(round * daily(SEEN_EVERY) / 1e6)
             .aim("<= 0.02"),
-        Row::of("  one round", round / 1e3, "kB").over(floor / 1e3),
+        Row::of("  one round", round / 1e3, "kB"),
         Row::of("  rounds in a day", daily(every), "rounds").over(daily(SEEN_EVERY)),
     ])
 }

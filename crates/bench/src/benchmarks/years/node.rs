@@ -5,7 +5,6 @@ use std::hint::black_box;
 use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
-use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::ledger::{Column, Ledger as _, PENDING_ERASURES, decision_of};
 use interlock_engine::local::{LocalSettings, RetentionSettings};
 use interlock_engine::replica::{Effect, Input, Replica, Seed, SigningPrecondition};
@@ -214,7 +213,6 @@ fn start(
                 ..LocalSettings::default()
             },
         )?
-        .with_encoding(Encoding::Batched)
         .without_clock_check();
     replica.set_seed(Seed::new([1; 32]));
     Ok((store, keys, replica))

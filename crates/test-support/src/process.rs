@@ -10,7 +10,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::wait::eventually;
 
-/// What a node of any release logs once all its listeners are open.
+/// What a node logs once all its listeners are open.
 const NODE_READY: &str = ": ready member=";
 
 /// A child process whose stderr goes to a file. It is killed when this is dropped.

@@ -73,15 +73,12 @@ enum Attempt {
 impl Caller {
     /// Calls until it is told to stop, and ends the last call then.
     pub async fn call(mut self, stopped: watch::Receiver<bool>) {
-        let consortium = self.consortium.clone();
         while !*stopped.borrow() {
-            let is_rolled_back = consortium.nodes[self.node].is_rolled_back.read().await;
             match self.dice.below(16) {
-                0 if !*is_rolled_back => self.repeat().await,
-                0..=3 => self.look_up().await,
+                0 => self.repeat().await,
+                1..=3 => self.look_up().await,
                 _ => self.write().await,
             }
-            drop(is_rolled_back);
             sleep(Duration::from_millis(self.dice.below(PAUSE_MS))).await;
         }
     }
@@ -291,14 +288,14 @@ async fn publish(
 }
 
 /// Whether an answer says that it cannot be relied on.
-pub(crate) fn is_degraded(freshness: Option<&v1::Freshness>) -> bool {
+pub fn is_degraded(freshness: Option<&v1::Freshness>) -> bool {
     freshness
         .and_then(|it| it.readiness.as_ref())
         .is_some_and(|it| !it.ready)
 }
 
 /// Whether another attempt may succeed.
-pub(crate) fn is_transient(status: &Status) -> bool {
+pub fn is_transient(status: &Status) -> bool {
     !matches!(refused(status), Attempt::Refused { again: false, .. })
 }
 

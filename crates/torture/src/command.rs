@@ -60,16 +60,16 @@ pub struct Options {
     /// order, but not to the microsecond.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// An older program: it founds each consortium, and the members upgrade from it one by one. The faults happen
-    /// meanwhile. With --cluster, the cluster's nodes upgrade from it, and it must be 0.2.0 or later.
+    /// The last release's program: it founds each consortium, and the members upgrade from it one by one. The
+    /// faults happen meanwhile. With --cluster, the cluster's nodes upgrade from it.
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
     /// Runs one member as three nodes on PostgreSQL and behind HAProxy, through so many faults of the nodes, their
     /// links and the database, and then through rotations and a restore. Needs the packages postgresql and haproxy.
     #[arg(long, value_name = "N", num_args = 0..=1, default_missing_value = "200", conflicts_with_all = SINGLE_NODE)]
     cluster: Option<u64>,
-    /// With --cluster: an older program that the other members run. Default: that of --upgrade-from, else
-    /// interlock-c1959f6 in the directory `INTERLOCK_RELEASED` if that is set, else the program under test.
+    /// With --cluster: the program that the other members run. Default: that of --upgrade-from, else
+    /// interlock-bec0c64f in the directory `INTERLOCK_RELEASED` if that is set, else the program under test.
     #[arg(long, value_name = "PROGRAM", requires = "cluster")]
     peers: Option<PathBuf>,
     /// With --cluster: the nodes' setting `reads`. With `local` the run must fail, which tests the checks.
@@ -191,7 +191,7 @@ async fn run_cluster(
     );
 
     let released = std::env::var_os("INTERLOCK_RELEASED").filter(|it| !it.is_empty());
-    let released = released.map(|it| Path::new(&it).join("interlock-c1959f6"));
+    let released = released.map(|it| Path::new(&it).join("interlock-bec0c64f"));
     let peers = options
         .peers
         .as_deref()

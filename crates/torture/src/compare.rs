@@ -51,10 +51,7 @@ impl Comparer {
 
     /// Compares what the nodes say of a borrower. One may be down.
     async fn decide_alike_on(&self, number: u64) -> anyhow::Result<()> {
-        let mut now = Timestamp::from(SystemTime::now());
-        // The released program takes whole microseconds only.
-        now.nanos -= now.nanos % 1_000;
-        let at = Some(now);
+        let at = Some(Timestamp::from(SystemTime::now()));
         let mut first: Option<(&str, ExplainResponse)> = None;
         let mut answered = 0;
         for node in &self.consortium.nodes {

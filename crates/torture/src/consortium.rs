@@ -14,9 +14,7 @@ use crate::faults::Fault;
 use crate::node::Node;
 
 /// The policy that a consortium begins with.
-pub const POLICY: &str = include_str!("../../../node-config/policy.toml");
-/// The policy that it begins with where the released program founds it.
-pub const RELEASED_POLICY: &str = include_str!("../../../tests/released/6e89e7c/policy.toml");
+const POLICY: &str = include_str!("../../../node-config/policy.toml");
 /// How long nodes may take to reach each other and to know the same.
 pub const SETTLING: Duration = Duration::from_secs(120);
 /// How often they are looked at.
@@ -29,8 +27,6 @@ pub struct Workspace {
     pub program: PathBuf,
     /// A directory of the consortium's own.
     pub dir: PathBuf,
-    /// The policy of its first charter.
-    pub policy: &'static str,
 }
 
 /// Nodes of one consortium.
@@ -57,7 +53,7 @@ impl Consortium {
         found(
             &workspace.program,
             &workspace.dir,
-            workspace.policy,
+            POLICY,
             &["--name", "torture"],
             lines,
         )?;

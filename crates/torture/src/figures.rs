@@ -50,7 +50,6 @@ figures! {
     LostSectors: "sectors that were written, not synced, and lost",
     LostNames: "names of files whose last change was not synced, and lost",
     Upgraded: "nodes upgraded from the released program, one by one",
-    WentBack: "of these: went back to it, and upgraded again",
     LongestAwayMs: "the longest time that one of them did not sign, from SIGTERM on, in ms",
     WrongClocks: "clocks stepped or slowed",
     FullDisks: "disks full for a while",

@@ -12,7 +12,7 @@ use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, GetStatusRequest, ListPeersRequest};
 use rustix::process::{Pid, Signal, kill_process};
-use tokio::sync::{Notify, RwLock};
+use tokio::sync::Notify;
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
@@ -45,9 +45,6 @@ pub struct Node {
     pub clock: Option<WrongClock>,
     /// Told whenever somebody sends it a write.
     pub written_to: Notify,
-    /// Whether it has gone back to a released program, which does not recognise the newer one's
-    /// idempotency keys. Callers hold this from a write's first attempt to its last.
-    pub is_rolled_back: RwLock<bool>,
 }
 
 impl Node {
@@ -63,7 +60,6 @@ impl Node {
             disk: None,
             clock: None,
             written_to: Notify::new(),
-            is_rolled_back: RwLock::new(false),
         }
     }
 
@@ -79,16 +75,6 @@ impl Node {
             std::fs::copy(self.home.join(file), sibling.home.join(file))?;
         }
         Ok(sibling)
-    }
-
-    /// Adds `batched_rows` to its configuration, which no release before 0.3 accepts.
-    ///
-    /// # Errors
-    /// When the file cannot be rewritten.
-    pub fn use_batched_rows(&self) -> std::io::Result<()> {
-        let config = self.home.join("node.toml");
-        let text = std::fs::read_to_string(&config)?;
-        std::fs::write(config, format!("batched_rows = true\n{text}"))
     }
 
     /// Starts its process; its log goes to `node.log`.

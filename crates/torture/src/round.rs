@@ -12,20 +12,18 @@ use tokio::task::JoinSet;
 use crate::callers::Caller;
 use crate::check::{check, end_of, journal, told_the_truth};
 use crate::compare::Comparer;
-use crate::consortium::{Consortium, POLICY, RELEASED_POLICY, Workspace, settled};
+use crate::consortium::{Consortium, Workspace, settled};
 use crate::faults::{Fault, Injector, counted, signs};
 use crate::figures::{Figure, Figures};
 use crate::follow::{Entry, FollowedDecisions, FollowedJournal, Follower, JournalEnd};
 use crate::history::{History, Outcome};
 use crate::node::Node;
-use crate::upgrade::Upgrade;
+use crate::upgrade::upgrade;
 
 /// How many nodes there are.
 const NODES: usize = 5;
 /// How many wrong things are reported.
 const MAX_REPORTED: usize = 20;
-/// The index of the node that goes back to the older program, and upgrades again.
-const GOES_BACK: usize = 1;
 
 /// What a round is.
 #[derive(Debug, Clone)]
@@ -90,22 +88,12 @@ pub(crate) fn report(seed: u64, wrong: &[String], dir: &Path, again: &str) -> St
 /// # Errors
 /// When the consortium cannot be founded, or the files cannot be written.
 pub async fn run(round: &Round) -> anyhow::Result<(Figures, Vec<String>)> {
-    let (program, policy) = match &round.upgrade_from {
-        Some(released) => (released, RELEASED_POLICY),
-        None => (&round.program, POLICY),
-    };
+    let founder = round.upgrade_from.as_ref().unwrap_or(&round.program);
     let workspace = Workspace {
-        program: program.clone(),
+        program: founder.clone(),
         dir: round.dir.clone(),
-        policy,
     };
     let consortium = Arc::new(Consortium::found(&workspace, NODES, &round.faults)?);
-    if round.upgrade_from.is_none() {
-        // One node keeps the rows of an upgraded store.
-        consortium.nodes[1..]
-            .iter()
-            .try_for_each(Node::use_batched_rows)?;
-    }
     let history = Arc::new(History::default());
     let mut figures = Figures::default();
     let ended = run_with(round, &consortium, &history, &mut figures).await;
@@ -135,11 +123,8 @@ async fn run_with(
     let mut dice = Dice::new(round.seed);
     let mut load = Load::start(consortium, history, round.callers, &mut dice);
 
-    let upgrade = round.upgrade_from.as_ref().map(|from| Upgrade {
-        from,
-        to: &round.program,
-    });
-    if upgrade.is_some() {
+    let is_upgrade = round.upgrade_from.is_some();
+    if is_upgrade {
         let comparer = Comparer {
             consortium: consortium.clone(),
             history: history.clone(),
@@ -154,11 +139,8 @@ async fn run_with(
         bytes_changed: round.seed,
     };
     for (number, node) in consortium.nodes.iter().enumerate() {
-        if let Some(upgrade) = upgrade {
-            upgrade.upgrade(node, injector.figures).await?;
-            if number == GOES_BACK {
-                upgrade.go_back_and_forth(node, injector.figures).await?;
-            }
+        if is_upgrade {
+            upgrade(node, &round.program, injector.figures).await?;
         }
         // Its part of all faults.
         let part = |number: usize| round.faults.len() * number / NODES;
@@ -178,7 +160,7 @@ async fn run_with(
 }
 
 /// The callers and followers of all nodes.
-pub(crate) struct Load {
+pub struct Load {
     consortium: Arc<Consortium>,
     history: Arc<History>,
     stop: watch::Sender<bool>,
@@ -190,7 +172,7 @@ pub(crate) struct Load {
 
 impl Load {
     /// Starts so many callers and two followers for each node.
-    pub(crate) fn start(
+    pub fn start(
         consortium: &Arc<Consortium>,
         history: &Arc<History>,
         callers: u64,
@@ -252,14 +234,21 @@ impl Load {
     }
 
     /// Stops the callers, and waits for their last calls.
-    pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
+    ///
+    /// # Errors
+    /// When a caller has panicked.
+    pub async fn stop(&mut self) -> anyhow::Result<()> {
         self.stop.send_replace(true);
         while self.callers.join_next().await.transpose()?.is_some() {}
         Ok(())
     }
 
     /// Waits until all has settled, and checks the nodes against what was seen. Returns their journals.
-    pub(crate) async fn check(self, figures: &mut Figures) -> anyhow::Result<Vec<Vec<Entry>>> {
+    /// Violations are noted in the history.
+    ///
+    /// # Errors
+    /// When the nodes do not settle, or one does not answer.
+    pub async fn check(self, figures: &mut Figures) -> anyhow::Result<Vec<Vec<Entry>>> {
         let Self {
             consortium,
             history,

@@ -22,9 +22,7 @@ use tonic::{Code, Status};
 
 use super::database::Database;
 use super::requests::Fresh;
-use crate::consortium::{
-    Consortium, POLICY, RELEASED_POLICY, SETTLING, Workspace, configuration, settled,
-};
+use crate::consortium::{Consortium, SETTLING, Workspace, configuration, settled};
 use crate::node::{Node, connect};
 
 /// How many nodes the cluster has. They come first in the consortium.
@@ -56,14 +54,12 @@ pub enum Network {
 pub struct Layout {
     /// The `interlock` program.
     pub program: PathBuf,
-    /// An older program that founds the consortium, and that the other members run.
+    /// The released program that founds the consortium, and that the other members run.
     pub peers: Option<PathBuf>,
     /// How many other members there are.
     pub other_members: usize,
     /// Each node's setting.
     pub reads: [Reads; NODES],
-    /// Whether the cluster's nodes have `batched_rows`.
-    pub batched_rows: bool,
     /// What lies between the parts.
     pub network: Network,
     /// An empty directory.
@@ -124,14 +120,9 @@ impl Deployment {
     /// When PostgreSQL or HAProxy is missing, or a node does not start.
     pub async fn start(layout: &Layout) -> anyhow::Result<Self> {
         let Layout { program, dir, .. } = layout;
-        let (founder, policy) = layout
-            .peers
-            .as_ref()
-            .map_or((program, POLICY), |it| (it, RELEASED_POLICY));
         let founder = Workspace {
-            program: founder.clone(),
+            program: layout.peers.as_ref().unwrap_or(program).clone(),
             dir: dir.clone(),
-            policy,
         };
         let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
         let member = others.remove(0);
@@ -143,9 +134,6 @@ impl Deployment {
         for (name, reads) in NAMES.into_iter().zip(layout.reads) {
             let node = member.sibling(name, program.clone())?;
             let (site, backend) = configure(&node, reads, layout.network, &database).await?;
-            if layout.batched_rows {
-                node.use_batched_rows()?;
-            }
             nodes.push(node);
             sites.push(site);
             backends.push(backend);

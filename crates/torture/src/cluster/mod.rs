@@ -36,7 +36,6 @@ use self::writers::Writer;
 use crate::figures::{Figure, Figures};
 use crate::history::History;
 use crate::round::{Load, count_calls, report};
-use crate::upgrade::Upgrade;
 
 /// How many callers write and then read at all nodes.
 const WRITERS: usize = 3;
@@ -61,7 +60,7 @@ pub struct Round {
     pub reads: Reads,
     /// The `interlock` program.
     pub program: PathBuf,
-    /// An older program that founds the consortium, and that the other members run.
+    /// The released program that founds the consortium, and that the other members run.
     pub peers: Option<PathBuf>,
     /// The program that the cluster's nodes run at first. They upgrade from it one at a time, with faults after each.
     pub upgrade_from: Option<PathBuf>,
@@ -80,7 +79,6 @@ impl Round {
             peers: self.peers.clone().or_else(|| self.upgrade_from.clone()),
             other_members: 2,
             reads: [self.reads; NODES],
-            batched_rows: self.upgrade_from.is_none(),
             network: Network::Faulty,
             dir: self.dir.clone(),
         };
@@ -154,17 +152,8 @@ impl Round {
         };
         let schedule = schedule::schedule(self.seed, self.faults);
         for node in 0..NODES {
-            if let Some(from) = &self.upgrade_from {
-                upgrade_node(
-                    Upgrade {
-                        from,
-                        to: &self.program,
-                    },
-                    node,
-                    deployment,
-                    history,
-                )
-                .await?;
+            if self.upgrade_from.is_some() {
+                upgrade_node(&self.program, node, deployment, history).await?;
             }
             let part = |node: usize| schedule.len() * node / NODES;
             for planned in &schedule[part(node)..part(node + 1)] {

@@ -62,7 +62,7 @@ impl Operator<'_> {
     /// When a command fails, or a node does not restart.
     pub async fn prepare(&self, procedure: Procedure) -> anyhow::Result<()> {
         if procedure == Procedure::RotatePepper {
-            self.interlock("keygen --pepper pepper-2.key")?;
+            self.interlock("key generate --pepper pepper-2.key")?;
             for node in &self.deployment.consortium.nodes[NODES..] {
                 self.add_pepper(node)?;
                 node.stop().await?;
@@ -245,7 +245,7 @@ impl Operator<'_> {
             deployment.start_node(index)?;
         }
         let acknowledge = format!(
-            "store acknowledge --reason torture --node {}",
+            "store acknowledge --why torture --node {}",
             nodes[kept].url()
         );
         settled("the loss is acknowledged", async || {

@@ -1,5 +1,7 @@
 //! A cluster is upgraded one node at a time under load, as docs/guides/cluster.md says.
 
+use std::path::Path;
+
 use anyhow::ensure;
 
 use super::deployment::{Deployment, NODES};
@@ -7,10 +9,7 @@ use super::rolling::without_failed_calls;
 use crate::consortium::settled;
 use crate::figures::Figure;
 use crate::history::History;
-use crate::upgrade::Upgrade;
 
-/// The node that rolls back and upgrades again, while the others run one version each.
-const ROLLS_BACK: usize = 1;
 /// How many reads of acknowledged writes are checked under each leader.
 const READS_PER_LEADER: u64 = 30;
 
@@ -19,35 +18,27 @@ const READS_PER_LEADER: u64 = 30;
 /// # Errors
 /// When the node does not stop, start or take over, or writes do not go on.
 pub async fn upgrade_node(
-    upgrade: Upgrade<'_>,
+    program: &Path,
     node: usize,
     deployment: &Deployment,
     history: &History,
 ) -> anyhow::Result<()> {
-    let programs: &[_] = if node == ROLLS_BACK {
-        &[upgrade.to, upgrade.from, upgrade.to]
-    } else {
-        &[upgrade.to]
-    };
-    // Except at the last node, this one still runs the older program.
+    // Except at the last node, this one still runs the released program.
     let next = (node + 1) % NODES;
-    let restarts = async {
+    let restart = async {
         lead(next, deployment, history).await?;
-        for program in programs {
-            deployment.stop(node).await?;
-            deployment.nodes()[node].install(program);
-            deployment.start_node(node)?;
-            // Each version applies the other's steps, and forwards calls to it.
-            for leader in [next, node, next] {
-                lead(leader, deployment, history).await?;
-            }
+        deployment.stop(node).await?;
+        deployment.nodes()[node].install(program);
+        deployment.start_node(node)?;
+        // Each version applies the other's steps, and forwards calls to it.
+        for leader in [next, node, next] {
+            lead(leader, deployment, history).await?;
         }
         Ok(())
     };
     deployment.recovered().await?;
-    without_failed_calls(deployment, history, Box::pin(restarts)).await?;
+    without_failed_calls(deployment, history, Box::pin(restart)).await?;
     history.add(Figure::Upgraded, 1);
-    history.add(Figure::WentBack, u64::from(node == ROLLS_BACK));
     Ok(())
 }
 

@@ -88,7 +88,7 @@ END
 
 haproxy_answers() {
     kill -0 $haproxy_pid 2>/dev/null || { tail -n 5 "$dir/haproxy.log" >&2; die "HAProxy ended"; }
-    "$INTERLOCK" status --node "http://$cluster_api" >/dev/null 2>&1
+    "$INTERLOCK" node status --node "http://$cluster_api" >/dev/null 2>&1
 }
 
 await_cluster() { await "${cluster_homes[0]}" "is not reached through HAProxy" haproxy_answers; }

@@ -112,7 +112,7 @@ pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash>
     )
 }
 
-/// Leaves out `application`, which affects no measure: nodes up to 0.3.0 drop that field before they hash a report.
+/// Leaves out `application`, which affects no measure: the hashes of stored imports do not cover it.
 /// It must be the last field that an import sets.
 fn loan_leaves(label: &str, reports: &[LoanReport]) -> Vec<Hash> {
     let encodings = reports.iter().map(|report| {

@@ -1,5 +1,24 @@
 //! The protocols between processes: the generated gRPC types with their conversion to and from the
 //! types of the engine, and the protocol of external signers.
+//!
+//! # What is sent only because 0.6.0 checks it
+//!
+//! Nothing in this release depends on these. The first release that does not support 0.6.0 can stop sending them.
+//!
+//! | What | Who checks it, and what happens without it |
+//! | --- | --- |
+//! | `filtered_by_borrower` (three responses) | The clients refuse the response. |
+//! | `knows_filters` (two responses) | The Rust client refuses the response. |
+//! | `audited`, in an exported proof | The Rust client refuses the response. |
+//! | `ground`, in the responses to disputes | The clients report that the ground was ignored. |
+//! | `reads_details` | `loan report` fails, and imports warn that amounts are ignored. |
+//! | `polls_signer` | `doctor` skips its check of the signer. |
+//! | [`OPTIONAL_STREAM_HEADER`], in the response | The Rust client does not use the stream. |
+//! | `Hello.takes_drafts` | A peer offers no drafts. |
+//! | `CallRequest.keeps_copies` | The counter returns no copies, so its database cannot be recovered. |
+//!
+//! Two more are still read, because they can be false. `require_map` follows a setting. `Usage.keeps_history` is false
+//! at a counter of 0.6.0 with schema 1, and the node's branches on it go with the support for that release.
 
 mod attributes;
 mod codec;
@@ -39,5 +58,5 @@ pub use time::{BadTimestamp, time, timestamp};
 pub const REASON_HEADER: &str = "interlock-reason-bin";
 
 /// The request header of a `StreamLookup` that the client can do without. A token with limited streams opens none
-/// of these, so that they never displace a follower. A node that knows the header has it in its response too.
+/// of these, so that they never displace a follower. The response has the header too.
 pub const OPTIONAL_STREAM_HEADER: &str = "interlock-optional-stream";

@@ -187,19 +187,16 @@ pub fn frame_times(times: &peer::FrameTimes) -> Option<FrameTimes> {
     })
 }
 
-/// The sender's charters as a frontier describes them, if it does.
+/// The sender's charters as a frontier describes them.
 ///
 /// # Errors
-/// [`BadFrame`] if the digest has a wrong length.
-pub fn charter_claim(frontier: &peer::Frontier) -> Result<Option<CharterClaim>, BadFrame> {
-    if frontier.charter_version == 0 {
-        return Ok(None);
-    }
+/// [`BadFrame`] if the digest is missing or has a wrong length.
+pub fn charter_claim(frontier: &peer::Frontier) -> Result<CharterClaim, BadFrame> {
     let known = Digest::from_slice(&frontier.charters).ok_or(BadFrame("a digest of 32 bytes"))?;
-    Ok(Some(CharterClaim {
+    Ok(CharterClaim {
         version: frontier.charter_version,
         known,
-    }))
+    })
 }
 
 impl From<&CharterSignature> for peer::CharterSignature {

@@ -8,7 +8,7 @@ use interlock_record::Span;
 use super::{Entry, EntryDispute, Loan, Tombstone};
 use crate::v1::{DisputeGround, Outcome, WithdrawCause};
 
-/// Release 0.3.0 does not date its closes. They are taken to have arrived within this time.
+/// A stored close may have no date. It is taken to have arrived within this time.
 const MAX_CLOSE_DELAY: i64 = Span::from_secs(60).micros();
 
 /// Whether a state of this date, from a node that knows the closes up to `known`, precedes a close.

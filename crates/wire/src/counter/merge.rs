@@ -128,7 +128,7 @@ impl Entry {
     /// Whether a check has recorded it only because the database had lost `earlier`.
     fn repeats(&self, earlier: &Self) -> bool {
         let is_recorded_twice = if self.created_at == earlier.created_at {
-            // 0.3.0 counted no generations.
+            // An entry that was stored without a generation has 0.
             self.generation > 0
                 && self.generation == earlier.generation
                 && self.recorded_at > earlier.recorded_at

@@ -8,7 +8,7 @@ impl LostPeriod {
     /// Whether the entry may already include a loan's state of this date.
     pub fn may_have_applied(self, as_of: i64, entry: &Entry) -> bool {
         match entry.changed_at {
-            // Changes are not dated without `history`.
+            // A change under schema 1 has no date.
             0 => as_of <= entry.as_of,
             at if at < self.since => false,
             at if at <= self.until => as_of <= entry.as_of.max(at),

@@ -1,8 +1,6 @@
-//! Naming a person in requests, in a way that older nodes either understand or refuse.
+//! Naming a person in requests.
 
 use interlock_wire::v1;
-
-use crate::{Client, Error, Messages};
 
 /// A person: one [`v1::Subject`], several, or a customer reference.
 #[derive(Debug, Clone, PartialEq)]
@@ -38,7 +36,7 @@ impl Borrower {
     }
 
     /// The values of a request's fields `subject` and `borrower`. A single identifier goes into
-    /// `subject`, which every node understands.
+    /// `subject`. The choice must stay the same, because the node compares a retry with its first request.
     pub fn into_fields(self) -> (Option<v1::Subject>, Option<v1::Borrower>) {
         use v1::identifier::By;
         let by = match (&self.0.identifiers[..], self.0.customer.as_str()) {
@@ -67,6 +65,16 @@ impl Borrower {
         };
         (Some(v1::Subject { by: Some(by) }), None)
     }
+
+    /// As [`Self::into_fields`], for a request whose `subject` can only be a tag: a manual action, or
+    /// a search of actions or look-ups.
+    pub fn into_tag_fields(self) -> (Vec<u8>, Option<v1::Borrower>) {
+        let (subject, _) = self.clone().into_fields();
+        match subject.and_then(|it| it.by) {
+            Some(v1::subject::By::Tag(tag)) => (tag, None),
+            _ => (Vec::new(), Some(self.0)),
+        }
+    }
 }
 
 impl From<v1::Subject> for Borrower {
@@ -85,72 +93,4 @@ impl From<Borrower> for v1::Borrower {
     fn from(borrower: Borrower) -> Self {
         borrower.0
     }
-}
-
-impl Client {
-    /// Makes a call whose request has a tag in `subject`, or else a `borrower`: a manual action, or a
-    /// search of actions or look-ups. For an older node, a single identifier is looked up and sent as a tag.
-    ///
-    /// # Errors
-    /// Those of `call`; [`Error::Unsupported`] for several identifiers or a customer at an older node.
-    pub async fn for_borrower<T>(
-        &self,
-        borrower: impl Into<Borrower>,
-        call: impl AsyncFn(Vec<u8>, Option<v1::Borrower>) -> Result<T, Error>,
-    ) -> Result<T, Error> {
-        let borrower = borrower.into();
-        let (single, _) = borrower.clone().into_fields();
-        if let Some(v1::Subject {
-            by: Some(v1::subject::By::Tag(tag)),
-        }) = single
-        {
-            return call(tag, None).await;
-        }
-        match (call(Vec::new(), Some(borrower.0)).await, single) {
-            (Err(Error::Unsupported { .. }), Some(subject)) => {
-                call(self.tag_of(subject).await?, None).await
-            }
-            (result, _) => result,
-        }
-    }
-
-    /// Reads the look-up log.
-    ///
-    /// # Errors
-    /// When the node refuses, is unavailable, or is too old to filter by `borrower`.
-    pub async fn list_lookups(
-        &self,
-        request: v1::ListLookupsRequest,
-    ) -> Result<Messages<v1::ListLookupsResponse>, Error> {
-        let mut messages = self.stream(&request).await?;
-        if request.borrower.is_some()
-            && !messages
-                .peek()
-                .await?
-                .is_some_and(|first| first.filtered_by_borrower)
-        {
-            return Err(self.borrowers_unsupported());
-        }
-        Ok(messages)
-    }
-
-    pub(crate) fn borrowers_unsupported(&self) -> Error {
-        Error::Unsupported {
-            address: self.address().clone(),
-            feature: "naming a borrower by several identifiers or by a customer reference",
-        }
-    }
-}
-
-/// Whether a refusal is that of an older node, which has dropped the borrower and so finds nobody named.
-pub(crate) fn misses_subject(error: &Error) -> bool {
-    let mut violations = error
-        .refusal()
-        .into_iter()
-        .flat_map(|refusal| &refusal.violations);
-    violations.any(|(field, _)| match field.rsplit('.').next() {
-        Some("subject" | "statements") => true,
-        Some("identifiers") => field.starts_with("applicant"),
-        _ => false,
-    })
 }

@@ -12,7 +12,6 @@ use tonic::metadata::BinaryMetadataValue;
 use tonic::transport::Endpoint;
 use tonic::{Response, Status, Streaming};
 
-use crate::borrower::misses_subject;
 use crate::erased::{AnyRequest, AnyResponse, BoxFuture, downcast, erase};
 use crate::error::root_cause;
 use crate::failover::Answer;
@@ -71,7 +70,6 @@ pub struct Client {
 pub struct Messages<T> {
     client: Client,
     stream: Streaming<T>,
-    peeked: Option<T>,
 }
 
 impl Client {
@@ -193,7 +191,6 @@ impl Client {
         Ok(Messages {
             stream: self.call(request).await?,
             client: self.clone(),
-            peeked: None,
         })
     }
 
@@ -218,9 +215,6 @@ impl Client {
         loop {
             let error = match self.attempt(request, &mut outage).await {
                 Ok(response) => return Ok(response),
-                Err(error) if request.names_borrower() && misses_subject(&error) => {
-                    return Err(self.borrowers_unsupported());
-                }
                 Err(error) if error.is_counter_failure() => return Err(error),
                 Err(error) => error,
             };
@@ -401,18 +395,9 @@ impl<T> Messages<T> {
     /// # Errors
     /// When the stream breaks or stalls.
     pub async fn next(&mut self) -> Result<Option<T>, Error> {
-        if let Some(message) = self.peeked.take() {
-            return Ok(Some(message));
-        }
         let next = tokio::time::timeout(self.client.timeout, self.stream.message()).await;
         next.map_err(|_| self.client.timed_out())?
             .map_err(|status| self.client.error(&status))
-    }
-
-    /// The message that [`Self::next`] will return.
-    pub(crate) async fn peek(&mut self) -> Result<Option<&T>, Error> {
-        self.peeked = self.next().await?;
-        Ok(self.peeked.as_ref())
     }
 }
 

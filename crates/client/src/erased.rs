@@ -27,7 +27,6 @@ pub(crate) trait AnyRequest: Sync {
     fn is_hedged(&self) -> bool;
     fn is_degraded(&self, response: &AnyResponse) -> bool;
     fn lacks_key(&self) -> bool;
-    fn names_borrower(&self) -> bool;
     fn as_lookup(&self) -> Option<&v1::LookupRequest>;
     fn send(&self, channel: Channel) -> GrpcCall;
 }
@@ -50,10 +49,6 @@ impl<Q: Rpc> AnyRequest for Q {
 
     fn lacks_key(&self) -> bool {
         Rpc::lacks_key(self)
-    }
-
-    fn names_borrower(&self) -> bool {
-        Rpc::names_borrower(self)
     }
 
     fn as_lookup(&self) -> Option<&v1::LookupRequest> {

@@ -82,14 +82,6 @@ pub enum Error {
     /// A preview ended before its summary, with this status if any. Nothing changed.
     #[error("the preview was interrupted{}", .0.as_ref().map(|status| format!(": {status}")).unwrap_or_default())]
     IncompletePreview(Option<Box<Status>>),
-    /// The node is too old for the request. Nothing changed.
-    #[error("the node at {address} does not support {feature}: upgrade it")]
-    Unsupported {
-        /// The node's address.
-        address: NodeAddress,
-        /// What the request needs.
-        feature: &'static str,
-    },
     /// The response is malformed or exceeds a limit. Retrying does not help.
     #[error("{0}")]
     InvalidResponse(String),

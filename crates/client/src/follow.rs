@@ -47,10 +47,10 @@ pub trait Watch: Rpc<Response = Streaming<<Self as Watch>::Message>> {
     #[doc(hidden)]
     fn ask_for_heartbeats(&mut self) {}
 
-    /// How long the node may take for each message before its heartbeats start. `None`: any time.
+    /// How long the node may take for each message before its heartbeats start.
     #[doc(hidden)]
-    fn max_initial_silence(&self) -> Option<Duration> {
-        None
+    fn max_initial_silence(&self) -> Duration {
+        MAX_SILENCE
     }
 
     /// Whether the message is only there for the follower, which does not pass it on.
@@ -85,11 +85,11 @@ impl Watch for WatchDecisionsRequest {
         }
     }
 
-    fn max_initial_silence(&self) -> Option<Duration> {
+    fn max_initial_silence(&self) -> Duration {
         if self.cursor.is_empty() && self.start() != WatchStart::Tail {
-            Some(MAX_SCAN_SILENCE)
+            MAX_SCAN_SILENCE
         } else {
-            Some(MAX_SILENCE)
+            MAX_SILENCE
         }
     }
 
@@ -122,7 +122,6 @@ impl Watch for WatchJournalRequest {
         message.kind.is_empty()
     }
 
-    /// An older node sends none.
     fn starts_heartbeats(message: &WatchJournalResponse) -> bool {
         message.kind.is_empty()
     }
@@ -258,11 +257,8 @@ impl<W: Watch> Follower<W> {
             return Ok(Followed::Reconnected);
         };
 
-        let next = match self.liveness.deadline(self.request.max_initial_silence()) {
-            Some(deadline) => timeout_at(deadline, stream.message()).await,
-            None => Ok(stream.message().await),
-        };
-        let Ok(next) = next else {
+        let deadline = self.liveness.deadline(self.request.max_initial_silence());
+        let Ok(next) = timeout_at(deadline, stream.message()).await else {
             self.liveness.on_silence();
             self.client.replace_connection(self.node);
             return Ok(self.disconnect());
@@ -315,13 +311,13 @@ impl<W: Watch> Follower<W> {
 
 impl Liveness {
     /// When to stop waiting for the next message. A read that was cancelled does not postpone it.
-    fn deadline(&mut self, max_initial_silence: Option<Duration>) -> Option<Instant> {
+    fn deadline(&mut self, max_initial_silence: Duration) -> Instant {
         let limit = match self.phase {
-            Phase::Initial => max_initial_silence?,
+            Phase::Initial => max_initial_silence,
             Phase::Backlog => self.max_backlog_silence,
             Phase::Following => MAX_SILENCE,
         };
-        Some(*self.waiting_since.get_or_insert_with(Instant::now) + limit)
+        *self.waiting_since.get_or_insert_with(Instant::now) + limit
     }
 
     const fn on_connect(&mut self) {

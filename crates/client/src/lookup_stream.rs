@@ -134,14 +134,13 @@ async fn run(stream: &Weak<LookupStream>, channel: Channel) -> Duration {
     let mut call = tonic::Request::new(ReceiverStream::new(queued));
     call.metadata_mut().insert(OPTIONAL_STREAM_HEADER, 1.into());
     match timeout(PERIOD, client.stream_lookup(call)).await {
-        Ok(Ok(response)) if response.metadata().contains_key(OPTIONAL_STREAM_HEADER) => {
+        Ok(Ok(response)) => {
             receive(stream, requests, response.into_inner()).await;
             PERIOD
         }
         Ok(Err(status)) if is_transient(&status) => PERIOD,
+        Ok(Err(_)) => DECLINED_FOR,
         Err(_) => PERIOD,
-        // An older node would let the stream take a follower's place.
-        Ok(_) => DECLINED_FOR,
     }
 }
 

@@ -1,7 +1,5 @@
 //! Maps each request type to its gRPC method, and to the retry class in the method table.
 
-use std::any::Any;
-
 use interlock_wire::methods::{Method, MethodRequest, Retry};
 use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
@@ -36,12 +34,6 @@ pub trait Rpc: Clone + Send + Sync {
     /// Whether this is a write whose idempotency key is empty.
     #[doc(hidden)]
     fn lacks_key(&self) -> bool {
-        false
-    }
-
-    /// Whether the request names its people in a way that older nodes do not know.
-    #[doc(hidden)]
-    fn names_borrower(&self) -> bool {
         false
     }
 
@@ -111,36 +103,11 @@ macro_rules! rpcs {
             $(fn lacks_key(&self) -> bool {
                 self.$key.is_empty()
             })?
-
-            fn names_borrower(&self) -> bool {
-                names_borrower(self)
-            }
         }
     )+};
 }
 
 interlock_wire::for_each_rpc!(rpcs);
-
-/// See [`Rpc::names_borrower`]. Only requests that are older than the `Borrower` message can.
-fn names_borrower(request: &dyn Any) -> bool {
-    macro_rules! by_type {
-        ($($($type:ident),+ => $names:expr;)+) => {
-            $($(request.downcast_ref::<v1::$type>().is_some_and($names))||+)||+
-        };
-    }
-    by_type! {
-        CheckApplicationRequest => |it| it.applicant.as_ref().is_some_and(is_customer);
-        RecordActivityRequest, CloseActivityRequest => |it| it.activities.iter().all(|item| item.borrower.is_some());
-        DisputeActivityRequest, RaiseCureRequest, ExplainRequest, GetNoticeRequest, ExportDecisionRequest,
-        ConfirmRequest, RefuseRequest, ExemptRequest, OverrideRequest, LiftRequest => |it| it.borrower.is_some();
-        LookupRequest => |it| it.subjects.is_empty() && it.applicants.iter().all(is_customer);
-        GetFlagsRequest => |it| it.borrower.is_some() && it.statements.is_empty();
-    }
-}
-
-const fn is_customer(applicant: &v1::Applicant) -> bool {
-    applicant.identifiers.is_empty() && !applicant.customer.is_empty()
-}
 
 /// `PreviewRecall` shares its request type with `Recall`.
 #[derive(Debug, Clone)]

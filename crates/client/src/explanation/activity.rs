@@ -7,7 +7,7 @@ use super::ColumnKind::{Number, Text};
 use super::sections::plain;
 use super::summary::because_of;
 use super::{ABSENT, Body, Writer, activity_reason, duration, name};
-use crate::view::{ActivityView, ExplanationDetails, LastCheckView, SeenView, SharedWindowView};
+use crate::view::{ActivityView, ExplanationView, LastCheckView, SeenView, SharedWindowView};
 
 impl Writer<'_> {
     /// The activity in the feeds. With a counter, only rules from before the switch are left.
@@ -130,7 +130,7 @@ impl Writer<'_> {
     }
 
     const fn last_check(&self) -> Option<&LastCheckView> {
-        self.details.last_check.as_ref()
+        self.account.last_check.as_ref()
     }
 
     fn activity_rules(&self, rules: &[ActivityView]) -> Option<Body> {
@@ -156,11 +156,11 @@ impl Writer<'_> {
 }
 
 /// A note for each set of counts that may be too low.
-pub fn partial_counts(details: &ExplanationDetails) -> Vec<Message> {
-    let current = details
+pub fn partial_counts(account: &ExplanationView) -> Vec<Message> {
+    let current = account
         .counts_partial
         .then(|| msg!(explain_note_counts_partial));
-    let checked = details
+    let checked = account
         .last_check_partial
         .then(|| msg!(explain_note_check_partial));
     current.into_iter().chain(checked).collect()

@@ -13,7 +13,7 @@ pub use jiff::tz::TimeZone;
 pub use self::activity::{partial_counts, shared_counts};
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
-use crate::view::{ExplanationDetails, ExplanationView, FlagView, Term, group_periods};
+use crate::view::{ExplanationView, FlagView, Term, group_periods};
 
 /// An [`ExplanationView`] as sentences and tables.
 ///
@@ -109,28 +109,9 @@ pub enum ColumnKind {
 impl Explanation {
     /// Explains `account` in `language`, with all times in `zone`.
     pub fn new(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
-        let last_check = account
-            .counter
-            .as_ref()
-            .and_then(|it| it.last_check.clone());
-        let details = ExplanationDetails {
-            last_check,
-            ..ExplanationDetails::default()
-        };
-        Self::with_details(account, &details, language, zone)
-    }
-
-    /// As [`Self::new`], but it also notes partial counts, and shows the last check without a counter.
-    pub fn with_details(
-        account: &ExplanationView,
-        details: &ExplanationDetails,
-        language: Language,
-        zone: &TimeZone,
-    ) -> Self {
         let rows = account.flags.iter().map(|flag| vec![flag]).collect();
         Self::write(&Writer {
             account,
-            details,
             rows,
             lists: Lists::Full,
             language,
@@ -138,18 +119,12 @@ impl Explanation {
         })
     }
 
-    /// As [`Self::with_details`], but each [period](group_periods) has one row, with the id of its last flag.
+    /// As [`Self::new`], but each [period](group_periods) has one row, with the id of its last flag.
     /// A long list of absent members is shortened.
-    pub fn with_periods(
-        account: &ExplanationView,
-        details: &ExplanationDetails,
-        language: Language,
-        zone: &TimeZone,
-    ) -> Self {
-        let rows = group_periods(&account.flags, &details.cures, |flag| flag);
+    pub fn with_periods(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
+        let rows = group_periods(&account.flags, |flag| flag);
         Self::write(&Writer {
             account,
-            details,
             rows,
             lists: Lists::Shortened,
             language,
@@ -187,7 +162,6 @@ enum Lists {
 
 struct Writer<'a> {
     account: &'a ExplanationView,
-    details: &'a ExplanationDetails,
     /// The flags of each numbered row. No row is empty.
     rows: Vec<Vec<&'a FlagView>>,
     lists: Lists,

@@ -190,7 +190,7 @@ impl Writer<'_> {
             .iter()
             .filter_map(|hint| self.hint(hint))
             .chain(self.counter_problem());
-        let hints = hints.chain(partial_counts(self.details));
+        let hints = hints.chain(partial_counts(self.account));
         caution
             .into_iter()
             .chain(self.own_restriction())

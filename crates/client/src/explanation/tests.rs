@@ -104,14 +104,13 @@ fn absent_members_are_shortened_only_with_periods() {
         .map(str::to_owned)
         .into();
     account.hints = vec![Hint::Unheard { members }];
-    let details = ExplanationDetails::default();
 
-    let full = Explanation::with_details(&account, &details, Language::English, &TimeZone::UTC);
+    let full = Explanation::new(&account, Language::English, &TimeZone::UTC);
     assert!(
         full.notes[0].ends_with("bolt, cord, dune, echo, fern"),
         "{full:?}"
     );
-    let short = Explanation::with_periods(&account, &details, Language::English, &TimeZone::UTC);
+    let short = Explanation::with_periods(&account, Language::English, &TimeZone::UTC);
     assert!(
         short.notes[0].contains("dune") && !short.notes[0].contains("echo"),
         "{short:?}"
@@ -122,10 +121,11 @@ fn absent_members_are_shortened_only_with_periods() {
 fn with_counter(problem: &str, last_check: Option<v1::LastCheck>) -> [String; 2] {
     let counter = Some(v1::CounterPart {
         problem: problem.to_owned(),
-        last_check,
+        last_check: last_check.clone(),
     });
     let account = ExplanationView::from(v1::ExplainResponse {
         counter,
+        last_check,
         ..Default::default()
     });
     assert_eq!(account.counts, None);
@@ -251,10 +251,8 @@ fn a_check_is_past_once_its_last_finding_has_ended() {
     ] {
         let account = ExplanationView::from(v1::ExplainResponse {
             at: day(today),
-            counter: Some(v1::CounterPart {
-                last_check: Some(check.clone()),
-                ..Default::default()
-            }),
+            counter: Some(v1::CounterPart::default()),
+            last_check: Some(check.clone()),
             ..Default::default()
         });
         let view = crate::view::LastCheckView::from(check.clone());

@@ -4,7 +4,6 @@ use interlock_record::StatementId;
 use interlock_wire::v1;
 
 use super::write::ensure_key;
-use crate::borrower::misses_subject;
 use crate::view::{DisputeView, PublishView};
 use crate::{Client, Error};
 
@@ -12,45 +11,26 @@ impl Client {
     /// Disputes a flag on a borrower's behalf. An empty `idempotency_key` is replaced by a random one.
     ///
     /// # Errors
-    /// [`Error::Refused`]; [`Error::Unconfirmed`] when the outcome is unknown; or
-    /// [`Error::InvalidResponse`] when an older node has written the dispute without its ground.
+    /// [`Error::Refused`], or [`Error::Unconfirmed`] when the outcome is unknown.
     pub async fn open_dispute(
         &self,
         mut request: v1::OpenDisputeRequest,
     ) -> Result<PublishView, Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
-        let response: v1::PublishResponse = self.write(&request, key).await?;
-        check_ground(
-            request.ground,
-            response.outcomes.first().map_or(0, |it| it.ground),
-        )?;
-        Ok(response.into())
+        self.write(&request, key).await
     }
 
     /// Disputes a borrower's applications or loans, or with `identifiers_of` the latest 128 uses of their
     /// phones, cards and devices.
     ///
     /// # Errors
-    /// As [`Self::open_dispute`], and [`Error::Unsupported`] when the node predates counters.
+    /// As [`Self::open_dispute`].
     pub async fn dispute_activity(
         &self,
         mut request: v1::DisputeActivityRequest,
     ) -> Result<v1::DisputeActivityResponse, Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
-        let response: v1::DisputeActivityResponse = match self.write(&request, key).await {
-            Err(error) if request.identifiers_of.is_some() && misses_subject(&error) => {
-                let feature = "disputes of phones, cards and devices";
-                return Err(Error::Unsupported {
-                    address: self.address().clone(),
-                    feature,
-                });
-            }
-            result => result?,
-        };
-        if response.disputed > 0 {
-            check_ground(request.ground, response.ground)?;
-        }
-        Ok(response)
+        self.write(&request, key).await
     }
 
     /// The open dispute that covers a live flag, application or loan of this member.
@@ -72,12 +52,4 @@ impl Client {
         }
         Ok(None)
     }
-}
-
-fn check_ground(sent: i32, echoed: i32) -> Result<(), Error> {
-    if sent == echoed {
-        return Ok(());
-    }
-    let what = "the dispute was written without its ground: the node is too old to record one";
-    Err(Error::InvalidResponse(what.to_owned()))
 }

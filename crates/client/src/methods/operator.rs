@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 use interlock_record::{Country, FeedId};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use interlock_wire::{charter_signature, v1};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use crate::view::{HeldPage, HeldView, PeersView, StatusView};
 use crate::{Client, Error};
@@ -37,16 +37,10 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn country(&self) -> Result<Country, Error> {
-        // Older nodes know only China. They leave the field empty, or lack the method.
-        let lacks_method = |code| matches!(code, Code::Unimplemented | Code::PermissionDenied);
-        let code = match self.call(&v1::GetCallerRequest {}).await {
-            Err(error) if error.code().is_some_and(lacks_method) => String::new(),
-            caller => caller?.country,
-        };
-        if code.is_empty() {
-            return Ok(Country::CHINA);
-        }
-        code.parse()
+        let caller = self.call(&v1::GetCallerRequest {}).await?;
+        caller
+            .country
+            .parse()
             .map_err(|error| Error::InvalidResponse(format!("country: {error}")))
     }
 
@@ -127,10 +121,9 @@ impl Client {
         let peers = peers.peers.into_iter().filter(|peer| peer.newest_rules > 0);
         let mut newest: BTreeMap<String, u32> =
             peers.map(|peer| (peer.member, peer.newest_rules)).collect();
-        // An older program does not say it, and knows the first rules only.
         newest.insert(
             status.member,
-            status.cluster_rules.unwrap_or(status.newest_rules).max(1),
+            status.cluster_rules.unwrap_or(status.newest_rules),
         );
         Ok(KnownRules {
             consortium: status.consortium,

@@ -8,8 +8,7 @@ use interlock_types::proof::MAX_BUNDLE_BYTES;
 use interlock_wire::{timestamp, v1};
 
 use crate::view::{
-    ApplicationView, CustomerPage, ExplanationDetails, ExplanationView, FlagPage, FlagView,
-    LookupView, Notice,
+    ApplicationView, CustomerPage, ExplanationView, FlagPage, FlagView, LookupView, Notice,
 };
 use crate::{Borrower, Client, Error, Paged as _};
 
@@ -56,18 +55,6 @@ impl Client {
         borrower: impl Into<Borrower>,
         at: Option<Time>,
     ) -> Result<ExplanationView, Error> {
-        Ok(self.explain_with_details(borrower, at).await?.0)
-    }
-
-    /// As [`Self::explain`], with the last check, the marks of partial counts and the times of cures.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn explain_with_details(
-        &self,
-        borrower: impl Into<Borrower>,
-        at: Option<Time>,
-    ) -> Result<(ExplanationView, ExplanationDetails), Error> {
         let (subject, borrower) = borrower.into().into_fields();
         let request = v1::ExplainRequest {
             subject,
@@ -78,14 +65,14 @@ impl Client {
         self.explain_request(request).await
     }
 
-    /// As [`Self::explain_with_details`], for a request that may have a purpose and a consent reference.
+    /// As [`Self::explain`], for a request that may have a purpose and a consent reference.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn explain_request(
         &self,
         request: v1::ExplainRequest,
-    ) -> Result<(ExplanationView, ExplanationDetails), Error> {
+    ) -> Result<ExplanationView, Error> {
         let mut response = self.call(&request).await?;
         if let Some(rest) = request.after(&response) {
             let mut pages = self.pages(rest);
@@ -93,8 +80,7 @@ impl Client {
                 response.flags.extend(page.flags);
             }
         }
-        let details = ExplanationDetails::from(&response);
-        Ok((response.into(), details))
+        Ok(response.into())
     }
 
     /// The notice for a borrower about the decision at an instant, or now.
@@ -128,14 +114,6 @@ impl Client {
         &self,
         request: v1::ExportDecisionRequest,
     ) -> Result<Vec<u8>, Error> {
-        let needs_audit = [
-            &request.purpose,
-            &request.consent,
-            &request.by,
-            &request.why,
-        ]
-        .iter()
-        .any(|text| !text.is_empty());
         let mut chunks = self.call(&request).await?;
         let mut bytes = Vec::new();
         while let Some(message) = chunks
@@ -143,12 +121,6 @@ impl Client {
             .await
             .map_err(|status| self.error(&status))?
         {
-            if needs_audit && !message.audited {
-                return Err(Error::Unsupported {
-                    address: self.address().clone(),
-                    feature: "audited exports",
-                });
-            }
             bytes.extend(message.chunk);
             if bytes.len() > MAX_BUNDLE_BYTES {
                 let what = "the node's file is larger than any bundle";
@@ -163,13 +135,9 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn find_flags(&self, request: v1::GetFlagsRequest) -> Result<Vec<FlagView>, Error> {
-        let by_borrower = request.borrower.is_some();
         let mut pages = self.pages(request);
         let mut flags = Vec::new();
         while let Some(page) = pages.next().await? {
-            if by_borrower && !page.filtered_by_borrower {
-                return Err(self.borrowers_unsupported());
-            }
             flags.extend(page.flags.into_iter().map(FlagView::from));
         }
         Ok(flags)

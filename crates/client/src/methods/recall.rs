@@ -1,13 +1,12 @@
 //! Previewing a recall, and restoring the flags that the recalled ones had replaced.
 
 use interlock_wire::v1;
-use tonic::Code;
 
 use super::MAX_SUBJECTS;
 use super::write::ensure_key;
 use crate::rpc::PreviewRecall;
 use crate::view::{EffectView, PublishView, RecallView, StatementEffect};
-use crate::{Client, Error, Refusal};
+use crate::{Client, Error};
 
 /// How many timeouts a call with `restore` gets, because the node first searches all recalled flags.
 const RESTORE_TIMEOUTS: u32 = 30;
@@ -140,8 +139,7 @@ impl Client {
         };
         let (summary, replaced) = self.read_recall_preview(&asked).await?;
 
-        let is_recalled =
-            summary.already_recalled.unwrap_or(summary.flags == 0) && !replaced.is_empty();
+        let is_recalled = summary.already_recalled() && !replaced.is_empty();
         let needs_approval =
             summary.restore_needs_approval || (summary.needs_approval && !is_recalled);
         let order = if is_recalled {
@@ -169,25 +167,17 @@ impl Client {
         ))
     }
 
-    /// What an action would do to people; `None` if the node is too old to tell.
+    /// What an action would do to people.
     ///
     /// # Errors
     /// When the node would refuse the action, or is unavailable.
-    pub async fn effect_of(
-        &self,
-        action: &v1::PreviewActionRequest,
-    ) -> Result<Option<EffectView>, Error> {
-        // An older node ignores the actions that it does not know, and so finds none.
-        let is_too_old = |it: &Refusal| {
-            let is_missing =
-                |(field, why): &(String, String)| field == "action" && why.starts_with("required");
-            it.code == Code::Unimplemented || it.violations.iter().any(is_missing)
-        };
+    pub async fn effect_of(&self, action: &v1::PreviewActionRequest) -> Result<EffectView, Error> {
         let patient = action.recall.as_ref().map(|it| self.for_recall(it));
-        match patient.as_ref().unwrap_or(self).call(action).await {
-            Err(error) if error.refusal().is_some_and(is_too_old) => Ok(None),
-            response => Ok(response?.effect.map(Into::into)),
-        }
+        let response = patient.as_ref().unwrap_or(self).call(action).await?;
+        let effect = response.effect.ok_or_else(|| {
+            Error::InvalidResponse("the preview has no effect summary".to_owned())
+        })?;
+        Ok(effect.into())
     }
 
     fn for_recall(&self, request: &v1::RecallRequest) -> Self {

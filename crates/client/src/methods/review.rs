@@ -3,14 +3,13 @@
 use interlock_record::{Digest, hex};
 use interlock_types::audit::{AuditBroken, AuditChain, AuditHead};
 use interlock_wire::v1;
-use interlock_wire::v1::subject::By;
 use prost_types::Timestamp;
 
 use super::write::ensure_key;
 use crate::view::{
     ActView, ApprovalPage, AuditPage, AuditVerdict, DisputePage, LocalPage, QueuePage,
 };
-use crate::{Client, Error};
+use crate::{Client, Error, Messages};
 
 /// The page size when searching the review queue.
 const QUEUE_PAGE: u32 = 100;
@@ -21,13 +20,10 @@ impl Client {
     /// Lists one page of the measures that await approval. Only the last page can be empty.
     ///
     /// # Errors
-    /// When the node refuses, is unavailable or is too old for the filters.
+    /// When the node refuses or is unavailable.
     pub async fn list_queue(&self, mut request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
         loop {
             let page = self.call(&request).await?;
-            if (request.measure.is_some() || request.customers_only) && !page.knows_filters {
-                return Err(self.filters_unsupported());
-            }
             if !page.items.is_empty() || page.next_page.is_empty() {
                 return Ok(page.into());
             }
@@ -65,27 +61,19 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn list_local(&self, request: v1::ListLocalRequest) -> Result<LocalPage, Error> {
-        let page = self.call(&request).await?;
-        if request.borrower.is_some() && !page.filtered_by_borrower {
-            return Err(self.borrowers_unsupported());
-        }
-        Ok(page.into())
+        self.call(&request).await.map(Into::into)
     }
 
     /// Lists one page of the open disputes. Only the last page can be empty.
     ///
     /// # Errors
-    /// When the node refuses, is unavailable or is too old for the filters.
+    /// When the node refuses or is unavailable.
     pub async fn list_disputes(
         &self,
         mut request: v1::ListDisputesRequest,
     ) -> Result<DisputePage, Error> {
-        let is_filtered = request.others_only || request.reason != 0 || !request.flag.is_empty();
         loop {
             let page = self.call(&request).await?;
-            if is_filtered && !page.knows_filters {
-                return Err(self.filters_unsupported());
-            }
             if !page.disputes.is_empty() || page.next_page.is_empty() {
                 return Ok(page.into());
             }
@@ -93,11 +81,15 @@ impl Client {
         }
     }
 
-    fn filters_unsupported(&self) -> Error {
-        Error::Unsupported {
-            address: self.address().clone(),
-            feature: "filtering this list",
-        }
+    /// Reads the look-up log.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn list_lookups(
+        &self,
+        request: v1::ListLookupsRequest,
+    ) -> Result<Messages<v1::ListLookupsResponse>, Error> {
+        self.stream(&request).await
     }
 
     /// Lists one page of the audit log.
@@ -126,29 +118,6 @@ impl Client {
         request.since = self.exact_since(&request.subject, request.since).await?;
         let key = ensure_key(&mut request.idempotency_key)?;
         self.write(&request, key).await
-    }
-
-    /// The subject's tag. For an identifier, this counts as a look-up.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn tag_of(&self, subject: v1::Subject) -> Result<Vec<u8>, Error> {
-        if let Some(By::Tag(tag)) = subject.by {
-            return Ok(tag);
-        }
-        let request = v1::LookupRequest {
-            subjects: vec![subject],
-            purpose: "a person's act at this node".to_owned(),
-            consent: "none: an act of the platform's own".to_owned(),
-            ..Default::default()
-        };
-        let looked_up = self.call(&request).await?;
-        Ok(looked_up
-            .decisions
-            .into_iter()
-            .next()
-            .unwrap_or_default()
-            .subject)
     }
 
     /// Verifies the audit log's hash chain up to its current head.

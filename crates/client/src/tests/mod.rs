@@ -364,3 +364,33 @@ async fn the_effect_of_a_restore_gets_the_same_time() {
     assert!(matches!(effect, Err(Error::TimedOut { .. })), "{effect:?}");
     assert_eq!(begun.elapsed().as_secs(), 300);
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_country_is_never_assumed() {
+    let caller = |country: &str| {
+        reply(&v1::GetCallerResponse {
+            country: country.to_owned(),
+            ..Default::default()
+        })
+    };
+    let denied = Reply::Error(Status::permission_denied("not allowed"));
+    let (_node, client) = Node::start([denied, caller(""), caller("KEN")]);
+
+    let error = client.country().await.expect_err("the call is refused");
+    assert_eq!(error.code(), Some(Code::PermissionDenied));
+    let error = client.country().await.expect_err("the field is empty");
+    assert!(matches!(error, Error::InvalidResponse(_)), "{error:?}");
+    let country = client.country().await.expect("a country");
+    assert_eq!(country.to_string(), "KEN");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_call_that_the_node_lacks_is_an_error() {
+    let (_node, client) = Node::start([Reply::Error(Status::unimplemented(""))]);
+    let preview = client.effect_of(&v1::PreviewActionRequest::default()).await;
+    let error = preview.expect_err("the node lacks the call").to_string();
+    assert!(
+        error.ends_with("does not support this call: upgrade it"),
+        "{error}"
+    );
+}

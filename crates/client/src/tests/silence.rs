@@ -97,28 +97,21 @@ async fn a_slow_reader_does_not_count_as_silence_but_its_cancelled_reads_do() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_journal_may_be_silent_only_at_a_node_without_heartbeats() {
-    let entry = journal_message("c2", "BACKUP_MADE");
-    let newer = vec![
+async fn a_silent_journal_is_resumed_after_its_last_heartbeat() {
+    let messages = vec![
         journal_message("c1", ""),
-        entry.clone(),
+        journal_message("c2", "BACKUP_MADE"),
         journal_message("c3", ""),
     ];
-    let (node, client) = Node::start([Reply::Stalled(newer), Reply::Stalled(vec![entry])]);
+    let (node, client) = Node::start([Reply::Stalled(messages), Reply::Stalled(Vec::new())]);
     let request = v1::WatchJournalRequest::default();
     let mut follower = client.follow(request).await.expect("open");
 
-    let mut seen = Vec::new();
-    while let Ok(next) = timeout(HOUR, follower.next()).await {
-        seen.push(match next.expect("it continues") {
-            Followed::Message(entry) => entry.kind,
-            other => format!("{other:?}"),
-        });
-    }
-    assert_eq!(
-        seen,
-        ["BACKUP_MADE", "Disconnected", "Reconnected", "BACKUP_MADE"]
-    );
+    let first = follower.next().await.expect("an entry");
+    assert!(matches!(first, Followed::Message(entry) if entry.kind == "BACKUP_MADE"));
+    assert_eq!(seconds_until_disconnected(&mut follower).await, 15);
+    // The second stream stalls before its first heartbeat.
+    assert_eq!(seconds_until_disconnected(&mut follower).await, 15);
 
     let resumed = node.calls()[1].request::<v1::WatchJournalRequest>();
     assert_eq!((resumed.cursor.as_str(), resumed.heartbeats), ("c3", true));

@@ -5,8 +5,8 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::{
-    ActivityView, BorrowerView, CounterPartView, CureTimes, FlagView, FreshnessView, Hint,
-    LastCheckView, LocalActView, MeasureView, SeenView, SubjectView, TransitionView, time,
+    ActivityView, BorrowerView, CounterPartView, FlagView, FreshnessView, Hint, LastCheckView,
+    LocalActView, MeasureView, SeenView, SubjectView, TransitionView, time,
 };
 
 /// One subject's decision, the arithmetic behind it, and what people did about it.
@@ -27,9 +27,6 @@ pub struct ExplanationView {
     /// How many lenders have seen the subject. `None` with a counter, which only a check asks.
     #[serde(rename = "seen")]
     pub counts: Option<SeenView>,
-    /// `counts`, with zeros if they are unknown. New code should use `counts`.
-    #[serde(skip)]
-    pub seen: SeenView,
     /// Set if this member uses a counter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counter: Option<Box<CounterPartView>>,
@@ -44,10 +41,16 @@ pub struct ExplanationView {
     pub hints: Vec<Hint>,
     /// How current the answer is.
     pub freshness: FreshnessView,
+    /// This member's latest check of the borrower, with or without a counter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_check: Option<LastCheckView>,
+    /// Whether the counts of that check may be too low.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub last_check_partial: bool,
+    /// Whether `counts` may be too low.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub counts_partial: bool,
 }
-
-/// The name of [`ExplanationView`] in version 0.2.
-pub type Account = ExplanationView;
 
 impl From<v1::ExplainResponse> for ExplanationView {
     fn from(response: v1::ExplainResponse) -> Self {
@@ -58,7 +61,6 @@ impl From<v1::ExplainResponse> for ExplanationView {
             measures: response.measures.into_iter().map(Into::into).collect(),
             transitions: response.transitions.into_iter().map(Into::into).collect(),
             activities: response.activities.into_iter().map(Into::into).collect(),
-            seen: response.counts.unwrap_or_default().into(),
             counts: response
                 .counter
                 .is_none()
@@ -75,43 +77,14 @@ impl From<v1::ExplainResponse> for ExplanationView {
             borrower: response.borrower.unwrap_or_default().into(),
             hints: Vec::new(),
             freshness: response.freshness.unwrap_or_default().into(),
+            last_check_partial: response
+                .last_check
+                .as_ref()
+                .is_some_and(|it| it.counts_partial),
+            last_check: response.last_check.map(Into::into),
+            counts_partial: response.counts_partial,
         };
         account.hints = Hint::all(&account);
         account
-    }
-}
-
-/// The parts of an explanation that [`ExplanationView`] lacks.
-#[derive(Debug, Clone, Default, Serialize)]
-#[non_exhaustive]
-pub struct ExplanationDetails {
-    /// The times that divide the flags into periods.
-    #[serde(skip)]
-    pub cures: CureTimes,
-    /// This member's latest check of the borrower, with or without a counter.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub last_check: Option<LastCheckView>,
-    /// Whether the counts of that check may be too low.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub last_check_partial: bool,
-    /// Whether [`ExplanationView::counts`] may be too low.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub counts_partial: bool,
-}
-
-impl From<&v1::ExplainResponse> for ExplanationDetails {
-    fn from(response: &v1::ExplainResponse) -> Self {
-        // Nodes of 0.3.0 have the check only in the counter's part.
-        let counted = response
-            .counter
-            .as_ref()
-            .and_then(|it| it.last_check.as_ref());
-        let check = response.last_check.as_ref().or(counted);
-        Self {
-            cures: CureTimes::new(&response.flags),
-            last_check: check.cloned().map(Into::into),
-            last_check_partial: check.is_some_and(|it| it.counts_partial),
-            counts_partial: response.counts_partial,
-        }
     }
 }

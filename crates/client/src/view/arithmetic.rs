@@ -44,6 +44,9 @@ pub struct FlagView {
     pub decay: u32,
     /// The share left after cures, in percent.
     pub cured: u32,
+    /// When it was first cured, if it was.
+    #[serde(skip)]
+    pub cured_at: Option<Time>,
     /// Risk points.
     pub points: u64,
     /// The most severe measure that it supports.
@@ -173,6 +176,7 @@ impl From<v1::FlagAccount> for FlagView {
             trust: flag.trust,
             decay: flag.decay,
             cured: flag.cured,
+            cured_at: time(flag.cured_at),
             points: flag.points,
             supports: Term::from_wire(flag.supports),
             case_ref: flag.case_ref,

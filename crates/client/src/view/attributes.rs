@@ -23,13 +23,10 @@ pub struct Attributes {
     /// The running loans; `None` with `activity_unknown`.
     #[serde(rename = "running_loans")]
     pub known_running_loans: Option<u32>,
-    /// The same, with 0 in place of `None`, which a look-up gets only with `allow_unknown_activity`.
-    #[serde(skip)]
-    pub running_loans: u32,
     /// The whole days since arrears were last observed; `None` if they never were.
     pub days_since_overdue: Option<u32>,
     /// The lenders whose last arrears have a reported repayment. For the others, it is unknown.
-    /// `None` if the node is too old to count them.
+    /// A node always sets it.
     pub repaid_lenders: Option<u32>,
     /// Past and present arrears, the shortest window first.
     pub overdue: Vec<OverdueWindow>,
@@ -82,7 +79,6 @@ impl From<v1::Attributes> for Attributes {
             fraud_lenders: it.fraud_lenders,
             open_disputes: it.open_disputes,
             victim_marker: it.victim_marker,
-            running_loans: it.running_loans,
             known_running_loans: (!it.activity_unknown).then_some(it.running_loans),
             days_since_overdue: it.days_since_overdue,
             repaid_lenders: it.repaid_lenders,

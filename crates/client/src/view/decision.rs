@@ -103,7 +103,7 @@ impl From<v1::CustomerDecision> for CustomerDecisionView {
 /// How fresh an answer is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct FreshnessView {
-    /// The readiness verdict; `None` from an older node.
+    /// The readiness verdict. A node always sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub readiness: Option<ReadinessView>,
     /// The node's time when it answered.
@@ -112,7 +112,7 @@ pub struct FreshnessView {
     pub frontier_digest: String,
     /// Members not heard from recently.
     pub members_unheard: Vec<String>,
-    /// What the node says of its clock; none: an older version does not.
+    /// The state of the node's clock. A brief answer omits it if the clock is good.
     pub clock: Option<ClockView>,
     /// A charter version that the node's program cannot read.
     pub unreadable_charter: Option<UnreadableCharterView>,

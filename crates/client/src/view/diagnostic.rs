@@ -16,7 +16,7 @@ pub struct DiagnosticView {
 }
 
 impl DiagnosticView {
-    /// Returns `None` if an older node sent no code, or a newer node sent an unknown one.
+    /// Returns `None` if the node sent no code, or one that this library does not know.
     pub fn from_wire(diagnostic: Option<v1::Diagnostic>) -> Option<Self> {
         let known = diagnostic.filter(|it| it.code() != DiagnosticCode::Unspecified)?;
         Some(Self {

@@ -49,7 +49,7 @@ pub struct WithEffect<V> {
     /// The result.
     #[serde(flatten)]
     pub view: V,
-    /// `None` for a retry, a backend's statements, or a node up to 0.3.0.
+    /// `None` for a retry, or for a backend's statements.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub effect: Option<EffectView>,
 }

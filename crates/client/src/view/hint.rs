@@ -293,7 +293,7 @@ impl fmt::Display for Hint {
             ),
             Self::CountOnce { issuer, reason, flags } => write!(
                 f,
-                "{issuer} has {flags} cases of {reason}: they count once, with the points of the weightiest"
+                "{issuer} has {flags} cases of {reason}: only the one with the most points counts"
             ),
             Self::Held { flags } => write!(
                 f,
@@ -302,7 +302,7 @@ impl fmt::Display for Hint {
             Self::Degraded(verdict) => write!(f, "{verdict}"),
             Self::Unheard { members } => write!(
                 f,
-                "this node may be behind: it has not heard lately of {}",
+                "this node may be behind: no recent contact with {}",
                 members.join(", ")
             ),
             Self::UnreadableCharter(charter) => {

@@ -49,9 +49,6 @@ pub struct ApplicationView {
     /// set and the counter could not be used; the measure then rests on flags alone.
     #[serde(rename = "seen")]
     pub counts: Option<SeenView>,
-    /// `counts`, with zeros if they are unknown. New code should use `counts`.
-    #[serde(skip)]
-    pub seen: SeenView,
     /// With a counter: the policy's activity rules that the applicant meets.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub activities: Vec<ActivityView>,
@@ -105,7 +102,6 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
                 verify_identity: answer.verify_identity,
                 attributes: answer.attributes.map(|it| Box::new(it.into())),
             },
-            seen: answer.counts.unwrap_or_default().into(),
             counts: (!answer.counts_unknown).then(|| answer.counts.unwrap_or_default().into()),
             activities: answer.activities.into_iter().map(Into::into).collect(),
             shared_identifiers: answer
@@ -115,7 +111,7 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
                 .collect(),
             activity: hex(&answer.activity),
             known: answer.known,
-            recorded: answer.recorded.unwrap_or(!answer.activity.is_empty()),
+            recorded: answer.recorded.unwrap_or_default(),
             not_recorded_reason: Some(answer.not_recorded_reason).filter(|it| !it.is_empty()),
             freshness: answer.freshness.unwrap_or_default().into(),
         }

@@ -42,7 +42,7 @@ use prost_types::Timestamp;
 
 pub use crate::term::Term;
 pub use absence::{AbsenceView, MAX_NAMED_MEMBERS, member_list};
-pub use account::{Account, ExplanationDetails, ExplanationView};
+pub use account::ExplanationView;
 pub use activity::{ActivityView, SeenView};
 pub use approval::{ApprovalPage, ApprovalView, PendingChangeView, PendingItemView};
 pub use arithmetic::{Amounts, FlagView, MeasureView, RuleView, group_copies};
@@ -89,7 +89,7 @@ pub use pages::{
     QueuePage,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
-pub use periods::{CureTimes, group_periods};
+pub use periods::group_periods;
 pub use policy::{MoveTotals, MoveView, PolicyEffectView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
 pub use readiness::ReadinessView;

@@ -263,7 +263,7 @@ pub struct Notice {
     /// Why the notice may be wrong and should not be sent.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub warning: String,
-    /// Do not send a notice from a degraded node. `None` from an older node.
+    /// Do not send a notice from a degraded node. A node always sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub readiness: Option<ReadinessView>,
 }

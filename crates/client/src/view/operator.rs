@@ -66,15 +66,14 @@ pub struct StatusView {
     /// Earlier epochs whose peppers are not on the node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing_old_peppers: Vec<u32>,
-    /// The readiness verdict; `None` from an older node.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub readiness: Option<ReadinessView>,
+    /// The readiness verdict.
+    pub readiness: ReadinessView,
     /// Whether its time is stepped from outside.
     pub stepped_clock: bool,
     /// Whether whoever reaches the API may call all of it.
     pub api_is_open: bool,
-    /// What it says of its clock; none: an older version does not.
-    pub clock: Option<ClockView>,
+    /// The state of its clock.
+    pub clock: ClockView,
     /// Commits that the store has lost, until somebody acknowledges it.
     pub loss: Option<LossView>,
     /// The room on the disk that holds the store.
@@ -238,7 +237,7 @@ impl From<v1::GetStatusResponse> for StatusView {
             charter_rivals: ids(&status.charter_rivals),
             missing_old_peppers: status.missing_old_peppers,
             missing_pepper: Some(status.missing_pepper).filter(|epoch| *epoch > 0),
-            readiness: status.readiness.map(Into::into),
+            readiness: status.readiness.unwrap_or_default().into(),
             stepped_clock: status.stepped_clock,
             api_is_open: status.api_is_open,
             loss: status.loss.map(LossView::from),
@@ -257,9 +256,8 @@ impl From<v1::GetStatusResponse> for StatusView {
                 engaged_at: time(brake.engaged_at),
                 waiting: brake.waiting,
             }),
-            clock: status.clock.map(Into::into),
-            // An older program does not say it, and knows the first rules only.
-            newest_rules: status.newest_rules.max(1),
+            clock: status.clock.unwrap_or_default().into(),
+            newest_rules: status.newest_rules,
             unreadable_charter: status.unreadable_charter.map(Into::into),
             missing_statements: status.missing_statements,
             unavailable_statements: status.unavailable_statements,

@@ -13,8 +13,8 @@ pub struct PeersView {
     pub peers: Vec<PeerView>,
     /// Refusals by reason.
     pub refusals: Vec<RefusalView>,
-    /// The version of the charter's rules; none: an older version of the node does not say it.
-    pub charter_rules: Option<u32>,
+    /// The version of the charter's rules.
+    pub charter_rules: u32,
 }
 
 /// Another member.
@@ -147,7 +147,7 @@ impl From<v1::ListPeersResponse> for PeersView {
         Self {
             peers: response.peers.into_iter().map(Into::into).collect(),
             refusals: response.refusals.into_iter().map(Into::into).collect(),
-            charter_rules: Some(response.charter_rules).filter(|rules| *rules > 0),
+            charter_rules: response.charter_rules,
         }
     }
 }

@@ -2,42 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{Span, Time, hex};
-use interlock_wire::v1;
+use interlock_record::Span;
 
-use super::{FlagView, Standing, time};
+use super::{FlagView, Standing};
 
 /// Shorter runs are listed flag by flag.
 const MIN_FLAGS: usize = 3;
 /// A longer time without a flag ends a period. Monthly reports stay within it.
 const MAX_GAP: Span = Span::from_days(35);
 
-/// When flags were first cured, which a [`FlagView`] does not say. Empty for nodes up to release 0.3.0.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct CureTimes(BTreeMap<String, Time>);
-
-impl CureTimes {
-    /// Reads the times from the flags of a response.
-    pub fn new<'a>(flags: impl IntoIterator<Item = &'a v1::FlagAccount>) -> Self {
-        let cured = flags
-            .into_iter()
-            .filter_map(|it| time(it.cured_at).map(|at| (hex(&it.statement), at)));
-        Self(cured.collect())
-    }
-
-    /// When a flag was first cured, if it was.
-    pub fn of(&self, flag: &FlagView) -> Option<Time> {
-        self.0.get(&flag.statement).copied()
-    }
-}
-
 /// Groups items into periods: runs of ended flags of one case, with the same severity, standing and cure.
 /// Every other flag is a group of its own. Groups are in the order of their first items.
-pub fn group_periods<'a, T>(
-    items: &'a [T],
-    cures: &CureTimes,
-    flag: impl Fn(&T) -> &FlagView,
-) -> Vec<Vec<&'a T>> {
+pub fn group_periods<T>(items: &[T], flag: impl Fn(&T) -> &FlagView) -> Vec<Vec<&T>> {
     let mut cases: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (index, it) in items.iter().map(&flag).enumerate() {
         // Without case references, only the severity separates a lender's loans.
@@ -45,14 +21,13 @@ pub fn group_periods<'a, T>(
             &it.case_ref,
             it.case_ref.is_empty().then(|| it.severity.name()),
         );
-        let cured_at = cures.0.get(&it.statement);
         let key = (
             &it.issuer,
             &it.subject,
             it.reason.name(),
             it.is_history(),
             case,
-            cured_at,
+            it.cured_at,
         );
         cases.entry(key).or_default().push(index);
     }
@@ -88,6 +63,8 @@ fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use interlock_wire::v1;
+
     use super::*;
 
     /// The sizes of the groups of six daily flags, after a change to the flags at these indices.
@@ -108,8 +85,7 @@ mod tests {
             }
             flag
         });
-        let cures = CureTimes::new(&flags);
-        group_periods(&flags.map(FlagView::from), &cures, |it| it)
+        group_periods(&flags.map(FlagView::from), |it| it)
             .iter()
             .map(Vec::len)
             .collect()

@@ -20,7 +20,7 @@ pub struct LossView {
     pub records: u64,
     /// The start of the affected period, if known.
     pub since: Option<Time>,
-    /// The kinds of data that may be missing, such as `CUSTOMERS`. Empty from an older node.
+    /// The kinds of data that may be missing, such as `CUSTOMERS`.
     pub kinds: Vec<String>,
     /// Whether the store was restored from a backup.
     pub restored: bool,

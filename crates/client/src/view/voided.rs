@@ -21,8 +21,8 @@ pub struct VoidedRecordView {
     pub feed: String,
     /// Its sequence number.
     pub sequence: u64,
-    /// When it was signed. An older node does not say.
+    /// When it was signed.
     pub time: Option<Time>,
-    /// The number of statements of each kind. An older node does not say.
+    /// The number of statements of each kind.
     pub statements: BTreeMap<String, u32>,
 }

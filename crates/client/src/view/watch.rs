@@ -16,7 +16,7 @@ pub enum Update {
     CaughtUp {
         /// The number of subjects in the initial state.
         subjects: u64,
-        /// The readiness verdict; `None` from an older node.
+        /// The readiness verdict. A node always sets it.
         #[serde(skip_serializing_if = "Option::is_none")]
         readiness: Option<ReadinessView>,
         /// Commits that the node has lost, until an operator acknowledges that.

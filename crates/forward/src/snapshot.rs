@@ -74,7 +74,7 @@ impl Snapshot {
             .await?;
         Ok(Self {
             customers,
-            health: Health::read(client, end)?,
+            health: Health::read(end)?,
             cursor,
         })
     }
@@ -83,7 +83,7 @@ impl Snapshot {
 /// The node's current cursor and health.
 pub(crate) async fn probe(client: &Client) -> Result<(String, Health), Error> {
     match Stream::open(client, Start::Tail).await?.next().await? {
-        (Kind::CaughtUp(end), cursor) => Ok((cursor, Health::read(client, end)?)),
+        (Kind::CaughtUp(end), cursor) => Ok((cursor, Health::read(end)?)),
         _ => Err(out_of_order()),
     }
 }
@@ -93,11 +93,9 @@ pub(crate) fn out_of_order() -> Error {
 }
 
 impl Health {
-    pub(crate) fn read(client: &Client, end: v1::StateEnd) -> Result<Self, Error> {
-        // An older node ignores the request for customers, and would seem to restrict nobody.
-        let readiness = end.readiness.ok_or_else(|| Error::Unsupported {
-            address: client.address().clone(),
-            feature: "forwarding customers' measures",
+    pub(crate) fn read(end: v1::StateEnd) -> Result<Self, Error> {
+        let readiness = end.readiness.ok_or_else(|| {
+            Error::InvalidResponse("the node sent no readiness verdict".to_owned())
         })?;
         Ok(Self {
             readiness: readiness.into(),

@@ -111,7 +111,7 @@ impl<'a> Source<'a> {
         let (Kind::CaughtUp(greeting), _) = stream.next().await? else {
             return Err(out_of_order());
         };
-        self.set_health(Health::read(client, greeting)?);
+        self.set_health(Health::read(greeting)?);
         // The backlog is replayed before a resync, because only events say why a measure ended.
         let mut has_caught_up = false;
         loop {
@@ -119,7 +119,7 @@ impl<'a> Source<'a> {
             match message {
                 Kind::State(_) => return Err(out_of_order()),
                 Kind::CaughtUp(heartbeat) => {
-                    self.set_health(Health::read(client, heartbeat)?);
+                    self.set_health(Health::read(heartbeat)?);
                     has_caught_up |= stream.is_caught_up();
                 }
                 Kind::Event(event) => {

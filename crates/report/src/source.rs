@@ -5,7 +5,7 @@ use interlock_client::{Client, Error, Messages, Rpc, Time, v1};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
 use serde::Serialize;
-use tonic::{Code, Streaming};
+use tonic::Streaming;
 
 /// The node that an export or report came from, and its state at the time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -68,25 +68,7 @@ impl<M: Part> Parts<M> {
         client: &Client,
         request: &impl Rpc<Response = Streaming<M>>,
     ) -> Result<Self, Error> {
-        Self::open_feature(client, request, "exports and reports").await
-    }
-
-    /// The same for a later addition to the service. `feature` names what an older node lacks.
-    pub(crate) async fn open_feature(
-        client: &Client,
-        request: &impl Rpc<Response = Streaming<M>>,
-        feature: &'static str,
-    ) -> Result<Self, Error> {
-        let mut messages = client
-            .stream(request)
-            .await
-            .map_err(|error| match error.code() {
-                Some(Code::Unimplemented) => Error::Unsupported {
-                    address: client.address().clone(),
-                    feature,
-                },
-                _ => error,
-            })?;
+        let mut messages = client.stream(request).await?;
         let source = messages.next().await?.and_then(|mut first| first.frame().0);
         let source = required(source, "source")?.try_into()?;
         Ok(Self {

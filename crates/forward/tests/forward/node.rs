@@ -53,10 +53,7 @@ impl Node {
             eventually("the node signs", async || {
                 let status = node.backend.0.status().await?;
                 anyhow::ensure!(status.not_signing.is_none(), "{:?}", status.not_signing);
-                anyhow::ensure!(
-                    status.readiness.is_some_and(|it| it.ready),
-                    "it is degraded"
-                );
+                anyhow::ensure!(status.readiness.ready, "it is degraded");
                 Ok(())
             })
             .await;

@@ -242,7 +242,7 @@ async fn after_a_restore_no_lock_is_lifted_until_the_loss_is_acknowledged() {
         [receiver.history("lifted"), receiver.history("gone")],
         [["LOCK"]; 2]
     );
-    node.run("store acknowledge --reason imported");
+    node.run("store acknowledge --why imported");
     converges(&node, || receiver.measures()).await;
     assert_eq!(receiver.history("overridden"), ["LOCK"]);
 }
@@ -260,7 +260,7 @@ async fn losing_the_state_directory_too_eases_nothing() {
         .await;
     assert_eq!(receiver.history("eased"), ["LOCK"]);
 
-    node.run("store acknowledge --reason imported");
+    node.run("store acknowledge --why imported");
     shows(|| receiver.measures(), "eased", Some("REVIEW")).await;
     forwarder.reports("resyncs_total", |count| count >= 3).await;
     assert_eq!(
@@ -278,7 +278,7 @@ async fn a_new_forwarder_waits_for_unknown_customers_after_a_loss_that_it_never_
     shows(|| receiver.measures(), "gone", Some("LOCK")).await;
     first.process.kill();
     node.replace_store(Some("backup")).await;
-    node.run("store acknowledge --reason imported");
+    node.run("store acknowledge --why imported");
     node.process.kill();
     node.process.start();
 

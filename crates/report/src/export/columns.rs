@@ -180,7 +180,7 @@ pub(super) const CHECKS: &[Column<Check>] = &[
             let rules = it.activities.iter().map(|rule| rule.kind.to_string());
             rules.chain(it.shared_id_types.iter().map(ToString::to_string))
         });
-        // A column of its own would change the released CSV layout.
+        // A column of its own would change the CSV layout that scripts read.
         let kind = it.drawdown.then(|| "DRAWDOWN".to_owned());
         Value::List(kind.into_iter().chain(reasons).collect())
     }),
@@ -241,9 +241,9 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
     ("disputed", |it| Value::Bool(it.disputed)),
 ];
 
-/// An audit export without a filter keeps the columns that it had in 0.2.0.
+/// The number of columns in an audit export without a filter.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
-/// In CSV, the columns from one of these on follow `time_zone`, which thus keeps its released position.
+/// In CSV, the columns from one of these on follow `time_zone`, so that its position stays fixed.
 pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 2] = ["request", "dispute_state"];
 
 /// The node fills `customers` only for a request with a filter.

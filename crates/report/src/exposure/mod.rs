@@ -80,7 +80,7 @@ pub(crate) async fn open(
     client: &Client,
     request: &v1::ExportExposureRequest,
 ) -> Result<Parts<v1::ExportResponse>, Error> {
-    Parts::open_feature(client, request, "the list of loans at risk").await
+    Parts::open(client, request).await
 }
 
 impl ExposureReport {

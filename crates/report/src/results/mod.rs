@@ -84,7 +84,7 @@ impl ResultsReport {
     /// # Errors
     /// When the node cannot be reached or refuses, or its response breaks off.
     pub async fn fetch(client: &Client, request: &v1::ReportResultsRequest) -> Result<Self, Error> {
-        let mut parts = Parts::open_feature(client, request, "the report of results").await?;
+        let mut parts = Parts::open(client, request).await?;
         let mut results = None;
         while let Some(part) = parts.next().await? {
             results = results.or(part.results);

@@ -2,6 +2,8 @@
 
 use std::cell::LazyCell;
 
+use interlock_record::IdType;
+
 use crate::cause;
 use crate::cell::{clean, identifier_type};
 use crate::dated::{is_currency_sign, undated};
@@ -98,7 +100,10 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     let line = best.lines.1.max(1);
     let known = best.known();
     let mut read = columns.iter().zip(&best.places);
-    let repeated = read.find(|(column, places)| places.len() > 1 && !column.is_repeatable());
+    // A map may name the columns of an old and a renewed passport.
+    let may_repeat =
+        |column: &Column| column.is_repeatable() || column.id_type() == Some(IdType::Passport);
+    let repeated = read.find(|(column, places)| places.len() > 1 && !may_repeat(column));
     let obstacle = repeated.map(|it| OpenObstacle::RivalTitles(it.0.name));
     let message = match repeated {
         Some((column, places)) => {

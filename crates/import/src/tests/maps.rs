@@ -132,3 +132,17 @@ fn a_draft_has_no_sample_values() {
     let draft = saved(&Map::default(), "", &open);
     assert!(draft.contains("进度") && !draft.contains("张三"), "{draft}");
 }
+
+#[test]
+fn a_confirmed_map_may_have_an_old_and_a_renewed_passport() {
+    let map = super::drafts::parsed(
+        "version = 2\nconfirmed = true\n[columns]\nloan = 'loan'\ndays_overdue = 'days_overdue'\n\
+        Old = 'passport'\nNew = 'passport'",
+    );
+    let text = "loan,days_overdue,Old,New\n\
+        A,0,UTO:100000001,UTO:100000002\nB,0,UTO:100000003,\nC,0,,UTO:100000004\n";
+    assert_eq!(
+        super::drafts::reports(source(text), &map),
+        "A Current 0, B Current 0, C Current 0"
+    );
+}

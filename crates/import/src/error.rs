@@ -28,9 +28,11 @@ pub enum Error {
     /// The node does not accept the date of a list of loans. Nothing changed.
     #[error("the date of the list is not accepted: {0}")]
     InvalidDate(String),
-    /// The node's release has no back-fill. Nothing changed.
-    #[error("the node is too old for a back-fill: upgrade it to a release after 0.2.0")]
-    BackfillUnsupported,
+    /// The file to undo matches no import at the node. Nothing changed.
+    #[error(
+        "the node has no import of this file, so nothing was undone. If the file has changed since its import, find the import with `interlock imports list`, and run `interlock imports undo ID`. If it is not listed, add --since TIME to withdraw the file's rows that were recorded from then on"
+    )]
+    UnknownImport,
     /// More customers would be removed than allowed. Nothing changed.
     #[error(
         "{missing} of {known} customers are not in the file, and their measures would be lifted: nothing was done"

@@ -48,28 +48,10 @@ impl Measures {
             .collect()
     }
 
-    pub(crate) fn add(&mut self, from: i32, to: i32, borrowers: u64) {
-        if from != to {
-            *self.0.entry((from, to)).or_default() += borrowers;
-        }
-    }
-
     /// Adds the changes that one preview has counted.
     pub(crate) fn add_all(&mut self, changes: &[v1::MeasureMove]) {
-        for change in changes {
-            self.add(change.from, change.to, change.people);
-        }
-    }
-
-    /// For nodes up to 0.3.0, which return no effect: adds the steps of one preview, in its order.
-    /// A borrower with several steps counts once.
-    pub(crate) fn add_steps<B: Ord>(&mut self, steps: impl IntoIterator<Item = (B, i32, i32)>) {
-        let mut borrowers = BTreeMap::new();
-        for (borrower, before, after) in steps {
-            borrowers.entry(borrower).or_insert((before, after)).1 = after;
-        }
-        for (from, to) in borrowers.into_values() {
-            self.add(from, to, 1);
+        for change in changes.iter().filter(|it| it.from != it.to) {
+            *self.0.entry((change.from, change.to)).or_default() += change.people;
         }
     }
 }

@@ -1,25 +1,12 @@
-//! What all imports need for calling a node: batch sizes, older nodes, and refusals in the file's terms.
+//! What all imports need for calling a node: batch sizes, and refusals in the file's terms.
 
 use interlock_client::Error;
 use interlock_client::view::DiagnosticView;
-use interlock_tables::{Cause, CauseKind};
+use interlock_tables::Cause;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode};
-use tonic::Code;
 
 /// The most items of one call.
 pub(crate) const MAX_BATCH: usize = 1_000;
-pub(crate) const NO_PREVIEW: Cause = Cause::fixed(
-    CauseKind::OldNode,
-    "the node is too old to preview this import, so the plan counts every row as a change",
-);
-
-/// The answer to a call, or `None` from a node that lacks the method.
-pub(crate) fn if_supported<T>(answer: Result<T, Error>) -> Result<Option<T>, Error> {
-    match answer {
-        Err(error) if error.code() == Some(Code::Unimplemented) => Ok(None),
-        answer => answer.map(Some),
-    }
-}
 
 /// Checks that a response has an item for each of the request's, so that no row is left unaccounted for.
 pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {
@@ -53,18 +40,6 @@ impl<'a> Violation<'a> {
             is_sensitive: diagnostic.code == DiagnosticCode::ContainsIdentifier,
         })
     }
-
-    /// The fallback for older nodes, which send no code.
-    fn from_sentence(why: &'a str) -> Option<Self> {
-        let (field, what) = why
-            .split_once(": ")
-            .filter(|(field, _)| !field.contains(' '))?;
-        Some(Self {
-            field,
-            what,
-            is_sensitive: what.starts_with("expected no identifier"),
-        })
-    }
 }
 
 /// The node's reason with the column and what stands there, in place of the API's field: people do not know that one.
@@ -75,12 +50,11 @@ pub(crate) fn refused_cell(
     cell: impl Fn(&str) -> Option<String>,
 ) -> Cause {
     let cause = |text| Cause::of_node(text, diagnostic.map_or(0, |it| it.code.into()));
-    let violation = diagnostic.map_or_else(|| Violation::from_sentence(why), Violation::from_code);
     let Some(Violation {
         field,
         what,
         is_sensitive,
-    }) = violation
+    }) = diagnostic.and_then(Violation::from_code)
     else {
         return cause(why.to_owned());
     };
@@ -127,26 +101,39 @@ mod tests {
                 .contains(&column)
                 .then(|| "王小明".to_owned())
         };
-        for (why, expected) in [
+        let invalid = DiagnosticCode::InvalidField;
+        for (code, field, description, expected) in [
             (
-                "customers[3].group: expected digits",
+                invalid,
+                "customers[3].group",
+                "expected digits",
                 "group: expected digits, got \"王小明\"",
             ),
             (
-                "activities[0].observed_at: expected a time",
+                invalid,
+                "activities[0].observed_at",
+                "expected a time",
                 "observed_at: expected a time",
             ),
             (
-                "customers[3].reference: expected no identifier of a borrower",
+                DiagnosticCode::ContainsIdentifier,
+                "customers[3].reference",
+                "expected no identifier of a borrower",
                 "reference: expected no identifier of a borrower",
             ),
             (
-                "customers[3].identifiers[0].identifier.value: PHONE: expected 11",
+                invalid,
+                "customers[3].identifiers[0].identifier.value",
+                "PHONE: expected 11",
                 "PHONE: expected 11",
             ),
-            ("over the quota: try later", "over the quota: try later"),
         ] {
-            assert_eq!(&*refused_cell(why, None, cell), expected);
+            let sent = code.with("field", field).with("description", description);
+            let diagnostic = DiagnosticView::from_wire(Some(sent));
+            assert_eq!(&*refused_cell("", diagnostic.as_ref(), cell), expected);
         }
+
+        let why = "over the quota: try later";
+        assert_eq!(&*refused_cell(why, None, cell), why);
     }
 }

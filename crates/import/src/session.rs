@@ -1,5 +1,4 @@
-//! Registers an import with the node, and sends its calls under that id. A node of 0.2.0 knows no
-//! imports, and gets the calls as they are.
+//! Registers an import with the node, and sends its calls under that id.
 
 use std::io::{BufRead as _, BufReader};
 
@@ -12,8 +11,8 @@ use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::v1::{self, ImportKind, ImportState};
 use sha2::{Digest as _, Sha256};
+use tonic::Code;
 
-use crate::node::if_supported;
 use crate::{Error, Input, Kind, Measures, Source};
 
 /// The node takes 255 bytes.
@@ -77,21 +76,13 @@ pub(crate) async fn find_pending(
     items: impl FnOnce() -> ItemTree,
 ) -> Result<PendingImport, Error> {
     let pending = async |items_root| {
-        let listed = if_supported(
-            node.call(&v1::ListImportsRequest {
-                items_root,
-                ..Default::default()
-            })
-            .await,
-        )?;
-        Ok::<_, Error>(
-            listed
-                .unwrap_or_default()
-                .imports
-                .iter()
-                .find(|it| it.state() == ImportState::Pending)
-                .map(|it| it.id),
-        )
+        let request = v1::ListImportsRequest {
+            items_root,
+            ..Default::default()
+        };
+        let imports = node.call(&request).await?.imports;
+        let found = imports.iter().find(|it| it.state() == ImportState::Pending);
+        Ok::<_, Error>(found.map(|it| it.id))
     };
     if pending(Vec::new()).await?.is_none() {
         return Ok(PendingImport::None);
@@ -117,9 +108,7 @@ pub(crate) async fn import_states(
         items_root: items.root().to_vec(),
         ..Default::default()
     };
-    let imports = if_supported(node.call(&request).await)?
-        .unwrap_or_default()
-        .imports;
+    let imports = node.call(&request).await?.imports;
     Ok(imports.iter().map(v1::Import::state).collect())
 }
 
@@ -148,11 +137,10 @@ impl Input {
             .await
         {
             Ok(answer) if answer.require_map => Err(Error::MapRequired),
+            Ok(_) => Ok(()),
             // A caller who may not list imports can still plan one. Starting it is checked again.
-            Err(error) if error.refusal().is_none() => if_supported::<()>(Err(error))
-                .map(drop)
-                .map_err(Error::from),
-            _ => Ok(()),
+            Err(error) if error.code() == Some(Code::PermissionDenied) => Ok(()),
+            Err(error) => Err(error.into()),
         }
     }
 
@@ -162,18 +150,9 @@ impl Input {
             file_digest: self.source.digest()?,
             ..Default::default()
         };
-        self.list_imports(node, request).await
-    }
-
-    /// The matching imports of this file's kind, newest first.
-    pub(crate) async fn list_imports(
-        &self,
-        node: &Client,
-        request: v1::ListImportsRequest,
-    ) -> Result<Vec<v1::Import>, Error> {
         let mut pages = node.pages(request);
         let mut imports = Vec::new();
-        while let Some(page) = if_supported(pages.next().await)?.flatten() {
+        while let Some(page) = pages.next().await? {
             imports.extend(page.imports);
         }
         imports.retain(|it| {
@@ -235,9 +214,7 @@ impl Input {
             map_confirmed: self.guesses().is_none(),
         };
 
-        let Some(import) = if_supported(node.call(&request).await)? else {
-            return Ok(());
-        };
+        let import = node.call(&request).await?;
         if import.state() == ImportState::Pending {
             return Err(if import.answered.is_some() || import.applied > 0 {
                 effect_exceeded(import)
@@ -257,6 +234,8 @@ impl Input {
         Ok(())
     }
 
+    /// Sends a batch under the import's id. A plan that has started no import sends it as a plain call: an
+    /// undo by time, or a list of customers without changes.
     pub(crate) async fn send<Q: BatchRequest>(
         &self,
         node: &Client,

@@ -91,7 +91,7 @@ async fn an_undo_withdraws_only_what_the_latest_import_added() {
 }
 
 #[tokio::test]
-async fn an_undo_finds_all_batches_of_a_file_that_was_saved_again() {
+async fn a_file_that_has_changed_is_undone_only_by_the_id_of_its_import() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let book = |loans| {
@@ -104,11 +104,40 @@ async fn an_undo_finds_all_batches_of_a_file_that_was_saved_again() {
         rows(&import(acme, "activity import", &book(2_100))),
         (0, [2_090, 10, 0, 0])
     );
+
     let saved = book(2_100).replace("loan no", "loan");
-    assert_eq!(
-        rows(&import(acme, "activity import --undo", &saved)),
-        (0, [2_090, 0, 10, 0])
+    let refused = import(acme, "activity import --undo", &saved);
+    assert_eq!(refused.code, Some(5), "{refused:?}");
+    for step in ["interlock imports undo ID", "--since TIME"] {
+        assert!(refused.stderr.contains(step), "{refused:?}");
+    }
+    assert_eq!(json!([0, 599].map(|it| running(acme, it))), json!([4, 3]));
+
+    let api = acme.api();
+    let id = said(&["imports", "list", "--node", &api])["imports"][0]["id"].to_string();
+    said(&["imports", "undo", &id, "--node", &api]);
+    assert_eq!(json!([0, 599].map(|it| running(acme, it))), json!([1, 0]));
+}
+
+#[tokio::test]
+async fn an_undo_withdraws_no_row_of_a_file_that_was_never_imported() {
+    let consortium = with_quota("500/1h").await;
+    let acme = &consortium.nodes[0];
+    let record = format!(
+        "activity record --kind GRANTED --case-ref L0 --id-number {} --node {}",
+        person(0),
+        acme.api()
     );
+    said(&record.split(' ').collect::<Vec<_>>());
+
+    let book = "loan no,id_number,loan date\nL0,#0,@50\n";
+    let refused = import(acme, "activity import --undo", book);
+    assert_eq!(refused.code, Some(5), "{refused:?}");
+    assert_eq!(running(acme, 0), 1);
+
+    let undone = import(acme, "activity import --undo --since 1h", book);
+    assert_eq!(rows(&undone), (0, [1, 0, 0, 0]));
+    assert_eq!(running(acme, 0), 0);
 }
 
 #[tokio::test]

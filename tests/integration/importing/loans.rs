@@ -225,7 +225,14 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
         .await;
     let acme = &consortium.nodes[0];
     let (backup, data) = (acme.path("backup"), acme.path("data"));
-    run(&["backup", "--node", &acme.api(), "--out", word(&backup)]);
+    run(&[
+        "store",
+        "backup",
+        "--node",
+        &acme.api(),
+        "--out",
+        word(&backup),
+    ]);
     let (earlier, later) = (format!("{LIST} {}", day(31)), format!("{LIST} {}", day(2)));
     let first = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\n";
     let second = "loan,id_number,status,dpd\nA,#1,settled,0\nC,#3,,124\n";
@@ -235,7 +242,14 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
     let acme = &mut consortium.nodes[0];
     acme.terminate().await;
     std::fs::remove_dir_all(&data).expect("the test made it");
-    run(&["restore", "--from", word(&backup), "--data", word(&data)]);
+    run(&[
+        "store",
+        "restore",
+        "--backup",
+        word(&backup),
+        "--data",
+        word(&data),
+    ]);
     acme.start();
     acme.answers().await;
     acme.signs().await;

@@ -2,12 +2,12 @@
 
 use std::fs;
 
+use interlock_client::{Client, Options, v1};
 use serde_json::{Value, json};
 
 use super::{LIST, POLICY, day, import, person, rows, with_quota};
 use crate::program::ProgramExit;
 use crate::program::terminal::{terminal, typing};
-use crate::released::releases::RELEASE_0AC3781C;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{said, word};
 use crate::support::node::Node;
@@ -205,11 +205,11 @@ async fn our_own_titles_and_scripts_get_no_screen() {
 }
 
 #[tokio::test]
-async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
+async fn a_stored_map_keeps_its_version_until_a_person_replaces_it() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    let released = "time_zone = '+08:00'\n[columns]\nparty = 'role'\n";
-    fs::write(acme.path("old.toml"), released).expect("the directory is writable");
+    let stored = "time_zone = '+08:00'\n[columns]\nparty = 'role'\n";
+    fs::write(acme.path("old.toml"), stored).expect("the directory is writable");
     let text = || fs::read_to_string(acme.path("old.toml")).expect("it exists");
     let table = "借据号,身份证号,状态,逾期天数,party\nA,#1,Band C,95,Q\n";
     let command = list(1, "--dry-run --map old.toml --write-map old.toml");
@@ -221,7 +221,7 @@ async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
     let kept = text();
     assert_eq!(
         kept.parse::<toml::Table>().ok(),
-        format!("{released}[status]").parse().ok()
+        format!("{stored}[status]").parse().ok()
     );
     assert!(kept.contains("# \"Band C\" = "), "{kept}");
 
@@ -234,7 +234,7 @@ async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
     assert_shows(
         &done,
         0,
-        &["0.3.0 cannot read the new one", "--map new.toml"],
+        &["has a map of version 1", "--map new.toml"],
     );
     assert_eq!(text(), kept);
 }
@@ -558,42 +558,29 @@ fn a_backtest_confirms_one_map_for_each_header() {
     );
 }
 
-mod full {
-    use std::process::Command;
+#[tokio::test]
+async fn a_node_that_requires_a_map_refuses_to_start_an_import_without_one() {
+    let consortium = requiring_maps().await;
+    let address = consortium.nodes[0].api().parse().expect("a valid address");
+    let client = Client::connect(&address, Options::default())
+        .await
+        .expect("the node is running");
+    let request = |map_confirmed| v1::StartImportRequest {
+        file: Some(v1::ImportFile {
+            kind: v1::ImportKind::Loans.into(),
+            digest: vec![1; 32],
+            items: 1,
+            ..Default::default()
+        }),
+        items_root: vec![2; 32],
+        map_confirmed,
+        warnings: Vec::new(),
+    };
 
-    use super::{GUESSED, ProgramExit, RELEASE_0AC3781C, fs, list, person, requiring_maps};
-
-    #[tokio::test]
-    #[ignore = "needs an older release: runs in `scripts/test full`"]
-    async fn a_released_importer_is_told_that_the_node_requires_a_map() {
-        let Some(program) = RELEASE_0AC3781C.program() else {
-            return;
-        };
-        let program = program.canonicalize().expect("the program exists");
-        let consortium = requiring_maps().await;
-        let acme = &consortium.nodes[0];
-        fs::write(acme.path("list.csv"), GUESSED.replace("#1", &person(1))).expect("writable");
-        let run = |words: String| {
-            let mut command = Command::new(&program);
-            command
-                .args(words.split_whitespace())
-                .args(["--node", &acme.api()]);
-            ProgramExit::from(
-                command
-                    .current_dir(acme.path(""))
-                    .output()
-                    .expect("it starts"),
-            )
-        };
-        let done = run(list(1, "--yes"));
-        assert!(
-            done.code == Some(5) && done.stderr.contains("require_map"),
-            "{done:?}"
-        );
-        let done = run(format!(
-            "loan report A --status CURRENT --as-of 1d --id-number {}",
-            person(1)
-        ));
-        assert_eq!(done.code, Some(0), "{done:?}");
-    }
+    let refused = client
+        .call(&request(false))
+        .await
+        .expect_err("it has no map");
+    assert!(refused.to_string().contains("require_map"), "{refused}");
+    client.call(&request(true)).await.expect("it has a map");
 }

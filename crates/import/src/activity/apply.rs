@@ -3,7 +3,7 @@
 use interlock_client::Client;
 use interlock_client::term::wire;
 use interlock_client::view::DiagnosticView;
-use interlock_record::{MAX_STATEMENTS, WithdrawCause};
+use interlock_record::WithdrawCause;
 use interlock_tables::{Cause, cause};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, StatementEffect};
@@ -16,11 +16,6 @@ use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
-
-/// How many new rows one call records. They fit one record, by which an undo recognises the call at a
-/// node of 0.2.0. The number is prime, so that a book of a round size does not end with a full call.
-pub(super) const NEW_PER_CALL: usize = 251;
-const _: () = assert!(NEW_PER_CALL <= MAX_STATEMENTS);
 
 impl Plan {
     /// Records the running rows, and then closes the ended ones.
@@ -52,28 +47,17 @@ impl Plan {
             RowOutcome::Refused => false,
         });
 
-        // New rows are sent apart from known ones, so that each call fills one record, which an undo recognises.
-        let step = |id: &ItemId| (self.end(*id), self.fate(*id) == RowOutcome::Applied);
-        selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
+        selected.sort_by_key(|id| self.end(*id).map(WithdrawCause::number));
         let steps: Vec<_> = selected
-            .chunk_by(|a, b| step(a) == step(b))
-            .map(|ids| (step(&ids[0]), ids))
+            .chunk_by(|a, b| self.end(*a) == self.end(*b))
             .collect();
 
         let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
-        for ((end, is_new), ids) in steps {
-            let size = if end.is_none() && is_new {
-                NEW_PER_CALL
-            } else {
-                MAX_BATCH
-            };
-            let mut batches: Vec<_> = ids.chunks(size).collect();
-            // To undo a file that the node does not know, the last batch must have been recorded last. At a node
-            // of 0.2.0, which registers no imports, all batches must have been in order.
-            if end.is_none() && self.input.import_id().is_some() {
-                let last = batches.pop();
+        for ids in steps {
+            let end = self.end(ids[0]);
+            let mut batches: Vec<_> = ids.chunks(MAX_BATCH).collect();
+            if end.is_none() {
                 batches = self.record_together(node, &batches, &mut meter).await?;
-                batches.extend(last);
             }
 
             for batch in batches {
@@ -129,22 +113,13 @@ impl Plan {
     ) -> Result<Vec<&'a [ItemId]>, Error> {
         let patient = &node.with_timeout(batch_timeout(node.timeout(), batches.len() * MAX_BATCH));
         let mut unsent = Vec::new();
-        let mut is_in_feed = true;
-        let (first, rest) = batches.split_at(batches.len().min(1));
 
-        for group in [first].into_iter().chain(rest.chunks(MAX_GROUP)) {
-            // A counter would regroup concurrent batches, and an undo could no longer recognise them.
-            if !is_in_feed {
-                unsent.extend(group);
-                continue;
-            }
-
+        for group in batches.chunks(MAX_GROUP) {
             let this = &*self;
             let answers = send_together(group, |batch| async move {
                 this.input.send(patient, this.record_request(batch)).await
             });
             let (answers, failure) = answers.await;
-            is_in_feed = answers.iter().any(|(_, it)| it.sequence > 0);
             unsent.extend(
                 group
                     .iter()

@@ -14,7 +14,6 @@ use interlock_rules::limits::activity_kept;
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
-use tonic::Code;
 
 use self::read::{Activity, ActivityReader};
 use crate::items::{ItemId, Items, subjects};
@@ -68,7 +67,7 @@ pub struct Plan {
     pub changes: Changes,
     /// How the announced measures change; `None` if the node cannot or may not tell.
     pub measures: Option<Measures>,
-    /// The import that this plan undoes, if the node knows it. Call `UndoImport` instead of applying the plan.
+    /// The import that this plan undoes, unless it withdraws rows by time. Call `UndoImport` instead of applying the plan.
     pub undoes: Option<u64>,
     is_undo: bool,
     items: Items<Activity>,
@@ -76,8 +75,6 @@ pub struct Plan {
     selected: Vec<ItemId>,
     /// Running rows that repeat an earlier one.
     repeats: u64,
-    /// Whether the node accepts several documents for one borrower.
-    has_borrowers: bool,
 }
 
 impl Book {
@@ -103,7 +100,7 @@ impl Book {
     /// [`Error::File`] for a suspicious unread column, or [`Error::Node`].
     pub async fn plan(self, node: &Client, progress: OnProgress<'_>) -> Result<Plan, Error> {
         let now = self.now;
-        let mut plan = Plan::new(self, node).await?;
+        let mut plan = Plan::new(self)?;
         plan.input.check_confirmation(node).await?;
         plan.refuse_disagreements();
         plan.leave_out_unusable(now);
@@ -143,41 +140,8 @@ impl Plan {
         self.changes.recorded + self.changes.closed == 0
     }
 
-    async fn new(
-        Book {
-            mut input, items, ..
-        }: Book,
-        node: &Client,
-    ) -> Result<Self, Error> {
+    fn new(Book { input, items, .. }: Book) -> Result<Self, Error> {
         input.check_columns()?;
-
-        let mut has_borrowers = true;
-        if items.ids().any(|id| items.text(id).identifiers.len() > 1) {
-            // Every node refuses this empty request, and the refusal shows whether it knows borrowers.
-            let case = v1::ActivityCase {
-                borrower: Some(v1::Borrower::default()),
-                ..Default::default()
-            };
-            match node
-                .call(&v1::CloseActivityRequest {
-                    activities: vec![case],
-                    ..Default::default()
-                })
-                .await
-            {
-                Err(error @ interlock_client::Error::Unsupported { .. }) => {
-                    input.warnings.push(cause!(
-                        OneDocument,
-                        "only the preferred document of each line is used, because {error}"
-                    ));
-                    has_borrowers = false;
-                }
-                Err(error) if error.code() != Some(Code::InvalidArgument) => {
-                    return Err(error.into());
-                }
-                _ => {}
-            }
-        }
 
         let changes = Changes::default();
         let measures = Some(Measures::default());
@@ -190,7 +154,6 @@ impl Plan {
             undoes: None,
             is_undo: false,
             repeats: 0,
-            has_borrowers,
         })
     }
 
@@ -319,9 +282,7 @@ impl Plan {
 
     fn case(&self, id: ItemId) -> v1::ActivityCase {
         let text = self.items.text(id);
-        let subjects =
-            subjects(text.identifiers).take(if self.has_borrowers { usize::MAX } else { 1 });
-        let (subject, borrower) = Borrower::new(subjects).into_fields();
+        let (subject, borrower) = Borrower::new(subjects(text.identifiers)).into_fields();
         v1::ActivityCase {
             subject,
             borrower,

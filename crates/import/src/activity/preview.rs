@@ -9,7 +9,7 @@ use interlock_wire::v1::{self, ActivityState, subject::By};
 
 use super::{NO_MATCH, OTHER_BORROWER, Plan};
 use crate::items::ItemId;
-use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, node_cause, one_each, refused_cell};
+use crate::node::{MAX_BATCH, node_cause, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
@@ -41,17 +41,8 @@ impl Plan {
         let patient = &node.with_timeout(batch_timeout(node.timeout(), self.selected.len()));
         for group in batches.chunks(MAX_GROUP) {
             let (answers, failure) = send_together(group, |batch| self.ask(patient, batch)).await;
-            if if_supported(failure.map_or(Ok(()), Err))?.is_none() {
-                let closed = self
-                    .selected
-                    .iter()
-                    .filter(|id| self.end(**id).is_some())
-                    .count();
-                self.changes.closed = closed as u64;
-                self.changes.recorded = (self.selected.len() - closed) as u64;
-                self.measures = None;
-                self.input.warnings.push(NO_PREVIEW);
-                return Ok(());
+            if let Some(error) = failure {
+                return Err(error.into());
             }
 
             for (batch, answer) in answers {
@@ -116,17 +107,9 @@ impl Plan {
             self.measures = None;
         }
 
-        let moved = batch
-            .iter()
-            .zip(&previews)
-            .filter(|(_, it)| it.before != it.after);
         self.input.note_warnings(effect.as_ref());
-        match (&mut self.measures, effect) {
-            (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
-            (Some(measures), None) => measures.add_steps(
-                moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
-            ),
-            (None, _) => {}
+        if let (Some(measures), Some(effect)) = (&mut self.measures, effect) {
+            measures.add_all(&effect.measures);
         }
         for (id, preview) in batch.iter().zip(previews) {
             self.note(*id, preview);

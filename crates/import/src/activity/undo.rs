@@ -1,44 +1,24 @@
 //! Plans the withdrawal of what an import recorded.
-//!
-//! The node knows a file's imports by its digest. Those made with 0.2.0 left no trace, but they sent
-//! their new rows in file order, and every call but the last filled one record. So the latest of them
-//! is the latest record, and the full records that lead up to it. The same rule finds the import of a
-//! file that was edited since, except that a registered import may send its full records in any order.
-
-use std::collections::BTreeMap;
 
 use interlock_client::Client;
 use interlock_client::view::DiagnosticView;
-use interlock_record::{Span, Time, WithdrawCause};
+use interlock_record::{Time, WithdrawCause};
 use interlock_tables::{Cause, cause};
 use interlock_wire::time;
-use interlock_wire::v1::{self, ActivityState};
+use interlock_wire::v1::ActivityState;
 
-use super::apply::NEW_PER_CALL;
 use super::preview::STAYS_ENDED;
 use super::{Book, Plan};
-use crate::items::ItemId;
-use crate::node::{MAX_BATCH, if_supported};
+use crate::node::MAX_BATCH;
 use crate::progress::Meter;
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
-/// The longest pause between two calls of one import.
-const MAX_PAUSE: Span = Span::from_secs(60);
-
-/// The items of the file that one record has.
-#[derive(Debug, Clone, Copy)]
-struct Recorded {
-    count: usize,
-    first: ItemId,
-    last: ItemId,
-}
-
 impl Book {
-    /// Plans to withdraw, as mistakes, the file's rows that were recorded at or after `since`. By
-    /// default these are the rows that the latest import added.
+    /// Plans to withdraw, as mistakes, the file's rows that were recorded at or after `since`. Without
+    /// `since`, it plans the undo of the file's latest import, which the node knows by the file's digest.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, or [`Error::Node`].
+    /// [`Error::File`] for a suspicious unread column, [`Error::UnknownImport`] or [`Error::Node`].
     pub async fn plan_undo(
         mut self,
         node: &Client,
@@ -48,7 +28,7 @@ impl Book {
         for id in self.items.ids() {
             self.items.data_mut(id).end = Some(WithdrawCause::Error);
         }
-        let mut plan = Plan::new(self, node).await?;
+        let mut plan = Plan::new(self)?;
         plan.select();
 
         if since.is_none() {
@@ -58,21 +38,14 @@ impl Book {
                 .iter()
                 .find(|it| it.applied > it.irreversible)
                 .or(known.first());
-            plan.undoes = latest.map(|it| it.id);
+            plan.undoes = Some(latest.ok_or(Error::UnknownImport)?.id);
         }
 
         plan.is_undo = true;
-        if plan.skip_earlier_imports(node, since, progress).await? {
-            let mut selected = std::mem::take(&mut plan.selected);
-            selected.retain(|id| plan.fate(*id) == RowOutcome::Applied);
-            plan.selected = selected;
-        } else {
-            let warning = cause!(
-                Other,
-                "the node cannot tell which import recorded a row, so all of the file's rows are withdrawn"
-            );
-            plan.input.warnings.push(warning);
-        }
+        plan.skip_earlier_imports(node, since, progress).await?;
+        let mut selected = std::mem::take(&mut plan.selected);
+        selected.retain(|id| plan.fate(*id) == RowOutcome::Applied);
+        plan.selected = selected;
 
         plan.preview(node, progress).await?;
         Ok(plan)
@@ -80,38 +53,25 @@ impl Book {
 }
 
 impl Plan {
-    /// Leaves only the rows to withdraw as applied. Returns false for a node that is too old to tell.
+    /// Leaves only the rows to withdraw as applied.
     async fn skip_earlier_imports(
         &mut self,
         node: &Client,
-        mut since: Option<Time>,
+        since: Option<Time>,
         progress: OnProgress<'_>,
-    ) -> Result<bool, Error> {
+    ) -> Result<(), Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
-        let mut records = BTreeMap::<Time, Recorded>::new();
         let mut open = Vec::new();
         let mut kept = Vec::new();
 
         for batch in self.selected.clone().chunks(MAX_BATCH) {
-            let Some(answer) = if_supported(self.ask(node, batch).await)? else {
-                return Ok(false);
-            };
+            let answer = self.ask(node, batch).await?;
             if answer.measures_hidden {
                 self.measures = None;
             }
 
             for (&id, preview) in batch.iter().zip(answer.previews) {
                 let at = preview.recorded_at.and_then(|at| time(&at).ok());
-                if let Some(at) = at {
-                    let record = records.entry(at).or_insert(Recorded {
-                        count: 0,
-                        first: id,
-                        last: id,
-                    });
-                    record.count += 1;
-                    record.last = id;
-                }
-
                 match preview.state() {
                     state if preview.kept && (state == ActivityState::Open || preview.history) => {
                         kept.push((id, at));
@@ -136,18 +96,6 @@ impl Plan {
             meter.advance(batch.len());
         }
 
-        if since.is_none() && self.undoes.is_none() {
-            let imports = self
-                .input
-                .list_imports(node, v1::ListImportsRequest::default())
-                .await?;
-            let starts: Vec<_> = imports
-                .into_iter()
-                .filter_map(|it| time(&it.started?.at?).ok())
-                .collect();
-            since = start_of_latest_import(&records, &starts);
-        }
-
         open.retain(|(_, at)| *at < since);
         kept.append(&mut open);
         if let Some(earliest) = kept.iter().filter_map(|(_, at)| *at).min() {
@@ -159,46 +107,6 @@ impl Plan {
                 self.set(id, RowOutcome::Skipped, &cause);
             }
         }
-        Ok(true)
-    }
-}
-
-/// `starts` has the start times of the registered imports.
-fn start_of_latest_import(records: &BTreeMap<Time, Recorded>, starts: &[Time]) -> Option<Time> {
-    let import_of = |record: Time| starts.iter().filter(|it| **it <= record).max();
-    let mut records = records.iter().rev();
-    let mut start = records.next()?;
-    for (at, record) in records {
-        let is_same_import = import_of(*at).is_some_and(|it| Some(it) == import_of(*start.0));
-        if record.count < NEW_PER_CALL
-            || (record.last > start.1.first && !is_same_import)
-            || start.0.since(*at) > MAX_PAUSE
-        {
-            break;
-        }
-        start = (at, record);
-    }
-    Some(*start.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_registered_import_may_have_its_records_out_of_order() {
-        let at = |micros| Time::from_micros(micros).expect("a time");
-        let full = |first| Recorded {
-            count: NEW_PER_CALL,
-            first,
-            last: first + 250,
-        };
-        let records = [(at(10), full(251)), (at(20), full(0)), (at(30), full(502))].into();
-        for (starts, expected) in [(vec![], 20), (vec![at(5)], 10), (vec![at(15), at(5)], 20)] {
-            assert_eq!(
-                start_of_latest_import(&records, &starts),
-                Some(at(expected))
-            );
-        }
+        Ok(())
     }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use self::read::{CustomerReader, merge, refusal};
 use crate::items::{ItemId, Items, subjects};
-use crate::node::{MAX_BATCH, NO_PREVIEW, if_supported, node_cause, refused_cell};
+use crate::node::{MAX_BATCH, node_cause, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending};
@@ -71,8 +71,8 @@ pub struct Plan {
     pub input: Input,
     /// The planned changes; after [`Self::apply`], the actual ones.
     pub changes: Changes,
-    /// How the measures to enforce on customers change; `None` if the node cannot tell.
-    pub measures: Option<Measures>,
+    /// How the measures to enforce on customers change.
+    pub measures: Measures,
     items: Items<()>,
     /// The first row of each customer to send.
     customers: Vec<ItemId>,
@@ -149,7 +149,7 @@ impl CustomerList {
         customers.sort_unstable();
 
         let changes = Changes::default();
-        let measures = Some(Measures::default());
+        let measures = Measures::default();
         let mut plan = Plan {
             input,
             changes,
@@ -217,11 +217,7 @@ impl CustomerList {
             }
 
             if let Some(error) = failure {
-                plan.give_up_measures(error)?;
-                // The node has no preview, so no batch is known to be independent.
-                plan.changes.changed = u32::try_from(customers.len()).unwrap_or(u32::MAX);
-                plan.ordered = vec![0..=ItemId::MAX];
-                break;
+                return Err(error.into());
             }
         }
 
@@ -270,7 +266,7 @@ impl Plan {
                 ..Default::default()
             };
             self.input
-                .start(node, items, plan, self.measures.as_ref())
+                .start(node, items, plan, Some(&self.measures))
                 .await?;
         }
         match self.send(node, progress).await {
@@ -293,7 +289,7 @@ impl Plan {
         let removals = std::mem::take(&mut self.removals);
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
 
-        // Unchanged customers are sent too: that completes registrations made by older versions.
+        // Unchanged customers are sent too: the node then adds what their stored registrations lack.
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
         let patient = &node.with_timeout(batch_timeout(node.timeout(), customers.len()));
         for batches in concurrent_groups(&batches, &self.ordered) {
@@ -332,7 +328,6 @@ impl Plan {
         find_pending(node, || self.item_tree()).await
     }
 
-    /// A node without previews knows no imports either, so no leaf is missing where it matters.
     fn item_tree(&self) -> ItemTree {
         let mut leaves = self.leaves.clone();
         leaves.extend(removal_requests(&self.removals).flat_map(|it| it.into_batch().leaves()));
@@ -383,12 +378,7 @@ impl Plan {
                 remove: batch.to_vec(),
                 ..Default::default()
             };
-            if self.measures.is_some() {
-                match node.call(&request).await {
-                    Ok(preview) => self.note_effect(&preview),
-                    Err(error) => self.give_up_measures(error)?,
-                }
-            }
+            self.note_effect(&node.call(&request).await?);
         }
 
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
@@ -422,26 +412,9 @@ impl Plan {
 
     fn note_effect(&mut self, preview: &v1::PreviewCustomersResponse) {
         self.input.note_warnings(preview.effect.as_ref());
-        if let Some(measures) = &mut self.measures {
-            let effect = preview.effect.as_ref().filter(|it| !it.measures_hidden);
-            match effect {
-                Some(effect) => measures.add_all(&effect.measures),
-                None => {
-                    preview
-                        .changes
-                        .iter()
-                        .for_each(|it| measures.add(it.from, it.to, it.subjects));
-                }
-            }
+        if let Some(effect) = &preview.effect {
+            self.measures.add_all(&effect.measures);
         }
-    }
-
-    /// Fails unless the error says that the node has no preview.
-    fn give_up_measures(&mut self, error: interlock_client::Error) -> Result<(), Error> {
-        if_supported::<()>(Err(error))?;
-        self.measures = None;
-        self.input.warnings.push(NO_PREVIEW);
-        Ok(())
     }
 
     fn batch(&self, firsts: &[ItemId]) -> Vec<v1::Customer> {

@@ -12,7 +12,7 @@ use interlock_wire::{time, timestamp};
 
 use super::plan::{code, history_waits};
 use super::{Plan, Queued, Quota, Remaining, Turn};
-use crate::node::{MAX_BATCH, if_supported, one_each};
+use crate::node::{MAX_BATCH, one_each};
 use crate::pipeline::{batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::{BatchRequest as _, PendingImport, find_pending, import_states, item_tree};
@@ -27,11 +27,6 @@ const WAITING: Cause = Cause::fixed(
     "waiting for room in the quota or the daily limit",
 );
 const RELIEF: Cause = Cause::fixed(CauseKind::Relief, "its withdrawals and cures do not wait");
-
-const DETAILS_IGNORED: Cause = Cause::fixed(
-    CauseKind::DetailsIgnored,
-    "the node is too old for amounts and buyers, and ignores them: trivial arrears are flagged, and a sold loan keeps its flag. Upgrade it to a release after 0.2.0",
-);
 
 impl Plan {
     /// Sends what fits now: cures and withdrawals, then changes by severity, then renewals. A fifth
@@ -64,7 +59,7 @@ impl Plan {
                 .await?;
         }
         if is_first_pass && !self.options.backfill {
-            if_supported(node.call(&self.refused_rows()).await)?;
+            node.call(&self.refused_rows()).await?;
         }
 
         if let Some(first) = self.queue.first() {
@@ -239,10 +234,10 @@ impl Plan {
         find_pending(node, || self.item_tree()).await
     }
 
-    /// Lets an import continue that release 0.3.0 began. That release sends a loan date only if the
-    /// loan's activity is recorded, and an approval covers only identical items. So the other dates
-    /// are left out while such an import is pending or open. Returns whether one has finished.
-    pub(super) async fn match_released_import(&mut self, node: &Client) -> Result<bool, Error> {
+    /// Lets a stored import continue whose items have a loan date only if the loan's activity is
+    /// recorded. An approval covers only identical items, so the other dates are left out while such an
+    /// import is pending or open. Returns whether one has finished.
+    pub(super) async fn match_stored_import(&mut self, node: &Client) -> Result<bool, Error> {
         let mut omitted = Vec::new();
         for id in self.items.ids() {
             let loan = self.items.data_mut(id);
@@ -319,25 +314,12 @@ impl Plan {
         self.input.send(node, request).await
     }
 
-    /// Takes the feed and the quota from an answer, and warns if the node ignores details.
+    /// Takes the feed and the quota from an answer.
     pub(super) fn update_quota(&mut self, answer: &v1::ReportLoansResponse) {
-        if !answer.reads_details {
-            self.warn_of_ignored_details();
-        }
-
         // A node that is shutting down omits both the feed and the quota.
         if !answer.feed.is_empty() {
             self.feed.clone_from(&answer.feed);
             self.quota = answer.quota.map(|it| Quota::from_wire(it, &self.options));
-        }
-    }
-
-    fn warn_of_ignored_details(&mut self) {
-        let mut loans = self.items.ids().map(|id| self.items.get(id).data);
-        if !self.input.warnings.contains(&DETAILS_IGNORED)
-            && loans.any(|it| it != it.without_details())
-        {
-            self.input.warnings.push(DETAILS_IGNORED);
         }
     }
 

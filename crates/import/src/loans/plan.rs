@@ -9,7 +9,6 @@ use interlock_client::{Client, PreviewLoans};
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
-use tonic::Code;
 
 use super::details::BAD_APPLICATION;
 use super::standing::StandingFlags;
@@ -56,8 +55,7 @@ impl LoanList {
     /// Asks the node what would change, and how much of it fits the quota at `now`.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, [`Error::InvalidDate`],
-    /// [`Error::BackfillUnsupported`] or [`Error::Node`].
+    /// [`Error::File`] for a suspicious unread column, [`Error::InvalidDate`] or [`Error::Node`].
     pub async fn plan(
         self,
         node: &Client,
@@ -186,13 +184,7 @@ impl Plan {
             let (answers, failure) =
                 send_together(batches, |batch| this.preview_batch(patient, batch)).await;
             if let Some(error) = failure {
-                return Err(match error.code() {
-                    // An older node sees a request without loans.
-                    Some(Code::InvalidArgument) if self.options.backfill => {
-                        Error::BackfillUnsupported
-                    }
-                    _ => error.into(),
-                });
+                return Err(error.into());
             }
 
             for (batch, mut answer) in answers {
@@ -224,7 +216,7 @@ impl Plan {
             }
         }
 
-        let is_finished = self.match_released_import(node).await?;
+        let is_finished = self.match_stored_import(node).await?;
         // Rows that other imports have sent need not be sent again if this file was imported before.
         if self.input.repeats_others
             && (is_finished || is_imported(node, &self.item_tree()).await?)
@@ -292,21 +284,8 @@ impl Plan {
             self.measures = None;
         }
         self.input.note_warnings(answer.effect.as_ref());
-        match (&mut self.measures, answer.effect) {
-            (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
-            (Some(measures), None) => {
-                let moved = batch
-                    .iter()
-                    .zip(&outcomes)
-                    .filter(|(_, it)| it.before != it.after);
-                measures.add_steps(
-                    moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
-                );
-                for outcome in &outcomes {
-                    measures.add(outcome.former_before, outcome.former_after, 1);
-                }
-            }
-            (None, _) => {}
+        if let (Some(measures), Some(effect)) = (&mut self.measures, answer.effect) {
+            measures.add_all(&effect.measures);
         }
 
         for (&id, outcome) in batch.iter().zip(outcomes) {

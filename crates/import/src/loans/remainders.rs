@@ -107,10 +107,6 @@ impl Plan {
     ) -> Result<(), Error> {
         for batch in remainders.chunks(MAX_BATCH) {
             let answer = self.preview_batch(node, batch).await?;
-            if !answer.reads_details {
-                break;
-            }
-
             for (id, outcome) in batch.iter().zip(one_each(answer.outcomes, batch.len())?) {
                 // Any other refusal comes after the amounts are checked, and the plan will show it.
                 let problem = outcome.why_diagnostic.as_ref();

@@ -183,7 +183,7 @@ impl Mapping {
 
     /// Whether amounts are sent, and some columns have no unit of their own.
     pub(crate) fn has_sums_without_unit(&self) -> bool {
-        // Released maps have no unit for written-off sums alone. They stay valid, and do not send them.
+        // A stored map may lack a unit if its only sums are written off. It stays valid, and does not send them.
         let may_have_unit = !self.map.is_confirmed() || self.map.amount_unit().is_some();
         let sends_write_offs = may_have_unit
             && self

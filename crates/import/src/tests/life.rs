@@ -105,9 +105,9 @@ fn a_write_off_is_sent_with_its_sum_and_never_with_only_a_small_part() {
 #[test]
 fn a_written_off_sum_is_sent_only_in_a_known_unit() {
     let text = "loan,id_number,days_overdue,Castigo\nA,ID,0,8.40\n";
-    let released = "version = 2\nconfirmed = true\ndecimal_mark = '.'\n[columns]\nloan = 'loan'\n\
+    let stored = "version = 2\nconfirmed = true\ndecimal_mark = '.'\n[columns]\nloan = 'loan'\n\
         id_number = 'id_number'\ndays_overdue = 'days_overdue'\nCastigo = 'written_off, amount'";
-    assert_eq!(reports(source(text), &parsed(released)), "A WrittenOff 0");
+    assert_eq!(reports(source(text), &parsed(stored)), "A WrittenOff 0");
 
     let answers = ["written_off:Castigo", "amount_unit=1000"];
     let map = confirmed(text, Kind::Loans, &Map::default(), &answers);

@@ -19,7 +19,7 @@ use crate::activity::Book;
 use crate::customers::CustomerList;
 use crate::items::{Items, Text};
 use crate::loans::{LoanList, Options, Quota, hourly_quota};
-use crate::{Error, Input, Map, Measures, RowOutcome, Source};
+use crate::{Error, Input, Map, RowOutcome, Source};
 
 const ID: &str = "11010519491231002X";
 
@@ -251,19 +251,6 @@ fn packed_rows_come_back_unchanged_and_are_found_by_key() {
     );
     assert_eq!(items.find("借-7"), [7, 1_007, 2_007, 3_007, 4_007]);
     assert_eq!((items.find("借").len(), items.groups().count()), (0, 1_000));
-}
-
-#[test]
-fn a_borrower_with_several_loans_moves_once() {
-    let mut measures = Measures::default();
-    measures.add_steps([
-        ("a", 0, 2),
-        ("b", 3, 0),
-        ("a", 2, 5),
-        ("c", 0, 2),
-        ("c", 2, 0),
-    ]);
-    assert_eq!((measures.rise(), measures.fall()), (1, 1));
 }
 
 #[test]

@@ -68,7 +68,7 @@ test("an ID number, a customer reference and a loan number find the same answer"
   }
   assert.match(await page.locator("#answer").innerText(), /Our own decision, “Locked”, stays in force/);
   assert.match(await unfold(page, "#letter-card"), /service@\w+\.example/);
-  assert.match(await acme.cli(["lookup-log"]), /chen.*Customer enquiry/);
+  assert.match(await acme.cli(["audit", "lookup-log"]), /chen.*Customer enquiry/);
 });
 
 test("the letter is folded, and stays open when its language changes", async (t) => {
@@ -183,7 +183,7 @@ test("a form and its previews are one look-up", async (t) => {
   const page = await signIn(t, site, await acme.createToken("zhou"));
   await search(page, "C-1");
   await follow(action(page, "override"));
-  const lines = (await acme.cli(["lookup-log"])).split("\n").filter((line) => line.includes("zhou"));
+  const lines = (await acme.cli(["audit", "lookup-log"])).split("\n").filter((line) => line.includes("zhou"));
   assert.ok(lines.length === 2 && lines.every((line) => line.includes("Customer enquiry")), lines.join("\n"));
 });
 
@@ -266,7 +266,7 @@ test("a lookup token sees no action, and can change nothing", async (t) => {
     const response = await page.request.post(path, { form, headers: { origin: site.url } });
     assert.equal(response.status(), 403, path);
   }
-  for (const path of ["/queues", "/import", "/consortium", "/policy", "/reports"]) {
+  for (const path of ["/work", "/import", "/consortium", "/policy", "/reports"]) {
     assert.equal((await page.request.get(path)).status(), 403, path);
   }
   assert.deepEqual(await state(), before);

@@ -134,7 +134,7 @@ test("the brake's form and its confirmation show the same effect", async (t) => 
   }
   await eventually("the brake holds a measure", async () => Number((await bolt.call("Casework/GetOverview")).braked));
   const page = await signIn(t, boltSite, await bolt.createToken("qian"));
-  await page.goto("/queues");
+  await page.goto("/work");
   await follow(page.getByRole("link", { name: "Measures held by the brake" }));
   await checkAllWidths(page);
   const [enforce, refuse] = await page.locator(".effect-summary").allInnerTexts();

@@ -32,8 +32,8 @@ const device = ring.about.split(" ").at(-1);
 
 // Nothing listens at the address of acme's counter. bolt shares through the feeds.
 const keys = temporaryDirectory();
-await interlock(["keygen", "--out", keys]);
-await interlock(["keygen", "--pepper", join(keys, "counter.key")]);
+await interlock(["key", "generate", "--out", keys]);
+await interlock(["key", "generate", "--pepper", join(keys, "counter.key")]);
 const config = `[counter]
 addresses = ["${reserveAddress()}"]
 public_key = "${readFileSync(join(keys, "feed.pub"), "utf8").trim()}"
@@ -129,7 +129,7 @@ test("a clerk disputes a device, and another lender answers", async (t) => {
   assert.ok(!(await page.content()).includes(device));
 
   const answerer = await enter(t, "zhao.min");
-  await answerer.goto("/queues/disputes");
+  await answerer.goto("/work/disputes");
   const links = answerer.locator("table.queue tr", { hasText: "Use of a device" }).locator("th a");
   assert.equal(await links.count(), 2);
   await follow(links.first());
@@ -137,7 +137,7 @@ test("a clerk disputes a device, and another lender answers", async (t) => {
   await checkAllWidths(answerer);
   await submitAction(answerer, "UPHELD");
   assert.match(await text(answerer, "#flash"), /Your answer applies/);
-  await answerer.goto("/queues/disputes");
+  await answerer.goto("/work/disputes");
   assert.equal(await links.count(), 1);
 });
 

@@ -115,15 +115,14 @@ test("roles decide who sees a draft, its figures and the customers", async (t) =
   assert.equal((await clerk.goto(path)).status(), 403);
 });
 
-test("the pages report an unreadable draft, members that need files and a failed review", async (t) => {
-  const [needingFiles, withUnreadableDrafts] = [2, 4];
-  const added = { ListDrafts: { [needingFiles]: "cedar", [withUnreadableDrafts]: "bolt" } };
+test("the pages report an unreadable draft and a failed review", async (t) => {
+  const withUnreadableDrafts = 4;
+  const added = { ListDrafts: { [withUnreadableDrafts]: "bolt" } };
   const proxy = await startProxy(t, acme, { unavailable: "ReviewCharter", added });
   const page = await openDraft(t, await acme.startConsole([], {}, proxy), token);
   await previewEffect(page);
   assert.match(await page.locator("#effect .warning").innerText(), /^The effect could not be calculated\. \w/);
   assert.equal(await page.locator(".policy-groups").count(), 0);
-  assert.match(await page.locator("#signatures").innerText(), /need the draft as a file: Cedar Loans/);
   for (const path of ["/", "/policy"]) {
     await page.goto(path);
     assert.match(await page.locator("main").innerText(), /cannot read a charter draft from Bolt Finance/, path);

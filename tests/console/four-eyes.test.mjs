@@ -22,7 +22,7 @@ async function press(page, name, why) {
 }
 
 async function openRequest(page) {
-  await page.goto("/queues/approvals");
+  await page.goto("/work/approvals");
   await follow(page.locator("table.queue tbody a").first());
   await checkAllWidths(page);
 }
@@ -151,7 +151,7 @@ test("an approver is asked again when a request would now lock somebody", async 
     const approve = () => (people.length === 1 ? submitAction(page, "YES", "Checked") : press(page, "Approve", "Checked"));
     const flags = people.map((n) => ({ ...draft, subject: subject(idNumber(n)) }));
     await assert.rejects(acme.call("Platform/RaiseFlags", { flags }, li), /APPROVAL_PENDING/);
-    await page.goto("/queues/approvals");
+    await page.goto("/work/approvals");
     await follow(page.locator("table.queue tbody a").first());
     assert.match(await effect(), new RegExp(`No restriction\\s*→\\s*Reduced limit\\s*${people.length} borrower`));
 
@@ -175,7 +175,7 @@ test("an approver is asked again when a request would now lock somebody", async 
 test("an import that would now lock somebody stops, and continues after another approval", async (t) => {
   const [clerk, checker] = [await signIn(t, site, li), await signIn(t, site, wang)];
   const approve = async (expected) => {
-    await checker.goto("/queues/approvals");
+    await checker.goto("/work/approvals");
     await follow(checker.locator("table.queue tbody a").first());
     assert.match(await text(checker), expected);
     await press(checker, "Approve", "Checked");

@@ -386,7 +386,7 @@ test("a customer list can correct wrong identifiers", async (t) => {
   await upload(page, "CUSTOMERS", list(290));
   await planCustomers(page, "keep");
   await press(page, "Apply");
-  await acme.cli("override --customer W-1 --measure LOCK --until 1d --by li --why test".split(" "));
+  await acme.cli("review override --customer W-1 --measure LOCK --until 1d --by li --why test".split(" "));
   assert.match(await measure(290), /LOCK/);
 
   await upload(page, "CUSTOMERS", list(291));
@@ -420,10 +420,16 @@ test("uploads are limited, and belong to one session", async (t) => {
 
 test("an import that the node's restart interrupts says what remains, and continues", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const book = table("case_ref,id_number,observed_at", 600, (n) => `B-${n},${idNumber(1000 + n)},${yesterday}`);
-  await upload(page, "ACTIVITY", book);
-  await page.locator("input[value=GRANTED]").check();
-  await press(page, "Show the plan");
+  const plan = async (rows, status) => {
+    await upload(page, "ACTIVITY", table("case_ref,id_number,observed_at,status", rows, (n) => `B-${n},${idNumber(1000 + n)},${yesterday},${status(n)}`));
+    await page.locator("input[value=GRANTED]").check();
+    await press(page, "Show the plan");
+  };
+  await plan(349, () => "CURRENT");
+  await press(page, "Apply");
+
+  // Loans are closed after the new ones are recorded, so the restart comes between two calls.
+  await plan(600, (n) => (n < 349 ? "SETTLED" : "CURRENT"));
   await interruptApply(page, 17_000, () => acme.node.stop("SIGKILL"));
   await acme.start();
   await acme.ready();
@@ -432,7 +438,7 @@ test("an import that the node's restart interrupts says what remains, and contin
   await checkAllWidths(page);
   await press(page, "Continue");
   await press(page, "Apply");
-  assert.equal(await figures(page), "349 251 0 0");
+  assert.equal(await figures(page), "0 251 349 0");
 });
 
 test("revoking the token stops its import", async (t) => {
@@ -450,12 +456,12 @@ test("revoking the token stops its import", async (t) => {
 test("after a restore, the plan counts the withheld arrears and names both remedies", async (t) => {
   const [restored, peer] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }] });
   const [backup, data] = ["backup", "data"].map((name) => join(restored.directory, name));
-  await restored.cli(["backup", "--out", backup]);
+  await restored.cli(["store", "backup", "--out", backup]);
   await restored.flag(idNumber(1));
   await peer.waitForMeasure(idNumber(1), "REVIEW");
   await restored.stop();
   rmSync(data, { recursive: true });
-  await interlock(["restore", "--from", backup, "--data", data]);
+  await interlock(["store", "restore", "--backup", backup, "--data", data]);
   await restored.start();
   await eventually("the node signs", async () => !(await restored.call("Operator/GetStatus")).notSigning);
 

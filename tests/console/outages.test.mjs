@@ -33,7 +33,7 @@ test("a degraded node shows a banner on every page", async (t) => {
 test("a session survives an outage of the node, and says so meanwhile", async (t) => {
   const page = await signIn(t, site, token);
   await acme.stop();
-  assert.equal((await page.goto("/queues")).status(), 503);
+  assert.equal((await page.goto("/work")).status(), 503);
   await page.getByRole("heading", { name: "The node is not answering" }).waitFor();
   await checkAllWidths(page);
 

@@ -78,10 +78,14 @@ test("next leaves an item to its owner, and an answer needs another owner", asyn
   assert.match(await row(page, 1).innerText(), /Unassigned\s+Zhou no longer has access/);
 });
 
-test("an older node's work list has no owners", async (t) => {
-  const page = await signIn(t, await acme.startConsole([], {}, await startProxy(t, acme, { unknown: "ListOwners" })), li);
-  await page.goto("/work");
-  assert.equal(await page.locator(".ownership, option[value=assigned]").count(), 0);
-  await follow(row(page, 1).locator("th a"));
-  assert.equal(await page.locator("#answers").count(), 1);
+test("a call that the node lacks is an error, not an empty list or a green badge", async (t) => {
+  const lacking = async (method) => signIn(t, await acme.startConsole([], {}, await startProxy(t, acme, { unknown: method })), li, { language: "en" });
+
+  const work = await lacking("ListOwners");
+  assert.notEqual((await work.goto("/work")).status(), 200);
+  assert.match(await text(work), /The node is too old for the console/);
+
+  const today = await lacking("GetProtection");
+  await today.goto("/");
+  assert.match(await text(today), /Your protection has not been checked yet/);
 });

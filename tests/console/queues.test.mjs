@@ -153,7 +153,7 @@ test("restricted customers and manual actions are each listed once, across pages
     await acme.call("Review/Override", { borrower: { customer }, measure: "MEASURE_REVIEW", until, why: "test" });
   }
   const page = await signIn(t, site, li);
-  for (const path of ["/queues/manual", "/queues/restricted?only=REVIEW"]) {
+  for (const path of ["/work/manual", "/work/restricted?only=REVIEW"]) {
     await page.goto(path);
     const first = await rows(page);
     await follow(page.locator("a[rel=next]"));
@@ -173,7 +173,7 @@ test("a dispute is opened at one member and answered at another", async (t) => {
 
   const answerer = await signIn(t, boltSite, await bolt.createToken("zhao"));
   await eventually("the dispute arrives", async () => {
-    await answerer.goto("/queues/disputes");
+    await answerer.goto("/work/disputes");
     return (await rows(answerer)).length === 1;
   });
   await follow(answerer.locator("table.queue tbody th a"));

@@ -72,7 +72,7 @@ test("no second answer is taken while one waits, under any of the loan's documen
 
   // Without the role `lookup`, the form has no case to go by.
   const page = await signIn(t, site, await person("wu", ["dispute"]));
-  await page.goto("/queues/disputes");
+  await page.goto("/work/disputes");
   await follow(link(page, "answer").first());
   await assert.rejects(acme.call("Platform/ResolveDispute", { flag: flags[1], outcome: "OUTCOME_UPHELD" }, li), /APPROVAL_PENDING/);
   assert.equal((await submitAction(page, "REJECTED")).status(), 409);

@@ -30,7 +30,7 @@ const WRONG_TOKEN = `ilk_${"0".repeat(64)}`;
 
 test("the console has no rights of its own, even with a token in its environment", async () => {
   const other = await acme.startConsole([], { INTERLOCK_TOKEN: token });
-  for (const path of ["/", "/borrower", "/queues", "/import", "/consortium", "/policy", "/reports"]) {
+  for (const path of ["/", "/borrower", "/work", "/import", "/consortium", "/policy", "/reports"]) {
     assert.equal((await request(other, path)).headers.location, "/sign-in", path);
   }
   assert.equal((await request(other, "/sign-in", { form: { token: "" } })).status, 401);

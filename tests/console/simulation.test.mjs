@@ -44,7 +44,7 @@ for (const language of LANGUAGES) {
     const policy = join(temporaryDirectory(), "<i>mine.toml");
     writeFileSync(policy, await interlock(["policy", "show", "automatic"]));
     const policies = ["--policy", "scenario", "--policy", policy];
-    const page = await openReport(t, ["collective-lock-loans", ...policies, "--reps", "2", "--lang", language]);
+    const page = await openReport(t, ["borrowing-everywhere", ...policies, "--reps", "2", "--lang", language]);
     assert.equal(await page.locator("i").count(), 0);
     assert.match(await page.locator("table").first().innerText(), /<i>mine/);
     assert.match(await page.locator("h1").innerText(), { en: /^Simulation/, zh: /^模拟报告/ }[language]);

@@ -90,7 +90,7 @@ test("a clerk signs in and protects a victim, and an auditor sees who did it", a
   await auditor.goto("/audit");
   assert.match(await auditor.locator("main").innerText(), /sso\/li\.na/);
   assert.equal(await status(auditor, "/audit/lookups"), 200);
-  assert.match(await acme.cli(["lookup-log"]), /sso\/li\.na/);
+  assert.match(await acme.cli(["audit", "lookup-log"]), /sso\/li\.na/);
 
   const exposed = JSON.stringify(await clerk.context().cookies(site.url)) + site.log + acme.node.log;
   for (const it of provider.issued) assert.ok(!exposed.includes(it.id_token) && !exposed.includes(it.refresh_token));
@@ -124,7 +124,7 @@ test("a token that is dated five minutes back, like Entra's, starts a session on
   const page = await signInAs(t, "entra", account, withAllowance);
   await search(page, idNumber(4));
   await page.locator("#answer").waitFor();
-  assert.match(await coin.cli(["lookup-log"]), /sso\/entra/);
+  assert.match(await coin.cli(["audit", "lookup-log"]), /sso\/entra/);
 });
 
 test("a removed group takes its roles away, and the last one ends the session", async (t) => {

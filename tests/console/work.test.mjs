@@ -55,10 +55,10 @@ test("disputes come before older routine requests, each with its effect, state a
   await follow(page.locator("a[rel=next]"));
   assert.equal(await rows(page).count(), 4);
   for (const [path, count] of [
-    ["/queues/disputes?queue=disputes&whose=&only=OVERDUE", 2],
-    ["/queues/disputes?whose=others", 0],
-    ["/queues/approvals?page=1", 2],
-    ["/queues?only=LOCK", 0],
+    ["/work/disputes?kind=disputes&whose=&only=OVERDUE", 2],
+    ["/work/disputes?whose=others", 0],
+    ["/work/approvals?page=1", 2],
+    ["/work?only=LOCK", 0],
     ["/work?kind=disputes&whose=customers&page=7", 2],
     ["/work?state=waiting", 0],
   ]) {
@@ -80,7 +80,7 @@ test("submit and next never returns to an item whose answer waits", async (t) =>
   await eventually("a lock is proposed", async () => (await acme.call("Review/ListQueue")).items?.length === 1);
   const page = await signIn(t, site, li);
   for (const [queue, choice, customers] of [["disputes", "UPHELD", [31, 32]], ["reviews", "NO", [34]]]) {
-    await page.goto(`/queues/next?queue=${queue}`);
+    await page.goto(`/work/next?kind=${queue}`);
     for (const n of customers) {
       assert.match(await page.locator("#answer .subject").innerText(), new RegExp(`C-${n}`));
       await submitAction(page, choice);

@@ -44,11 +44,11 @@ impl EffectSummary {
         }
     }
 
-    /// Asks the node; `None` if it is too old. A failure is only shown, because the write may be urgent.
-    pub(crate) async fn preview(client: &Client, action: v1::PreviewActionRequest) -> Option<Self> {
+    /// Asks the node. A failure is only shown, because the write may be urgent.
+    pub(crate) async fn preview(client: &Client, action: v1::PreviewActionRequest) -> Self {
         match client.effect_of(&action).await {
-            Ok(effect) => effect.map(Self::new),
-            Err(error) => Some(Self::unknown(&error)),
+            Ok(effect) => Self::new(effect),
+            Err(error) => Self::unknown(&error),
         }
     }
 
@@ -118,6 +118,6 @@ mod tests {
         let client =
             Client::connect_lazy(&node, Options::default()).expect("it does not connect yet");
         let shown = EffectSummary::preview(&client, v1::PreviewActionRequest::default()).await;
-        assert!(shown.is_some_and(|it| it.has_warnings() && it.absence.is_none()));
+        assert!(shown.has_warnings() && shown.absence.is_none());
     }
 }

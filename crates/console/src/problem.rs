@@ -148,9 +148,6 @@ pub(crate) fn describe(error: &Error) -> Message {
     if error.is_unavailable() {
         return msg!(ui_error_unavailable);
     }
-    if matches!(error, Error::Unsupported { .. }) {
-        return msg!(ui_error_old_node);
-    }
     let Some(refusal) = error.refusal() else {
         return msg!(ui_error_refused, reason = "", detail = error.to_string());
     };

@@ -351,7 +351,7 @@ mod tests {
 
     #[test]
     fn a_change_of_language_stays_on_the_site() {
-        assert_eq!(local_path("/queues?measure=LOCK"), "/queues?measure=LOCK");
+        assert_eq!(local_path("/work?measure=LOCK"), "/work?measure=LOCK");
         for path in [
             "//a.example",
             "/\\a.example",

@@ -65,7 +65,7 @@ pub(crate) struct Staff {
 }
 
 impl Staff {
-    /// An empty response without a request, or if the node is too old to know the call.
+    /// Makes the call if there is a request, and otherwise returns an empty response.
     pub(crate) async fn call_optional<Q: Rpc<Response: Default>>(
         &self,
         request: Option<Q>,
@@ -73,10 +73,7 @@ impl Staff {
         let Some(request) = request else {
             return Ok(Q::Response::default());
         };
-        match self.client.call(&request).await {
-            Err(error) if error.code() == Some(Code::Unimplemented) => Ok(Q::Response::default()),
-            result => result,
-        }
+        self.client.call(&request).await
     }
 
     /// Whether the person has one of these roles, or a role that includes it. This only decides what is
@@ -129,6 +126,10 @@ impl Staff {
     fn new(app: &App, session: Arc<Session>, request: &Request) -> Result<Self, Error> {
         let caller = lock(&session.caller).clone();
         let source = Source::try_from(caller.source.unwrap_or_default())?;
+        let country = caller
+            .country
+            .parse()
+            .map_err(|error| Error::InvalidResponse(format!("country: {error}")))?;
         let language = locale::language(app, request.headers());
         let is_get = request.method() == Method::GET;
         let path = if is_get {
@@ -163,8 +164,7 @@ impl Staff {
             uses_counter: caller.uses_counter,
             consent_required: caller.consent_required,
             lookups_logged: caller.lookups_logged,
-            // Older nodes name none.
-            country: caller.country.parse().unwrap_or_default(),
+            country,
             is_node_reachable: true,
             path: path.map(ToString::to_string),
             status_interval: app.sessions.status_interval(),

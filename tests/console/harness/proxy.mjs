@@ -16,7 +16,7 @@ const UNAVAILABLE = 14;
  *
  * @param {object} faults
  * @param {string} [faults.unavailable] The name of a method that fails.
- * @param {string} [faults.unknown] The name of a method that an older node lacks.
+ * @param {string} [faults.unknown] The name of a method that the node seems to lack.
  * @param {object} [faults.added] By method, the short strings to add to its response, by field number up to 15.
  */
 export async function startProxy(t, member, { unavailable, unknown, added = {} }) {

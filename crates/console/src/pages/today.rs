@@ -6,7 +6,6 @@ use interlock_client::Error;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
 use interlock_i18n::{Message, msg};
-use tonic::Code;
 
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
@@ -134,13 +133,12 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
 }
 
-/// It is green only if the node has found nothing, or is too old to look.
+/// It is green only if the node has found nothing.
 fn badge(staff: &Staff, protection: Result<&v1::GetProtectionResponse, &Error>) -> Badge {
     let (tone, text) = match protection {
         _ if !staff.source.readiness.ready => ("error", msg!(ui_today_degraded)),
         Ok(list) if !list.conditions.is_empty() => ("warning", msg!(ui_today_unprotected)),
         Ok(list) if !list.incomplete => ("done", msg!(ui_today_ready)),
-        Err(error) if error.code() == Some(Code::Unimplemented) => ("done", msg!(ui_today_ready)),
         Ok(_) | Err(_) => ("warning", msg!(ui_today_unchecked)),
     };
     Badge { tone, text }

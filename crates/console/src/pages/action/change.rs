@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use axum::{Extension, Form};
 use interlock_client::v1;
-use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView, RecallView};
+use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView};
 use interlock_i18n::{Message, msg};
 use serde::Deserialize;
 
@@ -60,27 +60,19 @@ struct ChangePage<'a> {
 pub(super) struct RequestEffect {
     /// `None` if the request can no longer be approved.
     summary: Option<EffectSummary>,
-    approved: Option<ApprovedEffect>,
+    approved: ApprovedEffect,
 }
 
 impl RequestEffect {
     pub(super) fn of(approval: &v1::Approval) -> Option<Self> {
-        let Some(approved) = approval
+        let approved = approval
             .effect
             .as_ref()
-            .or(approval.requested_effect.as_ref())
-        else {
-            // Nodes up to 0.3.0 count only the effect of a recall.
-            let recall = RecallView::from(approval.change.as_ref()?.recall.clone()?);
-            return Some(Self {
-                summary: Some(EffectSummary::new(&recall.changes[..])),
-                approved: None,
-            });
-        };
+            .or(approval.requested_effect.as_ref())?;
         let summary = approval.effect.clone().map(EffectSummary::new);
         Some(Self {
             summary,
-            approved: Some(approved.clone().into()),
+            approved: approved.clone().into(),
         })
     }
 

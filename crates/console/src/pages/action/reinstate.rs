@@ -37,7 +37,7 @@ impl Reinstatement {
 
         // The node lists a blocked loan only once it has been reported again.
         let request = v1::ListDisputedLoansRequest {};
-        let all = staff.call_optional(Some(request)).await?.loans;
+        let all = staff.client.call(&request).await?.loans;
         let listed = all.into_iter().find(|it| standing::task(&it.loan) == *task);
         let loan = if let Some(listed) = &listed {
             staff.client.loans(vec![listed.loan.clone()]).await?.pop()

@@ -302,7 +302,7 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         case.is_counter_unavailable()
             .then(|| (msg!(ui_check_unavailable), None)),
     );
-    let partial = partial_counts(&case.details).into_iter();
+    let partial = partial_counts(&case.account).into_iter();
     warnings.extend(partial.map(|note| (msg!(ui_check_partial, note), None)));
     warnings.extend(
         decision

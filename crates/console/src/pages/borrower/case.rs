@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_client::view::{
-    ActivityView, CureTimes, ExplanationDetails, ExplanationView, FlagView, LastCheckView,
-    LoanView, Notice, Standing, Term,
+    ActivityView, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Standing, Term,
 };
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
@@ -24,7 +23,6 @@ pub(crate) struct Case {
     /// The rules on applications and loans that trigger the measure.
     pub activity_rules: Vec<ActivityView>,
     pub flags: Vec<FlagHistory>,
-    pub details: ExplanationDetails,
     pub disputes: Vec<Dispute>,
     pub follow_ups: Vec<FollowUp>,
     pub loans: Vec<LoanView>,
@@ -83,12 +81,8 @@ impl Case {
             .decision
             .iter()
             .filter_map(|it| it.attributes.as_ref());
-        let flags = case.flags.iter().filter_map(|it| it.flag.as_ref());
-        let mut details = ExplanationDetails::from(&explanation);
-        details.cures = CureTimes::new(flags.chain(&explanation.flags));
 
         Ok(Self {
-            details,
             overdue: attributes
                 .flat_map(|it| it.overdue.iter().copied())
                 .collect(),
@@ -117,7 +111,7 @@ impl Case {
     }
 
     pub(crate) const fn last_check(&self) -> Option<&LastCheckView> {
-        self.details.last_check.as_ref()
+        self.account.last_check.as_ref()
     }
 
     pub(crate) fn is_counter_unavailable(&self) -> bool {

@@ -105,7 +105,7 @@ fn reference(text: &str) -> Option<Message> {
 fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
     let mut events = Vec::new();
     let reports = group_copies(&case.flags, |it| &it.flag);
-    for period in group_periods(&reports, &case.details.cures, |copies| &copies[0].flag) {
+    for period in group_periods(&reports, |copies| &copies[0].flag) {
         let histories: Vec<_> = period.iter().map(|copies| copies[0]).collect();
         let history = histories[0];
         let flag = &history.flag;

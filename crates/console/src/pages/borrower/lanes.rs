@@ -50,11 +50,11 @@ impl LenderLane {
         let mut spans = Vec::new();
         let mut marks = Vec::new();
         // Nightly repeats of a flag get one mark.
-        for period in group_periods(flags, &case.details.cures, |it| &it.flag) {
+        for period in group_periods(flags, |it| &it.flag) {
             let start = period.first()?.flag.time?;
             let last = period.last()?;
             marks.push((start, "flag"));
-            let eased = [case.details.cures.of(&last.flag), last.taken_back_at];
+            let eased = [last.flag.cured_at, last.taken_back_at];
             marks.extend(eased.into_iter().flatten().map(|at| (at, "relief")));
             if let Some(end) = active_until(case, last, now)
                 && end > start
@@ -110,11 +110,7 @@ fn active_until(case: &Case, history: &FlagHistory, now: Time) -> Option<Time> {
         Standing::Expired | Standing::TakenBack | Standing::Settled => None,
         _ => return None,
     };
-    let cured_at = if flag.cured == 0 {
-        case.details.cures.of(flag)
-    } else {
-        None
-    };
+    let cured_at = if flag.cured == 0 { flag.cured_at } else { None };
     let ends = [end, cured_at, history.taken_back_at, flag.expires_at];
     ends.into_iter().flatten().filter(|at| *at <= now).min()
 }

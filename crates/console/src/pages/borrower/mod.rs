@@ -150,12 +150,8 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
     {
         *issuer = staff.member_name(issuer).into();
     }
-    let mut explanation = Explanation::with_periods(
-        &account,
-        &case.details,
-        staff.locale.language,
-        &staff.locale.zone,
-    );
+    let mut explanation =
+        Explanation::with_periods(&account, staff.locale.language, &staff.locale.zone);
     explanation
         .sections
         .retain(|it| !matches!(it.topic, Topic::Changes | Topic::Actions | Topic::Ids));

@@ -202,7 +202,7 @@ impl From<Error> for Trouble {
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),
             Error::InvalidDate(_) => Self::Answer("INVALID_DATE"),
-            Error::BackfillUnsupported => Self::Answer("BACKFILL_UNSUPPORTED"),
+            Error::UnknownImport => Self::Answer("FAILED"),
             Error::TooManyRemovals { missing, known } => Self::TooManyRemovals { missing, known },
             Error::Node(error) if error.is_unavailable() => Self::Answer("UNAVAILABLE"),
             Error::Node(error) => Self::Other(describe(&error)),

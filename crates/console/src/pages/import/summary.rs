@@ -253,7 +253,7 @@ impl Summary {
         ];
         self.figures = figures.map(|(name, count)| (name, count.into())).into();
         self.is_empty = plan.is_empty() && !plan.input.repeats_others();
-        self.measures.clone_from(&plan.measures);
+        self.measures = Some(plan.measures.clone());
 
         if not_removed > 0 {
             self.warnings

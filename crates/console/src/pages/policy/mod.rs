@@ -85,7 +85,7 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
     });
     let problem = drafts
         .problem
-        .or_else(|| drafts::failure_notice(charters.as_ref().err()?));
+        .or_else(|| charters.as_ref().err().map(drafts::failure_notice));
     let warnings = drafts.overtaken.into_iter().chain(problem);
     open.chain(pending)
         .chain(warnings.map(|text| Announcement {

@@ -21,7 +21,7 @@ use crate::staff::Staff;
 #[template(path = "work/brake.html")]
 struct BrakePage {
     count: u64,
-    choices: [(&'static str, Option<EffectSummary>); 2],
+    choices: [(&'static str, EffectSummary); 2],
     key: String,
 }
 

@@ -57,8 +57,6 @@ impl ItemEffect {
                 let request = v1::PreviewActionRequest {
                     action: Some(Action::clone(action)),
                     effect_only: true,
-                    // Nodes up to 0.3.0 log it as a look-up.
-                    purpose: msg!(ui_nav_work).text(staff.locale.language),
                     ..Default::default()
                 };
                 let client = staff.client.with_timeout(PREVIEW_TIMEOUT);
@@ -67,7 +65,6 @@ impl ItemEffect {
                     _ => msg!(ui_change_effect),
                 };
                 match client.call(&request).await.map(|it| it.effect) {
-                    Ok(None) => (msg!(ui_effect_unknown), None, None),
                     Ok(effect) => (caption, effect.clone().map(EffectSummary::new), effect),
                     Err(error) => (caption, Some(EffectSummary::unknown(&error)), None),
                 }

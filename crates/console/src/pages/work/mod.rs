@@ -60,10 +60,7 @@ pub(super) fn routes() -> Router {
         .route("/owner/{key}", get(assign::show).post(assign::submit))
         .nest("/complaint/{reference}", complaint::routes())
         .route("/brake", get(brake::show).post(brake::answer));
-    // Up to 0.3.0 these pages were under `/queues`.
-    Router::new()
-        .nest(PATH, pages.clone())
-        .nest("/queues", pages)
+    Router::new().nest(PATH, pages)
 }
 
 /// The items that "next" has passed on the session's request, until it opens the list again.

@@ -14,7 +14,7 @@ use crate::filters;
 use crate::pages::action::Task;
 use crate::staff::Staff;
 
-/// The node's list of owners. It is empty if the node is too old to have one.
+/// The node's list of owners.
 pub(crate) struct Owners {
     /// Its `owners` have moved to `by_item`.
     pub(super) listed: v1::ListOwnersResponse,

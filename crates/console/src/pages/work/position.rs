@@ -69,7 +69,6 @@ impl Whose {
 #[serde(default)]
 pub(crate) struct Position {
     /// `None` if a task was not opened from the list.
-    #[serde(alias = "queue")]
     pub kind: Option<Kind>,
     #[serde(skip_serializing_if = "is_default")]
     pub state: Stage,

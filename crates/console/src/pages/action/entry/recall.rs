@@ -125,11 +125,8 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         },
     )
     .await;
-    // Nodes up to 0.3.0 count the recall without its restore, and only for those who may look borrowers up.
-    let is_counted =
-        !summary.changes.is_empty() && (replaced == Replaced::Leave || summary.replaced == 0);
     let effect = Effect {
-        summary: whole.or_else(|| is_counted.then(|| EffectSummary::new(&summary.changes[..]))),
+        summary: Some(whole),
         notes,
         needs_approval: plan.map_or(summary.needs_approval, |it| it.needs_approval),
         ..Effect::default()

@@ -1,7 +1,7 @@
 //! The texts for a node's remarks on rows.
 //!
-//! The diagnostic code decides. Phrases serve older nodes, which send none, and the released
-//! sentences that share a code or have none of their own.
+//! The diagnostic code decides. Phrases serve the sentences that share a code or have none of
+//! their own.
 
 use interlock_client::v1::DiagnosticCode as Code;
 use interlock_i18n::{Message, msg};

@@ -9,7 +9,6 @@ use askama::Template;
 use interlock_client::{Error, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
-use tonic::Code;
 
 use crate::staff::Staff;
 use crate::{filters, problem, words};
@@ -40,7 +39,10 @@ impl Drafts {
     pub(super) async fn load(staff: &Staff) -> Self {
         let (listed, failure) = match staff.client.call(&v1::ListDraftsRequest {}).await {
             Ok(listed) => (listed, None),
-            Err(error) => (v1::ListDraftsResponse::default(), failure_notice(&error)),
+            Err(error) => (
+                v1::ListDraftsResponse::default(),
+                Some(failure_notice(&error)),
+            ),
         };
         let unreadable = names(staff, &listed.members_with_unreadable_drafts)
             .map(|members| msg!(ui_drafts_unreadable, members));
@@ -74,10 +76,8 @@ impl DraftSummary {
     }
 }
 
-/// `None` for an older node, which has no drafts.
-pub(super) fn failure_notice(error: &Error) -> Option<Message> {
-    (error.code() != Some(Code::Unimplemented))
-        .then(|| msg!(ui_drafts_unavailable, why = problem::describe(error)))
+pub(super) fn failure_notice(error: &Error) -> Message {
+    msg!(ui_drafts_unavailable, why = problem::describe(error))
 }
 
 fn overtaken_notice(draft: &v1::CharterDraft) -> Message {

@@ -78,8 +78,6 @@ pub(crate) async fn show(
     cautions.extend((!draft.signed_rivals.is_empty()).then(|| msg!(ui_draft_signed_rival)));
     let signature_notes = [
         (!draft.own).then(|| msg!(ui_draft_signers_reported)),
-        names(&staff, &listed.members_needing_files)
-            .map(|members| msg!(ui_draft_need_files, members)),
         unreachable_members(&staff, &listed),
     ];
     let late = if next.is_late(base, staff.source.as_of) {

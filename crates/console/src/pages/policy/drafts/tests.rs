@@ -1,5 +1,5 @@
+use interlock_client::Time;
 use interlock_client::view::CharterReviewView;
-use interlock_client::{NodeAddress, Time};
 use interlock_i18n::Language;
 use interlock_record::{SigningKey, Span};
 use interlock_rules::charter::{Allowance, Charter, Feed, LastHead, Member, Quota, Status};
@@ -52,15 +52,6 @@ fn draft(needed: [u32; 2]) -> v1::CharterDraft {
     v1::CharterDraft {
         quorums,
         ..Default::default()
-    }
-}
-
-#[test]
-fn a_failed_listing_is_announced_unless_the_node_is_too_old_for_drafts() {
-    let address: NodeAddress = "unix:node.sock".parse().expect("a valid address");
-    for (code, is_announced) in [(Code::Unavailable, true), (Code::Unimplemented, false)] {
-        let error = Error::from_status(&address, &tonic::Status::new(code, ""));
-        assert_eq!(failure_notice(&error).is_some(), is_announced, "{code:?}");
     }
 }
 

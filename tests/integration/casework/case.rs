@@ -154,9 +154,9 @@ async fn a_case_agrees_with_the_report_and_is_logged_once() {
     acme.on("01-02").await;
     acme.run(&format!("dispute open {disputed}"));
     acme.run(
-        "exempt --customer C-1 --greatest REVIEW --until 2090-02-01T00:00:00Z --by li --why x",
+        "review exempt --customer C-1 --greatest REVIEW --until 2090-02-01T00:00:00Z --by li --why x",
     );
-    acme.run("lift exemption --customer C-1 --by li --why y");
+    acme.run("review lift exemption --customer C-1 --by li --why y");
     acme.on("01-03").await;
     let mut client = acme.casework().await;
 

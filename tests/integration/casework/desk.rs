@@ -100,7 +100,7 @@ async fn a_preview_is_logged_unless_the_same_view_just_was() {
     preview(&li, "C-2", "").await;
     preview(&li, "C-1", "complaint").await;
     acme.run(
-        "override --customer C-1 --measure REVIEW --until 2090-02-01T00:00:00Z --by li --why x",
+        "review override --customer C-1 --measure REVIEW --until 2090-02-01T00:00:00Z --by li --why x",
     );
     preview(&li, "C-1", "").await;
     acme.on("01-02").await;
@@ -215,9 +215,11 @@ async fn the_audit_log_is_searched_backwards() {
     acme.register(CUSTOMERS);
     for (reference, by) in [("C-1", "li"), ("C-2", "li"), ("C-1", "wang")] {
         let terms = "--greatest REVIEW --until 2090-02-01T00:00:00Z --why x";
-        acme.run(&format!("exempt --customer {reference} {terms} --by {by}"));
+        acme.run(&format!(
+            "review exempt --customer {reference} {terms} --by {by}"
+        ));
     }
-    acme.run("lift exemption --customer C-2 --by wang --why y");
+    acme.run("review lift exemption --customer C-2 --by wang --why y");
     let search = async |by: &str, act: &str, borrower| {
         let filter = Some(v1::AuditFilter {
             by: by.to_owned(),

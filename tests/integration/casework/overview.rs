@@ -113,7 +113,7 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
         acme.run(&format!("dispute open {flag}"));
     }
     acme.run(
-        "exempt --customer exempted --greatest NONE --until 2090-03-01T00:00:00Z --by li --why x",
+        "review exempt --customer exempted --greatest NONE --until 2090-03-01T00:00:00Z --by li --why x",
     );
     acme.on("01-03").await;
     let early = acme.overview().await;
@@ -167,7 +167,7 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     for flag in [
         &capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger,
     ] {
-        acme.run(&format!("erase {flag} --ground LAW"));
+        acme.run(&format!("flag erase {flag} --ground LAW"));
     }
     assert_eq!(acme.record().await, [10, 1, 2, 0]);
     acme.restart("01-04").await;
@@ -240,11 +240,11 @@ async fn a_wrongful_measure_survives_many_later_changes_and_an_erasure() {
         acme.on(&format!("01-0{day}")).await;
         let until = format!("--until 2090-01-0{day}T12:00:00Z");
         acme.run(&format!(
-            "override --customer C-1 --measure LOCK {until} --by li --why x"
+            "review override --customer C-1 --measure LOCK {until} --by li --why x"
         ));
     }
     acme.on("01-08").await;
-    acme.run(&format!("erase {flag} --ground ERROR"));
+    acme.run(&format!("flag erase {flag} --ground ERROR"));
     acme.restart("01-08").await;
     assert_eq!(wrongful(&acme.overview().await), locks(&[("C-1", Mistake)]));
 }
@@ -258,7 +258,7 @@ async fn every_measure_of_one_recall_stays_listed_after_an_erasure() {
     acme.run("flag recall --reason OVERDUE --cause ERROR");
     acme.on("01-03").await;
     for flag in &flags {
-        acme.run(&format!("erase {flag} --ground ERROR"));
+        acme.run(&format!("flag erase {flag} --ground ERROR"));
     }
     acme.restart("01-03").await;
     let all = locks(&[("C-1", Mistake), ("C-2", Mistake), ("C-3", Mistake)]);
@@ -278,7 +278,7 @@ async fn erasing_the_flags_on_two_identifiers_adds_no_second_remedy() {
     let before = acme.overview().await;
     assert_eq!(wrongful(&before), locks(&[("C-1", Mistake)]));
     for flag in &flags {
-        acme.run(&format!("erase {flag} --ground ERROR"));
+        acme.run(&format!("flag erase {flag} --ground ERROR"));
     }
     acme.restart("01-04").await;
     assert_eq!(acme.overview().await, before);

@@ -219,11 +219,11 @@ async fn after_a_restore_owners_are_right_or_marked_as_incomplete() {
     })
     .await;
 
-    cli(acme.node(), "", "backup --out backup").expect("a backup");
+    cli(acme.node(), "", "store backup --out backup").expect("a backup");
     let node = &mut acme.0.nodes[0];
     node.terminate().await;
     std::fs::remove_dir_all(node.path("data")).expect("the store");
-    cli(node, "", "restore --from backup --data data").expect("a valid backup");
+    cli(node, "", "store restore --backup backup --data data").expect("a valid backup");
     node.start();
     node.answers().await;
 

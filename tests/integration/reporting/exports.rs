@@ -65,7 +65,7 @@ async fn csv_is_safe_in_a_spreadsheet_and_json_is_exact() {
         fields(&rows(acme, "flags"), &["case_ref", "customers"]),
         json!([["=1+1", ["00123"]], ["20260301000012345678", ["00123"]]])
     );
-    assert_eq!(rows(acme, "flags --to 2090-01-01T20:00:00Z"), json!([]));
+    assert_eq!(rows(acme, "flags --until 2090-01-01T20:00:00Z"), json!([]));
     assert_eq!(
         fields(
             &rows(acme, "decisions --customers"),

@@ -38,7 +38,9 @@ async fn each_event_is_in_its_month_of_the_nodes_time_zone() {
     text(acme, "flag recall --rule-version v2 --cause SYSTEM_FAULT");
     text(
         acme,
-        &format!("exempt {BOB} --greatest NONE --until 2090-02-02T00:00:00Z --by li --why x"),
+        &format!(
+            "review exempt {BOB} --greatest NONE --until 2090-02-02T00:00:00Z --by li --why x"
+        ),
     );
     at("02-20T00").await;
 

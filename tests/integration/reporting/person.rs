@@ -36,7 +36,7 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
         coil,
         &format!("activity record --kind GRANTED {ANN} --case-ref K-1"),
     );
-    text(coil, &format!("receipt {ANN} --measure REVIEW"));
+    text(coil, &format!("flag receipt {ANN} --measure REVIEW"));
     consortium.agreed().await;
     text(acme, &format!("dispute open {disputed} --ground REPAID"));
     text(acme, &format!("activity dispute {ANN} --kind GRANTED"));
@@ -48,12 +48,17 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
     consortium.agreed().await;
     text(
         acme,
-        &format!("override {ANN} --measure LOCK --until 9d --by li --why <script>x</script>"),
+        &format!(
+            "review override {ANN} --measure LOCK --until 9d --by li --why <script>x</script>"
+        ),
     );
-    text(acme, &format!("lift override {ANN} --by li --why done"));
     text(
         acme,
-        &format!("override {BOB} --measure FREEZE --until 9d --by li --why about-bob"),
+        &format!("review lift override {ANN} --by li --why done"),
+    );
+    text(
+        acme,
+        &format!("review override {BOB} --measure FREEZE --until 9d --by li --why about-bob"),
     );
     text(acme, &format!("lookup {ANN} --purpose 贷款审批"));
     text(acme, &format!("lookup {BOB} --purpose about-bob"));

@@ -140,7 +140,7 @@ async fn grant_loans(consortium: &Consortium) {
     text(
         acme,
         &format!(
-            "exempt {} --greatest NONE --until {} --by li --why proof",
+            "review exempt {} --greatest NONE --until {} --by li --why proof",
             who(2),
             at("02-01")
         ),
@@ -341,7 +341,7 @@ async fn wrongful_measures_are_counted_alone_only_if_the_lender_would_have_impos
         ..Default::default()
     };
     assert_eq!(counts(results_for(acme, later).await), (0, 0, false));
-    text(acme, &format!("erase {} --ground LAW", flags[0].1));
+    text(acme, &format!("flag erase {} --ground LAW", flags[0].1));
     assert_eq!(counts(results(acme).await), (0, 4, true));
 }
 
@@ -435,7 +435,7 @@ async fn invalid_criteria_are_refused_and_simulation_and_losses_are_disclosed() 
     let backup = back_up(acme, "one.backup");
     acme.terminate().await;
     start_from_backup(acme, &backup).await;
-    text(acme, "store acknowledge --reason restored");
+    text(acme, "store acknowledge --why restored");
     for (from, is_affected) in [(None, true), (Some(stamp("01-01")), false)] {
         let request = ReportResultsRequest {
             from,

@@ -295,7 +295,14 @@ async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
     assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked, uncounted"]);
     let [config, bundle] =
         ["node.toml", "bundle.tar.gz"].map(|it| acme.path(it).display().to_string());
-    say(&["support-bundle", "--config", &config, "--out", &bundle]);
+    say(&[
+        "node",
+        "support-bundle",
+        "--config",
+        &config,
+        "--out",
+        &bundle,
+    ]);
     let unpacked = std::process::Command::new("tar")
         .args(["-xzOf", &bundle])
         .output();
@@ -305,7 +312,7 @@ async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
         command(acme, "loan show blocked").contains("standing      BLOCKED. A dispute was upheld")
     );
 
-    // The released columns keep their places, and a stale loan keeps its dates.
+    // The other columns keep their places, and a stale loan keeps its dates.
     let sheet = command(acme, "export stale-loans").replace('"', "");
     let rows: Vec<Vec<_>> = sheet.lines().map(|it| it.split(',').collect()).collect();
     let titles = ["decays_at", "expires_at", "time_zone", "dispute_state"];

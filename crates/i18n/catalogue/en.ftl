@@ -1078,7 +1078,6 @@ doctor_signer_unusable = the signer cannot be used
 doctor_signer_unusable_fix = start the signer, or correct `[signer]` in { $config }: { $see }
 doctor_signer_answers = the signer answers with the charter's public key
 doctor_signer_not_started = the signer was not checked: only the node starts its command
-doctor_signer_old_node = the signer was not checked: the node runs an older version, which does not monitor it
 doctor_passphrase_skipped = the feed key was not decrypted: its passphrase is not available to this command
 doctor_pepper_missing = the consortium's pepper is missing
 doctor_pepper_unusable = the consortium's pepper cannot be used
@@ -1285,7 +1284,7 @@ doctor_counts_partial_why = counts are too low until every member uses it and ha
 doctor_activity_unmoved = your earlier applications and loans have not been moved to the counter
 doctor_counter_cannot_recover = the counter keeps no history of changes
 doctor_counter_cannot_recover_why = if its database is restored, this node cannot notice that and send its entries again
-doctor_counter_cannot_recover_fix = ask its operator to upgrade every instance, and to set history = true
+doctor_counter_cannot_recover_fix = ask its operator to upgrade every instance
 doctor_counter_instance_up = the counter's instance at { $address } answers
 doctor_counter_instance_down = the node cannot use the counter's instance at { $address }
 doctor_counter_private = with a counter, look-ups, explanations and watchers do not show current applications and loans
@@ -1318,19 +1317,16 @@ doctor_instance_running = { $address } accepts connections
 doctor_instance_stopped = nothing is listening at { $address }
 doctor_instance_asynchronous_why = its failover can lose commits, and the nodes cannot restore all of them
 doctor_instance_no_history = the database keeps no history of commits
-doctor_instance_no_history_why = nodes would not notice a restore or lost commits, and counts would stay wrong
+doctor_instance_no_history_why = nodes would not notice a restore or lost commits. The next start of an instance migrates the database, so back it up first
 doctor_instance_awaited = the database has lost commits, and these members have not sent their entries again: { $members }
-doctor_instance_awaited_fix = if this lasts, ask them to start or upgrade their nodes
+doctor_instance_awaited_fix = if this lasts, ask them to start their nodes
 doctor_instance_gaps = the database has lost commits, and these members lacked copies or have left: { $members }
 doctor_entries_missing = the counter has lost data, and some member has not restored its entries
 doctor_unreadable_writes = writes for the counter that could not be read in the last 30 days: { $count }
 doctor_unreadable_writes_why = they were set aside, so a loan may be missing from the counts, or may still count after its end
 doctor_unreadable_writes_fix = check the disk, and repeat the calls that were waiting; send loan reports as corrections with a new date
 doctor_own_entries_missing = the counter may have lost applications and loans of which this node had no copy
-doctor_entries_missing_why = counts may be wrong. Checks say so, except at nodes of 0.3.0 after the recovery window
-doctor_counter_old_node = the running node is of release 0.3.0, which keeps no copies of its entries at the counter
-doctor_counter_old_node_why = it cannot restore them after a loss, and its checks do not say when counts are partial
-doctor_counter_old_node_fix = upgrade the node
+doctor_entries_missing_why = counts may be wrong, and checks say so
 doctor_instance_stranger = [budgets] names { $member }, which is not in the charter
 doctor_instance_stranger_why = if the name is misspelled, that member has the default budget
 doctor_no_borrower_contact = no contact for borrowers is set
@@ -1342,8 +1338,6 @@ doctor_no_borrower_contact_fix =
             { $propose }
        *[no] set borrower_contact in { $config } and restart the node (in a cluster, every node)
     }
-doctor_arrears_skipped = unreported arrears were not checked: the node runs an older version
-doctor_backup_skipped = backups and refused reports were not checked: the running node is older than this program
 doctor_last_backup = the last backup was made at { $time }
 doctor_no_backup = no backup was made in the last two days
 doctor_no_backup_why = the journal, the audit log and manual actions exist only on this disk
@@ -1416,12 +1410,12 @@ doctor_peers_connected =
 doctor_peers_newer = other members run a newer release
 doctor_peers_newer_why = once the charter adopts the newer rules, this node will receive no new records
 doctor_outbound_only = { $members } cannot dial this node, so records flow over its outbound connections
-doctor_outbound_only_why = members that run an older program, or cannot be dialled either, cannot send to this node directly
+doctor_outbound_only_why = members that cannot be dialled either cannot send to this node directly
 doctor_peer_calls_back = { $feed } cannot be dialled, so records flow over connections that it opens
 doctor_peer_not_heard = this node reaches { $member }, but receives nothing from it
 doctor_peer_not_heard_why = its records arrive only through other members
 doctor_unreachable = no other member can reach this node
-doctor_unreachable_why = this node receives no records: older programs send them only to nodes that they can dial
+doctor_unreachable_why = this node receives no records
 doctor_unreachable_fix =
     open TCP port { $port } in the firewall, and check the address in the charter:
     interlock charter show

@@ -1057,7 +1057,6 @@ doctor_signer_unusable = 签名程序无法使用
 doctor_signer_unusable_fix = 启动签名程序，或更正 { $config } 中的 [signer]：{ $see }
 doctor_signer_answers = 签名程序有响应，其公钥与章程一致
 doctor_signer_not_started = 未检查签名程序：其命令仅由节点启动
-doctor_signer_old_node = 未检查签名程序：节点运行的是旧版本，不监测签名程序
 doctor_passphrase_skipped = 未解密签名密钥：本命令无法获取其口令
 doctor_pepper_missing = 缺少联盟密钥（pepper）
 doctor_pepper_unusable = 联盟密钥（pepper）无法使用
@@ -1256,7 +1255,7 @@ doctor_counts_partial_why = 在所有机构改用计数服务并完成迁移之�
 doctor_activity_unmoved = 本机构此前的申请和贷款尚未迁移到计数服务
 doctor_counter_cannot_recover = 计数服务未保留变更历史
 doctor_counter_cannot_recover_why = 如其数据库从备份恢复，本节点无法察觉，也无法重新发送条目
-doctor_counter_cannot_recover_fix = 请其运营方升级所有实例，并设置 history = true
+doctor_counter_cannot_recover_fix = 请其运营方升级所有实例
 doctor_counter_instance_up = 计数服务实例 { $address } 响应正常
 doctor_counter_instance_down = 节点无法使用计数服务实例 { $address }
 doctor_counter_private = 使用计数服务后，查询、解释和订阅不再反映当前的申请和贷款
@@ -1289,19 +1288,16 @@ doctor_instance_running = { $address } 可以连接
 doctor_instance_stopped = 没有进程监听 { $address }
 doctor_instance_asynchronous_why = 数据库切换时可能丢失已提交的数据，节点无法全部恢复
 doctor_instance_no_history = 数据库未保留提交历史
-doctor_instance_no_history_why = 数据库回档或丢失数据时节点无法察觉，计数将持续有误
+doctor_instance_no_history_why = 数据库回档或丢失数据时节点无法察觉。实例下次启动时将迁移数据库，请先备份
 doctor_instance_awaited = 数据库丢失了已提交的数据，以下机构尚未重新发送其记录：{ $members }
-doctor_instance_awaited_fix = 如果持续如此，请这些机构启动或升级其节点
+doctor_instance_awaited_fix = 如果持续如此，请这些机构启动其节点
 doctor_instance_gaps = 数据库丢失了已提交的数据，以下机构缺少副本或已退出：{ $members }
 doctor_entries_missing = 计数服务丢失了数据，仍有机构未恢复其条目
 doctor_unreadable_writes = 最近 30 天内无法读取的计数服务写入：{ $count }
 doctor_unreadable_writes_why = 这些写入已被搁置，因此某笔贷款可能未被计数，或在结束后仍被计数
 doctor_unreadable_writes_fix = 请检查磁盘，然后重新发送当时仍在排队的请求；贷款报告请以新日期作为更正发送
 doctor_own_entries_missing = 计数服务可能丢失了本节点没有副本的申请和贷款
-doctor_entries_missing_why = 计数可能有误。核查结果会注明这一点，但恢复窗口结束后，0.3.0 版节点不会注明
-doctor_counter_old_node = 正在运行的节点是 0.3.0 版，不保留其在计数服务中的条目副本
-doctor_counter_old_node_why = 数据丢失后它无法恢复这些条目，计数不全时其核查结果也不会注明
-doctor_counter_old_node_fix = 升级节点
+doctor_entries_missing_why = 计数可能有误，核查结果会注明这一点
 doctor_instance_stranger = [budgets] 中的 { $member } 不在章程中
 doctor_instance_stranger_why = 如果名称拼写有误，该机构将使用默认额度
 doctor_no_borrower_contact = 未设置面向借款人的联系方式
@@ -1313,8 +1309,6 @@ doctor_no_borrower_contact_fix =
             { $propose }
        *[no] 在 { $config } 中设置 borrower_contact 并重启节点（集群中的每个节点都需如此）
     }
-doctor_arrears_skipped = 未检查未再报送的逾期：节点运行的是旧版本
-doctor_backup_skipped = 未检查备份和被拒绝的上报：正在运行的节点版本低于本程序
 doctor_last_backup = 上次备份时间：{ $time }
 doctor_no_backup = 最近两天没有备份
 doctor_no_backup_why = 日志、审计记录和人工决定只保存在这块磁盘上
@@ -1383,12 +1377,12 @@ doctor_peers_connected = 与其他 { $count } 家机构双向连接正常
 doctor_peers_newer = 其他机构的程序版本较新
 doctor_peers_newer_why = 章程启用新规则后，本节点将收不到新记录
 doctor_outbound_only = { $members } 无法主动连接本节点，记录通过本节点的出站连接收发
-doctor_outbound_only_why = 运行旧版程序或同样不接受入站连接的机构，无法直接向本节点发送记录
+doctor_outbound_only_why = 同样不接受入站连接的机构无法直接向本节点发送记录
 doctor_peer_calls_back = 无法主动连接 { $feed }，记录通过对方发起的连接收发
 doctor_peer_not_heard = 本节点能连接 { $member }，但收不到对方的消息
 doctor_peer_not_heard_why = 该机构的记录只能经其他机构转发
 doctor_unreachable = 没有任何机构能连接到本节点
-doctor_unreachable_why = 本节点收不到任何记录：旧版程序只向能主动连接的节点发送记录
+doctor_unreachable_why = 本节点收不到任何记录
 doctor_unreachable_fix =
     在防火墙中开放 TCP 端口 { $port }，并检查章程中的地址是否正确：
     interlock charter show

@@ -66,7 +66,6 @@ ui_draft_signed = Signed
 ui_draft_missing = Not signed
 ui_draft_nobody = Nobody
 ui_draft_signers_reported = As reported by the proposer, which collects the signatures.
-ui_draft_need_files = These members run older nodes, and need the draft as a file: { $members }.
 ui_draft_next_title = Next steps for your administrator
 ui_draft_step_save = If we agree, save the draft at our node:
 ui_draft_step_sign = Sign it on the offline machine that has our governance key. Check that it prints the hash below:

@@ -66,7 +66,6 @@ ui_draft_signed = 已签署
 ui_draft_missing = 未签署
 ui_draft_nobody = 无
 ui_draft_signers_reported = 签名由提议机构收集，以上为其通报的情况。
-ui_draft_need_files = 以下机构的节点版本较旧，须以文件形式接收草案：{ $members }。
 ui_draft_next_title = 管理员的后续操作
 ui_draft_step_save = 如本机构同意，先在节点上保存草案：
 ui_draft_step_sign = 在存放治理密钥的离线电脑上签署，并核对显示的哈希值与下方一致：

@@ -177,7 +177,6 @@ ui_import_problem =
         [MAP_REQUIRED] Your node imports files only with a confirmed map. Upload the file with one.
         [DATE] Enter the date of the list.
         [BACKFILL_ACTIVITY] Other members cannot count the loans of a past list as running. Clear one of the two options.
-        [BACKFILL_UNSUPPORTED] The node is too old to load past lists. Ask your administrator to upgrade it.
         [INVALID_DATE] The date of the list is not accepted. It cannot be in the future.
         [MEASURE] The file has overdue loans. Choose the measure that you applied to them.
         [OTHERS] Say whether this is your complete customer list.
@@ -452,7 +451,7 @@ ui_import_figure =
     }
 ui_import_counts = Rows: { $total }. { $applied } with changes, { $unchanged } unchanged, { $skipped } skipped or waiting, { $refused } refused.
 ui_import_effect = Effect on borrowers
-ui_import_effect_unknown = The effect on measures cannot be shown: your role may not look borrowers up, or the node is too old.
+ui_import_effect_unknown = The effect on measures cannot be shown: your role may not look borrowers up.
 ui_import_effect_summary = Borrowers with a stricter measure: { $rise }. With a milder one: { $fall }.
 ui_import_quota_label = Quota
 ui_import_quota = { $used } of { $flags } flags per { $window } are used. Imports stop at { $share }, to leave room for urgent flags.
@@ -692,16 +691,13 @@ ui_cause_wrong_document_flagged = Your flags still count under a document that t
 ui_cause_approval_dropped = A request for approval is dropped, because the customer's documents changed. Make it again if it still applies.
 ui_cause_action_eases = A manual action now eases a freeze or lock on an added document. Check that the document is this customer's.
 ui_cause_action_yields = A manual action does not ease a freeze or lock on an added document, because no second person has approved that.
-ui_cause_details_ignored = The node is too old for amounts and buyers, and ignores them. Upgrade it.
 ui_cause_past_mismatch = The loan's other reports name another borrower.
-ui_cause_old_node = The node is too old to preview this import, so every row counts as a change.
 ui_cause_above_header = This row holds an identifier, but is above the header.
 ui_cause_one_page = This is one page of several, so rows may be missing.
 ui_cause_too_many_columns = The table has too many columns. Delete the cells to the right of the data.
 ui_cause_too_long = A cell or a line is too long.
 ui_cause_unknown_field = The map reads this column as a field that this import does not have.
 ui_cause_other_table = This row belongs to another table with other columns. Move that table to a file of its own.
-ui_cause_one_document = The node is too old for several documents, so only the preferred one of each row is used.
 ui_cause_too_many_identifiers = This customer’s rows have too many identifiers for one person.
 ui_cause_undecided_column = This column is not read, but looks like a status, a repayment date or identifiers. Assign it, or choose not to read it.
 ui_cause_unclear_owner = This column is not read, because it may be somebody else’s.

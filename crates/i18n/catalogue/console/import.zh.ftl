@@ -173,7 +173,6 @@ ui_import_problem =
         [MAP_REQUIRED] 本机构的节点只接受映射已确认的文件，请连同映射文件一起上传。
         [DATE] 请填写数据日期。
         [BACKFILL_ACTIVITY] 往期名单中的借款不能计入多头借贷统计，请取消其中一个选项。
-        [BACKFILL_UNSUPPORTED] 节点版本过旧，无法补录往期名单，请联系管理员升级。
         [INVALID_DATE] 数据日期无效，不能晚于今天。
         [MEASURE] 文件中有逾期借款，请选择本机构已采取的措施。
         [OTHERS] 请选择这是不是完整的客户名单。
@@ -448,7 +447,7 @@ ui_import_figure =
     }
 ui_import_counts = 共 { $total } 行：有变化 { $applied } 行，无变化 { $unchanged } 行，跳过或等待 { $skipped } 行，退回 { $refused } 行。
 ui_import_effect = 对借款人的影响
-ui_import_effect_unknown = 无法显示对措施的影响：您没有查询借款人的权限，或节点版本过旧。
+ui_import_effect_unknown = 无法显示对措施的影响：您没有查询借款人的权限。
 ui_import_effect_summary = { $rise } 人的措施加重，{ $fall } 人的措施减轻。
 ui_import_quota_label = 报送配额
 ui_import_quota = 每 { $window }可报送 { $flags } 条，已用 { $used } 条。导入最多用到 { $share } 条，其余留给紧急报送。
@@ -660,16 +659,13 @@ ui_cause_wrong_document_flagged = 本机构的标记在本次更正去掉的证�
 ui_cause_approval_dropped = 该客户的证件已变更，待第二人批准的申请已作废。如仍有需要，请重新提交。
 ui_cause_action_eases = 人工处理将放宽新增证件上的暂停提款或锁定措施。请核实该证件属于该客户。
 ui_cause_action_yields = 新增证件未经第二人批准，人工处理不会放宽其暂停提款或锁定措施。
-ui_cause_details_ignored = 节点版本过旧，会忽略金额和受让方。请升级节点。
 ui_cause_past_mismatch = 这笔借款的其他报送中是另一位借款人。
-ui_cause_old_node = 节点版本过旧，无法预览，所有行都按有变化计算。
 ui_cause_above_header = 该行含有身份标识，但位于表头上方。
 ui_cause_one_page = 这只是多页中的一页，可能缺少部分行。
 ui_cause_too_many_columns = 表格的列数超过上限，请删除数据右侧多余的单元格。
 ui_cause_too_long = 单元格或该行的内容过长。
 ui_cause_unknown_field = 映射为该列指定的含义不适用于此类导入。
 ui_cause_other_table = 该行属于列名不同的另一张表，请将那张表另存为单独的文件。
-ui_cause_one_document = 节点版本过旧，不支持多个证件，每行仅使用首选证件。
 ui_cause_too_many_identifiers = 该客户各行的身份标识总数超过了上限。
 ui_cause_undecided_column = 该列未读取，但可能是状态、还款日期或身份标识。请指定其含义，或选择不读取。
 ui_cause_unclear_owner = 该列可能是他人的信息，因此未读取。

@@ -43,10 +43,8 @@ pub const MAX_CHARTER_BYTES: usize = 1024 * 1024;
 /// The version of the charter's format.
 pub const CHARTER_FORMAT: u64 = 1;
 /// The newest version of the rules that this program knows: the highest `rules` of a charter that it
-/// can read.
+/// can read. A new consortium is founded under it.
 pub const NEWEST_CHARTER_RULES: u32 = 4;
-/// The rules of a new consortium, which nodes since 0.2.0 can join.
-pub const DEFAULT_CHARTER_RULES: u32 = 3;
 /// The first rules under which a version can supersede pending ones.
 pub const SUPERSEDE_RULES: u32 = 4;
 /// The first rules under which a member can have a `borrower_contact`.

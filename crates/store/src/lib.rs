@@ -54,8 +54,7 @@ pub use tag_filter::TagFilterBuilder;
 
 /// The newest version of the format on disk that this program reads.
 ///
-/// History: 1 was in no release, and no program reads it any more. 2: rows no longer repeat what
-/// the log has; new stores begin with it. What follows from 3 on is in the engine's `ledger::Feature`.
+/// Format 1 is not read. A new store has format 2, to which the engine adds bits: see its `ledger::Feature`.
 pub const FORMAT: u32 = NEWEST_FORMAT;
 
 /// Write-ahead logs are flushed before they grow beyond this many bytes in all.

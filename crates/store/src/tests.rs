@@ -154,7 +154,7 @@ fn a_store_is_its_owners_only_whatever_it_was_before() {
     };
     drop(Store::open(&path, ID).unwrap());
     assert_eq!(modes(), [(false, 0o600), (true, 0o700)].into());
-    // As the umask of a released program left it.
+    // As the usual umask leaves it.
     for entry in std::fs::read_dir(&path).unwrap() {
         set(&entry.unwrap().path(), 0o644);
     }

@@ -48,7 +48,7 @@ pub struct AuditRow {
     /// The person whom the node authenticated.
     #[prost(string, optional, tag = "10")]
     pub person: Option<String>,
-    /// Absent in entries up to 0.2.0: read it with [`Self::facts`].
+    /// A stored entry may lack it: read it with [`Self::facts`].
     #[prost(message, optional, tag = "11")]
     pub facts: Option<AuditFacts>,
 }
@@ -89,7 +89,7 @@ pub struct AuditFacts {
     /// Who approved that write.
     #[prost(string, optional, tag = "11")]
     pub approved_by: Option<String>,
-    /// The loss that was acknowledged. Releases up to 0.3.0 do not record it.
+    /// The loss that was acknowledged. A stored entry may lack it.
     #[prost(message, optional, boxed, tag = "20")]
     pub loss: Option<Box<LossRow>>,
     /// A change of owner, as the API's message `Assignment`. The engine never reads it.
@@ -116,7 +116,7 @@ pub struct AuditHeadRow {
 }
 
 impl AuditRow {
-    /// The entry's typed values. Up to 0.2.0 they were stored only in its text, which cannot be
+    /// The entry's typed values. An entry without `facts` has them only in its text, which cannot be
     /// migrated without breaking the chain.
     pub fn facts(&self) -> AuditFacts {
         self.facts.clone().unwrap_or_else(|| {

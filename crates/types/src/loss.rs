@@ -39,8 +39,7 @@ pub struct LossRow {
     /// Whether those records are the only loss.
     #[prost(bool, tag = "76")]
     pub is_store_intact: bool,
-    /// Whether the node is degraded meanwhile. Releases up to 0.2.0 never set this, so that an upgrade does
-    /// not degrade a node for an alarm that its operator has left standing.
+    /// Whether the node is degraded meanwhile. A stored row without this field only raises the alarm.
     #[prost(bool, tag = "82")]
     pub degrades: bool,
 }

@@ -208,7 +208,7 @@ pub fn braked_key(subject: SubjectTag) -> Vec<u8> {
     [BRAKED, subject.as_bytes()].concat()
 }
 
-/// The key prefix of the brake's window in the column `meta`, where older programs ignore it.
+/// The key prefix of the brake's window in the column `meta`.
 pub const BRAKE_WINDOW: &[u8] = b"brake/";
 
 /// The customers that the brake counted at one time.
@@ -216,7 +216,7 @@ pub fn brake_window_key(at: Time) -> Vec<u8> {
     [BRAKE_WINDOW, &ordered(at)].concat()
 }
 
-/// The key prefix of requests for approval in the column `meta`, where older programs ignore them.
+/// The key prefix of requests for approval in the column `meta`.
 pub const APPROVALS: &[u8] = b"approval/";
 
 /// A request for approval, by its id.
@@ -260,7 +260,7 @@ pub(crate) fn place_of_retained(key: &[u8]) -> Option<(u64, u32)> {
     ))
 }
 
-/// The key prefix of pending erasures in the column `meta`, where older programs ignore them. The
+/// The key prefix of pending erasures in the column `meta`. The
 /// statement's id follows.
 pub const PENDING_ERASURES: &[u8] = b"erasure/";
 

@@ -98,8 +98,7 @@ pub enum Column {
     /// The audit log: people's acts, by number, each entry chained to the one before.
     Audit,
     /// How far retention has scanned each feed of this node's member; then its loans, the purge queue, and
-    /// the statements that retention waits for. A column of their own would keep released programs from
-    /// opening any store.
+    /// the statements that retention waits for.
     Retention,
 }
 

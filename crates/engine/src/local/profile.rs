@@ -403,7 +403,7 @@ impl CustomerRow {
             .map(|it| it.current)
     }
 
-    /// The customer's identifiers while `epoch` is current. In a row of an older version, each tag
+    /// The customer's identifiers while `epoch` is current. In a row without identifiers, each tag
     /// counts as an identifier of unknown type.
     pub fn identifier_tags(&self, epoch: u32) -> Vec<IdentifierTags> {
         if self.identifiers.is_empty() {

@@ -27,7 +27,7 @@ impl Profile {
         let start = changes
             .range(..=at)
             .rfind(|it| applied(it.just_before()) != Some(current));
-        // Rows of older versions have the end of the last measure, but not the measure.
+        // A stored row may have the end of the last measure, but not the measure.
         let recorded = tags
             .iter()
             .filter_map(|tag| Time::from_micros(tag.recorded?.applied_since?));

@@ -57,8 +57,7 @@ pub enum ExportError {
         /// The entry.
         entry: u64,
     },
-    /// An earlier version of the program wrote the entry, without the number of records that had
-    /// arrived.
+    /// The entry lacks the number of records that had arrived.
     #[error(
         "journal entry {entry} is in an old format that does not say which records the node had: export the current decision instead"
     )]

@@ -24,7 +24,7 @@ pub fn marked_as_bvn(raw: &str) -> String {
 }
 
 /// Whether a labelled PAN or BVN is accepted as another country's number: `PAN` is also Panama's code, and a country
-/// without a scheme takes `BVN` as part of the number. Released versions have stored such tags, so they cannot change.
+/// without a scheme takes `BVN` as part of the number. Stored records have such tags, so they cannot change.
 pub fn has_misread_label(raw: &str, home: Country) -> bool {
     if after_label(raw, 0, "PAN")
         .or_else(|| after_label(raw, 0, "BVN"))

@@ -61,7 +61,7 @@ impl Placeholders {
     }
 
     /// The device ids that result when an app hashes a placeholder, and `default`. They are not among
-    /// the known placeholders, because released versions accept flags on them.
+    /// the known placeholders, because stored records may have flags on them.
     pub fn hashed() -> impl Iterator<Item = Normalised> {
         let values = HASHED
             .lines()

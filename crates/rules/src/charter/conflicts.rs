@@ -42,7 +42,7 @@ impl Charters {
     /// A version is resolved once the chain names it or a descendant in `resolves`, and has reached its
     /// number. Until then, records that were signed under that number are deferred.
     ///
-    /// Releases up to 0.3.0 name only the rivals in a fork. That also resolves the descendants that
+    /// A stored resolution may name only the rivals in a fork. That also resolves the descendants that
     /// had been drafted by then, whatever their numbers.
     pub fn unresolved(&self) -> Vec<&Charter> {
         let mut resolved: BTreeSet<Digest> = self.chain().iter().map(|it| it.id()).collect();
@@ -85,8 +85,8 @@ impl Charters {
         open
     }
 
-    /// Computes [`Self::discarded`]. It omits the versions that a release up to 0.3.0 resolved
-    /// before their `effective_from`, so that an upgrade does not ask for their unused peppers.
+    /// Computes [`Self::discarded`]. It omits the versions that a resolution which names only rivals
+    /// has resolved before their `effective_from`, so that no node asks for their unused peppers.
     pub(super) fn find_discarded(&self) -> Vec<Arc<Charter>> {
         let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
         for charter in self.chain() {

@@ -50,7 +50,7 @@ pub struct UnapprovedRow {
     /// The id of the request for approval.
     #[prost(uint64, tag = "1")]
     pub id: u64,
-    /// The hash of the API request. It is stored here so that older programs do not report it as done.
+    /// The hash of the API request. It is not in the column `requests`, where a row means that a request is done.
     #[prost(bytes = "vec", tag = "2")]
     pub digest: Vec<u8>,
     /// Whether it was rejected.

@@ -7,7 +7,7 @@ use prost::Message;
 use super::{CustomerRow, LoanIdentifierRow, StoredRow};
 use crate::ledger::{Column, Ledger, LedgerError, row};
 
-/// The key prefix in the column `meta`, where older programs ignore these rows.
+/// The key prefix in the column `meta`.
 const PREFIX: &[u8] = b"pending-change/";
 
 /// A request to approve a change. Its requester and reason are in the audit entry with the same number.
@@ -78,7 +78,7 @@ pub struct ChangeRow {
     /// A change of entries at the counter.
     #[prost(message, optional, tag = "11")]
     pub counter: Option<super::CounterWrite>,
-    /// A confirmation. In `answer`, 0.3.0 would take it for a refusal.
+    /// A confirmation. A measure in `answer` is a refusal.
     #[prost(message, optional, tag = "12")]
     pub confirmation: Option<AnswerRow>,
 }

@@ -139,7 +139,7 @@ impl CheckRow {
     }
 
     /// What stands for the application in a drawdown check. It includes the time, so that each check expires by
-    /// itself. A cluster's leader that runs 0.4.0 would drop a separate field.
+    /// itself. Its prefix is what marks a stored check as a drawdown check.
     pub fn drawdown_id(&self) -> StatementId {
         let mut id = Self::unrecorded_id(&format!("{} {}", self.summary.at, self.case_ref));
         id.0[..DRAWDOWN_PREFIX.len()].copy_from_slice(DRAWDOWN_PREFIX);

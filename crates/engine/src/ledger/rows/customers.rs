@@ -15,7 +15,7 @@ pub struct CustomerRow {
     /// The newest epoch in which all his identifiers have a tag.
     #[prost(uint32, tag = "3")]
     pub epoch: u32,
-    /// The identifiers that `tags` belong to, the preferred one first. Empty in rows of older versions.
+    /// The identifiers that `tags` belong to, the preferred one first. A stored row may have none.
     #[prost(message, repeated, tag = "50")]
     pub identifiers: Vec<IdentifierRow>,
     /// The customer's last journaled measure, while it differs from the most severe measure of `tags`.
@@ -28,7 +28,7 @@ pub struct CustomerRow {
     #[prost(sint64, optional, tag = "70")]
     pub counted_at: Option<i64>,
     /// The peppers that the node had at registration. An epoch's last one made its current tags.
-    /// Empty if a release up to 0.3.0 has written the row.
+    /// A stored row may have none.
     #[prost(message, repeated, tag = "80")]
     pub peppers: Vec<PepperId>,
 }
@@ -99,7 +99,7 @@ pub struct CustomerCountsRow {
     /// By the newest epoch in which they have tags.
     #[prost(btree_map = "uint32, uint64", tag = "1")]
     pub by_epoch: std::collections::BTreeMap<u32, u64>,
-    /// Those whose rows name their peppers. Releases up to 0.3.0 do not maintain these counts.
+    /// Those whose rows name their peppers. A stored row may have outdated counts, or none.
     #[prost(message, repeated, tag = "2")]
     pub cohorts: Vec<CohortRow>,
 }

@@ -1,4 +1,4 @@
-//! What a write does to people, as approvals and the audit log keep it. Older programs ignore it.
+//! What a write does to people, as approvals and the audit log keep it.
 
 use std::collections::BTreeSet;
 

@@ -24,7 +24,7 @@ pub struct CopyChanges {
     pub unreadable: Vec<u64>,
 }
 
-/// An erasure that the replica does not know, because it was made under 0.3.0 or after a backup.
+/// An erasure that the replica does not know, because only the audit log has it or it was made after a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ErasedLoan {
     /// The loan's number.
@@ -52,7 +52,7 @@ pub enum CopyKey {
     Disputed,
     /// When an entry was last erased, by its id.
     Erasure,
-    /// The last audit entry that has been searched for the erasures of 0.3.0.
+    /// The last audit entry that has been searched for erasures that only the audit log has.
     AuditPosition,
     /// Set until the loans have been compared with the erasures that this search has found.
     ErasuresPending,

@@ -1,4 +1,4 @@
-//! The imports that this member has made. Older programs ignore these rows.
+//! The imports that this member has made.
 
 use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
 use prost::{Enumeration, Message};

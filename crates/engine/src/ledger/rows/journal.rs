@@ -76,7 +76,7 @@ pub struct JournalRow {
     /// their record.
     #[prost(uint64, tag = "16")]
     pub arrivals: u64,
-    /// In the first entry of a decision: the subject's wrongful measures. Older programs ignore them.
+    /// In the first entry of a decision: the subject's wrongful measures.
     #[prost(message, repeated, tag = "60")]
     pub wrongful: Vec<WrongfulRow>,
     /// The rows of a batch's entries, each with its length before it.
@@ -128,7 +128,7 @@ pub struct RequestRow {
     /// What became of those statements that are not in effect.
     #[prost(message, repeated, tag = "5")]
     pub outcomes: Vec<OutcomeRow>,
-    /// Whether the outcomes are known: an earlier version of the program did not note them.
+    /// Whether the outcomes are known. A stored row may lack them.
     #[prost(bool, tag = "6")]
     pub has_outcomes: bool,
     /// What it named that this node did not know, by its place there.
@@ -192,17 +192,16 @@ pub struct CountersRow {
     /// Destructions begun.
     #[prost(uint64, tag = "40")]
     pub destructions: u64,
-    /// Whether the index of pending erasures is complete. A released program, which does not maintain
-    /// that index, drops this field when it accepts a record.
+    /// Whether the index of pending erasures is complete. If not, it is rebuilt.
     #[prost(bool, tag = "41")]
     pub has_erasure_index: bool,
-    /// Equal to `held` if the index of held records is complete. A released program drops this too.
+    /// Equal to `held` if the index of held records is complete. If not, it is rebuilt.
     #[prost(uint64, tag = "42")]
     pub held_indexed: u64,
     /// The arrival number up to which the log was scanned to rebuild that index.
     #[prost(uint64, tag = "43")]
     pub held_scanned: u64,
-    /// When an operator last acknowledged a loss, in µs. Releases up to 0.3.0 drop this field.
+    /// When an operator last acknowledged a loss, in µs. A stored row may lack it even then.
     #[prost(sint64, optional, tag = "44")]
     pub loss_acknowledged_at: Option<i64>,
 }

@@ -252,7 +252,7 @@ impl LoanCheckRow {
             .granted_at()
             .is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
-            // After a rollback, 0.4.0 may have matched a drawdown check.
+            // A stored row may match a loan to a drawdown check.
             && !self.check.is_drawdown()
             && Some(at) < loan.granted_before()
             && (is_recent || loan.application().is_some() || self.has_loan_number())

@@ -137,7 +137,7 @@ pub struct LoanRow {
     /// Whether a dispute suppressed its latest report, or kept it from counting as running.
     #[prost(bool, tag = "49")]
     pub is_listed: bool,
-    /// When the last of `lost_disputes` was upheld. Releases up to 0.5.0 know only this and the next field.
+    /// When the last of `lost_disputes` was upheld. A stored row may have only this and the next field.
     #[prost(sint64, optional, tag = "8")]
     pub upheld_at: Option<i64>,
     /// Equal to `upheld_at` if new arrears end the block.
@@ -161,10 +161,10 @@ pub struct LoanRow {
     /// Hashes of the corrections that were stored for the latest `as_of`.
     #[prost(fixed64, repeated, tag = "14")]
     pub corrections: Vec<u64>,
-    /// The numbers of the document types that were a report's preferred one. Release 0.2.0 flags only these.
+    /// The numbers of the document types that were a report's preferred one. Only read, in a row without `history`.
     #[prost(uint32, repeated, tag = "15")]
     pub leading_types: Vec<u32>,
-    /// All states that are not void, the oldest first, including `latest`. Empty in rows of 0.2.0.
+    /// All states that are not void, the oldest first, including `latest`. A stored row may have only `latest`.
     #[prost(message, repeated, tag = "16")]
     pub history: Vec<DatedState>,
     /// Hashes of the corrections that were stored for earlier times.
@@ -179,7 +179,7 @@ pub struct LoanRow {
     /// A dispute has cleared the borrower of all arrears up to this time.
     #[prost(sint64, optional, tag = "20")]
     pub cleared_until: Option<i64>,
-    /// The loan number. Releases up to 0.5.0 store it only for imported and shared loans, and for waiting flags.
+    /// The loan number. A stored row may lack it, unless the loan is imported or shared, or has a waiting flag.
     #[prost(string, optional, tag = "21")]
     pub number: Option<String>,
     /// The id prefixes of the flags that an undo has withdrawn. Their states may be reported again.
@@ -188,7 +188,7 @@ pub struct LoanRow {
     /// Set once the loan has been queued for a counter.
     #[prost(message, optional, tag = "23")]
     pub counted: Option<super::CountedLoanRow>,
-    /// The latest `as_of` of a state that was dropped as void, or `i64::MIN`. Releases up to 0.3.0 do not set it.
+    /// The latest `as_of` of a state that was dropped as void, or `i64::MIN`. A stored row may lack it.
     #[prost(sint64, optional, tag = "24")]
     pub last_dropped: Option<i64>,
     /// The grant dates in the reports, whether or not the loan is shared, ordered by `as_of`. Of consecutive
@@ -198,10 +198,10 @@ pub struct LoanRow {
     /// The applications that the reports name, listed like `grant_dates`.
     #[prost(message, repeated, tag = "45")]
     pub applications: Vec<super::NamedApplicationRow>,
-    /// When the loan last began to run or got a new tag, at the latest. Releases up to 0.5.0 do not set it.
+    /// When the loan last began to run or got a new tag, at the latest. A stored row may lack it.
     #[prost(sint64, optional, tag = "51")]
     pub monitored_since: Option<i64>,
-    /// Set if planning its latest report found nothing to sign or to warn of. Older releases drop it.
+    /// Set if planning its latest report found nothing to sign or to warn of.
     #[prost(message, optional, tag = "52")]
     pub steady: Option<SteadyRow>,
 }

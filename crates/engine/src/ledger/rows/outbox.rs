@@ -54,7 +54,7 @@ pub struct OutboxItem {
     /// Whether its latest state was corrected.
     #[prost(bool, tag = "8")]
     pub is_correction: bool,
-    /// When it was queued, µs; 0 if 0.3.0 has queued it.
+    /// When it was queued, µs; 0 if that is unknown.
     #[prost(sint64, tag = "10")]
     pub queued_at: i64,
     /// For a loan, the loss that was unacknowledged at that time. Its state may be part of a replay.
@@ -130,7 +130,7 @@ pub struct CountedLoanRow {
     pub sent: Option<SentReportRow>,
 }
 
-/// A report that was queued for the counter. Release 0.4.0 drops it, so the next report is sent too.
+/// A report that was queued for the counter. Without it, the next report is sent too.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 pub struct SentReportRow {
     /// The number of its item in the outbox.
@@ -159,7 +159,7 @@ pub struct CounterWrite {
     /// Whether it closes entries.
     #[prost(bool, tag = "5")]
     pub closes: bool,
-    /// The number of the upheld dispute's ground; 0 if it has none. Absent in a request stored by 0.4.0.
+    /// The number of the upheld dispute's ground; 0 if it has none. A stored request may lack it.
     #[prost(uint32, optional, tag = "6")]
     pub upheld_ground: Option<u32>,
 }

@@ -29,8 +29,8 @@ pub struct LogRow {
     /// branch for a while: journal entries still refer to it. 0: there is none.
     #[prost(uint64, tag = "6")]
     pub earlier: u64,
-    /// The sealed case numbers of this member's flags, by their index in the record. Without
-    /// [`Encoding::Batched`](super::Encoding::Batched), they are in each subject's local row.
+    /// The sealed case numbers of this member's flags, by their index in the record. A flag
+    /// without one here may have it in its subject's local row.
     #[prost(bytes = "vec", repeated, tag = "7")]
     pub cases: Vec<Vec<u8>>,
 }
@@ -100,7 +100,7 @@ pub struct IndexRow {
     /// Its id, 32 bytes.
     #[prost(bytes = "vec", tag = "2")]
     pub id: Vec<u8>,
-    /// Its time, µs, so that a start need not read the record. Older programs did not write it.
+    /// Its time, µs, so that a start need not read the record. A stored row may lack it.
     #[prost(sint64, optional, tag = "3")]
     pub time: Option<i64>,
     /// Its number of flags, if `time` is set.

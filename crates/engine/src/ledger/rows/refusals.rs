@@ -1,4 +1,4 @@
-//! The loans whose last report was refused, so that the node can warn of them. Older programs ignore this row.
+//! The loans whose last report was refused, so that the node can warn of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

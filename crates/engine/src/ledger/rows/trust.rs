@@ -89,7 +89,7 @@ pub struct SeenMark {
 /// A statement whose content is missing.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct MissingContentRow {
-    /// The groups whose copies lack it too. Releases up to 0.2.0 also store tag 1, which is ignored.
+    /// The groups whose copies lack it too. A stored row may also have tag 1, which is ignored.
     #[prost(string, repeated, tag = "3")]
     pub missed_by: Vec<String>,
 }

@@ -27,7 +27,7 @@ pub struct RestoreRow {
     pub loss_noted: bool,
 }
 
-/// When the last backup was made, at any node of the member. Older programs note that only in the journal.
+/// When the last backup was made, at any node of the member.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 pub struct LastBackupRow {
     /// The time, µs.
@@ -46,8 +46,7 @@ pub struct DestroyingRow {
     /// The number of the last one begun.
     #[prost(uint64, tag = "1")]
     pub number: u64,
-    /// Whether all pending ones are in the purge queue. Released programs have no queue: where this
-    /// row exists, they purge everything.
+    /// Whether all pending ones are in the purge queue. If not, the next start purges everything.
     #[prost(bool, tag = "2")]
     pub is_queued: bool,
 }
@@ -81,11 +80,10 @@ pub struct RevisitRow {
     /// The next subject's tag, or one before it.
     #[prost(bytes = "vec", tag = "1")]
     pub next: Vec<u8>,
-    /// Whether it is finished. Only earlier versions of the program write this; now the row is
-    /// removed instead.
+    /// Whether it is finished. This is only read: a finished row is removed.
     #[prost(bool, tag = "2")]
     pub done: bool,
-    /// The causes, as numbers; none, if an earlier version began it after a charter change.
+    /// The causes, as numbers; a row without any is for a charter change.
     #[prost(uint32, repeated, tag = "3")]
     pub causes: Vec<u32>,
 }
@@ -115,11 +113,11 @@ pub struct RecallTaskRow {
 /// How far retention has scanned a feed of this node's member.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct RetentionRow {
-    /// Written only by released programs: its records up to this one have nothing left to erase,
-    /// except those in `open`. Where it is 0, they scan the whole feed.
+    /// Only read: its records up to this one have nothing left to erase,
+    /// except those in `open`.
     #[prost(uint64, tag = "1")]
     pub through: u64,
-    /// Written only by released programs: records that still have content to erase, ascending.
+    /// Only read: records that still have content to erase, ascending.
     #[prost(uint64, repeated, tag = "2")]
     pub open: Vec<u64>,
     /// What is left to erase in its records up to this one is in the index of retained statements.
@@ -158,7 +156,7 @@ pub struct ReturnedRow {
     /// The last one.
     #[prost(uint64, tag = "2")]
     pub last: u64,
-    /// The number of the feed. Releases up to 0.3.0 do not set this and the next field.
+    /// The number of the feed. A stored row may lack this and the next field.
     #[prost(uint32, optional, tag = "3")]
     pub feed: Option<u32>,
     /// The first sequence number that came back after the latest loss.

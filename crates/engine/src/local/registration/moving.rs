@@ -58,7 +58,7 @@ impl Planner<'_> {
 
         let identity = self.identity()?;
         let is_in_place = if holder.is_empty() {
-            // It was taken on an identifier, or by a release that knew no holders.
+            // It was taken on an identifier, or stored without its holder.
             if covered.iter().any(|tag| self.new.row.has(*tag)) {
                 return Ok(());
             }

@@ -20,8 +20,8 @@ use crate::replica::step::work::Work;
 const RECOUNT_PAGE: usize = 10_000;
 
 impl Decisions {
-    /// Counts the customers by their peppers again, because a release up to 0.3.0 may have dropped
-    /// those from the rows or the counts. Without rival peppers, their epochs are enough.
+    /// Counts the customers by their peppers again, because the stored rows or counts may lack
+    /// the peppers. Without rival peppers, their epochs are enough.
     pub(crate) fn recount_cohorts(
         &mut self,
         ledger: &dyn Ledger,

@@ -129,7 +129,7 @@ pub fn outbox_barrier(
             last = last.max(barrier(ledger, &key)?);
         }
     }
-    // Release 0.3.0 sends items without removing their barriers.
+    // A stored barrier may belong to an item that has been sent.
     Ok(last.filter(|it| *it > outbox.sent))
 }
 

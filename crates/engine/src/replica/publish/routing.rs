@@ -1,8 +1,7 @@
 //! Chooses which of an identifier's tags a statement is written to.
 //!
 //! Points are never summed across tags, so from rules 3 all members keep a borrower's evidence on the
-//! oldest tag that is still in use. Before that, released nodes write to the current tag, and so
-//! does this one.
+//! oldest tag that is still in use. Under earlier rules, all members write to the current tag.
 
 use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
 use interlock_rules::timeline::DisputeState;

@@ -28,7 +28,7 @@ impl PriorRequest {
         let Some(request) = request else {
             return Ok(Self::None);
         };
-        // Released programs stored the key itself.
+        // A row may be stored under the key itself.
         for key in request.key_digests.iter().chain([&request.key]) {
             match draft.row::<RequestRow>(key.as_bytes())? {
                 None => {}

@@ -96,7 +96,7 @@ fn a_prefix_after_the_calling_code_is_dropped() {
         ("BR", "+55 021 11 90000-0001", "+5511900000001"),
         ("HU", "+36 06 20 000 0001", "+36200000001"),
         ("KZ", "+7 8 700 000 0001", "+77000000001"),
-        // Released nodes accept these two as written.
+        // Stored tags may be made from these two as written.
         ("KE", "+44 07700 900001", "+4407700900001"),
         ("CN", "+234 0803 000 0001", "+23408030000001"),
     ] {
@@ -221,7 +221,7 @@ fn local_numbers_in_free_text_are_not_taken_for_chinese_ones() {
 }
 
 proptest::proptest! {
-    /// `id_number` is all that releases up to 0.3.0 applied.
+    /// Stored tags may be made with `id_number` alone.
     #[test]
     fn a_text_without_a_country_is_read_in_china_as_before(
         raw in "[-\u{200b}]?[0-9１]{6}[ -]?(19)?[0-9]{2}0[0-9][0-3][0-9]{4}[0-9xX]?|[0-9xX.+-]{0,20}",

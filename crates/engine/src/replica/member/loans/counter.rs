@@ -32,7 +32,7 @@ use crate::replica::step::work::Work;
 
 /// The domain of the marker that records an upheld dispute. See [`marker_key`].
 pub(super) const UPHELD: &str = "interlock/upheld/v1\0";
-/// That of a second marker, for a dispute that does not deny the loan. 0.5.0 wrote it only for REPAID.
+/// That of a second marker, for a dispute that does not deny the loan. Stored data may have it only for REPAID.
 const NOT_DENIED: &str = "interlock/upheld-as-repaid/v1\0";
 
 impl LoanRow {

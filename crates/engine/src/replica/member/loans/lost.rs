@@ -60,7 +60,7 @@ impl History<'_> {
         // The marker and the entry date the same answer by different clocks. Only the entry
         // outlasts a restore of the node.
         let unmarked = entry.filter(|it| marker.is_none_or(|known| known.closed_at < it.opened_at));
-        // For most grounds, 0.5.0 wrote the marker of a denial. The entry has the true ground.
+        // A stored marker may say "denial" for other grounds too. The entry has the true ground.
         if unmarked.is_none()
             && let Some(entry) = entry.filter(|it| it.is_upheld)
             && let Some(marker) = &mut marker
@@ -76,7 +76,7 @@ impl History<'_> {
 
         let mut lost = self.lost_flag_disputes(&flags, &disputes);
         lost.extend(of_activity.chain(marker));
-        // The evidence may know more than the row, which 0.5.0 wrote without most grounds.
+        // The evidence may know more than the row, which may lack the ground.
         let mut remembered = row.remembered_disputes();
         remembered.retain(|it| lost.iter().all(|known| known.closed_at != it.closed_at));
         lost.extend(remembered);
@@ -220,7 +220,7 @@ impl LoanRow {
         disputes
     }
 
-    /// Keeps these disputes, and summarises the upheld ones in the fields that 0.5.0 reads.
+    /// Keeps these disputes, and summarises the upheld ones in `upheld_at` and `upheld_as_repaid_at`.
     pub(super) fn remember_disputes(&mut self, disputes: Vec<LostDispute>) {
         let upheld = || disputes.iter().filter(|it| !it.is_lapse);
         self.upheld_at = upheld().map(|it| it.closed_at).max();

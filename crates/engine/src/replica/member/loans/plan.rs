@@ -482,7 +482,7 @@ impl<'a> Planner<'a> {
         self.batch.author.import.is_some() || self.batch.author.person.is_none()
     }
 
-    /// Whether a repeat confirms an imported state, or has the number that an older release did not store.
+    /// Whether a repeat confirms an imported state, or has the number that the stored row lacks.
     fn completes_row(&self, planned: &PlannedLoan<'_>) -> bool {
         let stored = &planned.loan.stored;
         let is_accepted = planned.admission.is_ok() && !planned.reports.accepted.is_empty();

@@ -89,7 +89,7 @@ impl MergedLoan {
         // This alone lifts a block, unless `confirm_reinstatement` is set.
         self.row.new_facts_at = self.row.new_facts_at.max(report.reinstated_at);
 
-        // A confirmation is noted even if no dispute is known, because a counter without `history`
+        // A confirmation is noted even if no dispute is known, because a counter with schema 1
         // shows none.
         let lost_at = before.reversible_since().unwrap_or(date_of(report) - 1);
         if date_of(report) > lost_at

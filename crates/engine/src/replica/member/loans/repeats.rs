@@ -32,7 +32,7 @@ impl RepeatFilter {
             return Ok(None);
         };
 
-        // A counter without `history` returns no copies of its entries. If it loses data, only the
+        // A counter with schema 1 returns no copies of its entries. If it loses data, only the
         // next reports repair that, so none may be skipped.
         let has_copies = work.uses_counter
             && work

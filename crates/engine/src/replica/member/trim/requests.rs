@@ -11,7 +11,7 @@ use crate::replica::step::work::Work;
 const SWEEP: Sweep = Sweep {
     key: MetaKey::RequestSweep,
     scanned: &[Column::Requests],
-    // Released programs stored the caller's key itself, which may name a borrower.
+    // A row may be stored under the caller's key itself, which may name a borrower.
     purged: &[Column::Requests],
     rows_per_step: MAX_TRIMMED_PER_STEP,
 };

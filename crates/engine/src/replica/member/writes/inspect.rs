@@ -99,7 +99,7 @@ impl WriteExecutor<'_, '_> {
         let mut references = Vec::new();
 
         match change {
-            // Restored flags are checked when they are signed. Older nodes cannot do that, so their digest must differ.
+            // Restored flags are checked when they are signed. Stored requests have this digest.
             Write::Statements { .. } if change.restores_flags() => hash.update("restore"),
             Write::Statements { drafts, .. } => {
                 for statement in with_copies(drafts, reader)? {

@@ -66,7 +66,7 @@ impl ChangeRow {
                 action: Action::Take { target, act, .. },
                 ..
             } => {
-                // Release 0.3.0 would take a confirmation in `answer` for a refusal.
+                // A measure in `answer` is read as a refusal.
                 let confirms = matches!(act, ManualAction::Confirm { .. });
                 let slot = if confirms {
                     &mut row.confirmation

@@ -1,6 +1,6 @@
 //! An index of the records that the breaker has held, so that listing them does not read the whole log.
 //!
-//! Released programs do not maintain it. If one of them has run and any record was ever held, the index
+//! A stored ledger may lack it. If the counters show that it is incomplete, the index
 //! is rebuilt from the log, some records at each tick.
 
 use interlock_record::{FeedId, Header};
@@ -12,7 +12,7 @@ use crate::ledger::{
 use crate::replica::step::heads::record_at;
 use crate::replica::step::work::Work;
 
-/// The key prefix in the column `meta`, where older programs ignore it.
+/// The key prefix in the column `meta`.
 const HELD: &[u8] = b"held/";
 /// The most records that one tick reads to rebuild the index.
 const MAX_SCANNED_PER_TICK: usize = 256;

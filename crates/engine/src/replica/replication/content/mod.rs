@@ -2,7 +2,7 @@
 //!
 //! Each connected peer is asked about every [hole](super::erasure), page by page, so that one which fails
 //! delays no other. It sends the records that fill holes, and confirms the ranges where it lacks the rest.
-//! A node of an older release cannot confirm: it sends every record, and its copies show what it lacks.
+//! Where it fills only some holes of a record, its copy shows what it lacks.
 //!
 //! Peers take turns on a page. After a restore the first one fills it, and the others find nothing left
 //! to send. The search lives in memory, and begins again after a start.

@@ -187,7 +187,7 @@ impl PeerScan {
         Ok(Some(ranges))
     }
 
-    /// A pull over the previous connection may never end, and the peer may now run another release.
+    /// A pull over the previous connection may never end, and the peer may have been restored since.
     pub(super) fn reconnected(&mut self) {
         self.request = None;
         self.can_confirm = false;

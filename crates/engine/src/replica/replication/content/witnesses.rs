@@ -138,7 +138,7 @@ fn id_and_time(
     if known.is_some() {
         return Ok(known);
     }
-    // Older releases did not store the time in the index.
+    // The index row may lack the time.
     let record = record_at(ledger, feed, sequence)?
         .map(|row| row.verified())
         .transpose()?;

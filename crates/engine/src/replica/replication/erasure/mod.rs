@@ -185,7 +185,7 @@ impl Erasures {
                 break;
             }
             let erasure = work.draft.row::<ErasureRow>(&id.0)?;
-            // An older release has carried it out, or its `Erase` is on a branch that this node has left.
+            // It was carried out without an update of the index, or its `Erase` is on a branch that this node has left.
             let Some(mut erasure) = erasure.filter(|it| !it.done && !it.erases.is_empty()) else {
                 self.pending.remove(id, work);
                 continue;

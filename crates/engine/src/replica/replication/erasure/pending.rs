@@ -1,7 +1,7 @@
 //! The statements that an `Erase` names and whose content is not destroyed yet.
 //!
-//! They have an index in the ledger, so that a start does not read every erasure ever made. Released
-//! programs do not maintain it: after one of them has accepted a record, the index is rebuilt from the
+//! They have an index in the ledger, so that a start does not read every erasure ever made. A stored
+//! ledger may lack it: unless the counters show that it is complete, the index is rebuilt from the
 //! column `erasures`, some rows at each step.
 
 use std::collections::BTreeSet;

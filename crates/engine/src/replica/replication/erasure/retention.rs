@@ -226,7 +226,7 @@ impl Part<'_> {
                 return Ok(());
             }
 
-            // An entry beyond the mark is from another branch, or from before a roll-back.
+            // An entry beyond the mark is from another branch, or from before the mark was reset.
             let place = place_of_retained(&key).filter(|(sequence, _)| *sequence <= scan.scanned());
             let mut next = None;
             if let Some((sequence, index)) = place {

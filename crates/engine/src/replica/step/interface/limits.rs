@@ -11,7 +11,7 @@ pub const PULLS_PER_SECOND: u64 = 16;
 /// [`BatchLimits::DEFAULT`]; simulations draw small values, so that every limit is reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BatchLimits {
-    /// Ranges in one pull. Released nodes refuse more than 1,024.
+    /// Ranges in one pull. Peers refuse more than 1,024.
     pub pull_ranges: usize,
     /// Missing statements in one pull, not counting the rest of the last record's.
     pub pull_statements: usize,

@@ -182,7 +182,7 @@ pub struct Published {
     /// The statements, in the order of the request. In the place of one that was not written: the one that the
     /// outcome is about, or zeros. Copies on the borrower's other tags follow.
     pub statements: Vec<StatementId>,
-    /// What became of each; empty: an earlier version of the program did not note it.
+    /// What became of each; empty if the stored request lacks the outcomes.
     pub outcomes: Vec<StatementOutcome>,
     /// What the request named that this node did not know, by its place there, as its caller had found out. Without an
     /// idempotency key it is empty.

@@ -20,7 +20,7 @@ const DISPUTE_CLOSED: u32 = 36;
 const SIMULATED_FLAG: u32 = 37;
 const CUSTOMER: u32 = 38;
 const BRAKED: u32 = 39;
-/// The `reason` of a `CUSTOMER` row that is a change of measure. Older versions read it as a registration.
+/// The `reason` of a `CUSTOMER` row that is a change of measure. Any other is a registration.
 const MEASURE_CHANGED: u32 = 1;
 
 /// An event of this node alone.
@@ -91,7 +91,7 @@ pub enum LocalEvent {
         issuer: MemberId,
         /// The reason of the disputed flags.
         reason: Reason,
-        /// The latest flag of the disputed case; `None` in entries of older versions.
+        /// The latest flag of the disputed case; `None` if the stored entry lacks it.
         flag: Option<StatementId>,
         /// Since when.
         at: Time,
@@ -106,7 +106,7 @@ pub enum LocalEvent {
         issuer: MemberId,
         /// The reason of the disputed flags.
         reason: Reason,
-        /// The latest flag of the disputed case; `None` in entries of older versions.
+        /// The latest flag of the disputed case; `None` if the stored entry lacks it.
         flag: Option<StatementId>,
         /// When.
         at: Time,

@@ -10,7 +10,7 @@ use crate::replica::step::interface::LoanReport;
 const MAX_ENTRIES: usize = 8;
 
 impl LoanRow {
-    /// The grant date in the latest report that has one, µs. Releases up to 0.3.0 store only `grant`.
+    /// The grant date in the latest report that has one, µs. A stored row may have only `grant`.
     pub fn granted_at(&self) -> Option<i64> {
         let known = self.grant.iter().chain(&self.grant_dates);
         known.max_by_key(|it| it.as_of).map(|it| it.granted_at)

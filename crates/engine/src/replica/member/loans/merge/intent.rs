@@ -39,7 +39,7 @@ impl MergedLoan {
         let is_assumed = self.is_unmatched(report) && !self.names_other_borrower(report);
         let former = self.former.len();
         let merged = match self.merge(report) {
-            // Programs written for 0.2.0 rely on a late report never failing.
+            // Without `strict`, a late report never fails.
             Err(why @ (LoanCaveat::Conflict | LoanCaveat::AlreadyCorrected))
                 if is_late && !(self.is_backfill || settings.is_strict) =>
             {

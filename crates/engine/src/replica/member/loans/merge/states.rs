@@ -87,7 +87,7 @@ impl LoanRow {
     }
 }
 
-/// Gives a row that release 0.2.0 wrote the history and the documents that it implies.
+/// Gives a row without a list of states the history and the documents that it implies.
 pub(in crate::replica::member::loans) fn upgrade(row: &mut LoanRow) {
     if !row.history.is_empty() || !row.has_latest() {
         return;

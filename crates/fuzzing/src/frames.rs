@@ -72,7 +72,7 @@ pub fn push_frame(bytes: &[u8]) {
                     signed_head(head, claim);
                 }
             }
-            if let Ok(Some(claim)) = charter_claim(&frontier) {
+            if let Ok(claim) = charter_claim(&frontier) {
                 assert_eq!(claim.version, frontier.charter_version);
                 assert_eq!(claim.known.0.as_slice(), frontier.charters);
             }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::{BatchLimits, ReplicaConfig, SigningPrecondition};
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, Pepper, SigningKey, Time, hex};
 use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter};
@@ -77,8 +76,6 @@ pub struct Consortium {
     pub charter: Arc<Charter>,
     /// The limits of all its nodes.
     pub limits: BatchLimits,
-    /// How the nodes of a network write rows.
-    pub encoding: Encoding,
     keys: BTreeMap<FeedId, SigningKey>,
 }
 
@@ -132,7 +129,6 @@ impl Consortium {
         Self {
             charter: Arc::new(charter),
             limits: BatchLimits::DEFAULT,
-            encoding: Encoding::Plain,
             keys,
         }
     }

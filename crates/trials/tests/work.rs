@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::{CheckRow, Encoding, LoanRow};
+use interlock_engine::ledger::rows::{CheckRow, LoanRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{
     Actor, CounterUse, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
@@ -114,9 +114,7 @@ fn assert_work_after(earlier: Vec<Input>, (batch, items): (Input, usize), expect
     };
     let replica =
         Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
-    let mut replica = replica
-        .with_encoding(Encoding::Batched)
-        .without_clock_check();
+    let mut replica = replica.without_clock_check();
     let mut today = start();
     if !earlier.is_empty() {
         let loans = LoanSettings {

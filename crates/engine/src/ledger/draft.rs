@@ -5,7 +5,7 @@ use interlock_types::audit::AuditFacts;
 
 use super::changes::PendingChanges;
 use super::layers::{merged, merged_values};
-use super::rows::{Encoding, StatementRow, StoredRow};
+use super::rows::{StatementRow, StoredRow};
 use super::{Changes, Column, KEYS_END, Ledger, LedgerError, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
@@ -14,7 +14,6 @@ pub struct Draft<'a> {
     changes: PendingChanges,
     /// Rows that were read ahead, and keys that were found to have none.
     prefetched: PendingChanges,
-    pub(super) encoding: Encoding,
     /// The effect and the approval that all audit entries of the current write share.
     pub(crate) audit_context: AuditFacts,
 }
@@ -30,17 +29,13 @@ impl<'a> Draft<'a> {
             ledger,
             changes: PendingChanges::default(),
             prefetched: PendingChanges::default(),
-            encoding: Encoding::Plain,
             audit_context: AuditFacts::default(),
         }
     }
 
     /// A draft on top of this one.
     pub(crate) fn fork(&self) -> Draft<'_> {
-        Draft {
-            encoding: self.encoding,
-            ..Draft::new(self)
-        }
+        Draft::new(self)
     }
 
     /// The keys of the rows that this draft has written to a column.
@@ -63,7 +58,7 @@ impl<'a> Draft<'a> {
 
     /// Writes a row.
     pub fn put<R: StoredRow>(&mut self, key: Vec<u8>, row: &R) {
-        self.changes.set(R::COLUMN, &key, Some(self.encode(row)));
+        self.changes.set(R::COLUMN, &key, Some(row.encode()));
     }
 
     /// Writes a row, unless the ledger has the same bytes already.
@@ -72,18 +67,11 @@ impl<'a> Draft<'a> {
         key: Vec<u8>,
         row: &R,
     ) -> Result<(), LedgerError> {
-        let bytes = self.encode(row);
+        let bytes = row.encode();
         if self.get(R::COLUMN, &key)?.as_ref() != Some(&bytes) {
             self.put_bytes(R::COLUMN, key, bytes);
         }
         Ok(())
-    }
-
-    fn encode<R: StoredRow>(&self, row: &R) -> Vec<u8> {
-        match self.encoding {
-            Encoding::Plain => row.encode(),
-            Encoding::Compact | Encoding::Batched => row.encode_compact(),
-        }
     }
 
     /// Writes a row that has only a key.

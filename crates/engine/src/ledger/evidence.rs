@@ -7,7 +7,7 @@
 use interlock_record::{Position, StatementId, SubjectTag};
 
 use super::rows::{EvidenceRow, StatementRow};
-use super::{Column, Draft, Feature, Ledger, LedgerError};
+use super::{Column, Draft, Ledger, LedgerError};
 
 /// A row that grows beyond this is divided.
 const MAX_WHOLE_BYTES: usize = 128 * 1_024;
@@ -88,7 +88,7 @@ impl Draft<'_> {
             .get(Column::Evidence, subject.as_bytes())?
             .unwrap_or_default();
         let statements = head.split_off(head_bytes(&head));
-        let Some(statements) = EvidenceRow::insert(subject, statements, row, self.encoding)? else {
+        let Some(statements) = EvidenceRow::insert(subject, statements, row)? else {
             return Ok(None);
         };
         let is_large = !head.is_empty() || statements.len() >= LARGE_BYTES;
@@ -117,24 +117,18 @@ impl Draft<'_> {
         head: &[u8],
         statements: &[u8],
     ) -> Result<(), LedgerError> {
-        // An older program would take the first row for all.
-        self.add_feature(Feature::DividedEvidence)?;
         let mut earlier = EvidenceRow::from_bytes(subject, statements)?.statements;
         let latest = earlier.split_off(earlier.len() - earlier.len() / 4);
         let next = head.get(1..).and_then(|number| number.try_into().ok());
         let mut next = next.map_or(0, u32::from_be_bytes);
         for part in earlier.chunks(MAX_PART_STATEMENTS) {
             let key = [subject.as_bytes().as_slice(), &next.to_be_bytes()].concat();
-            self.put_bytes(
-                Column::Evidence,
-                key,
-                EvidenceRow::bytes_of(part, subject, self.encoding),
-            );
+            self.put_bytes(Column::Evidence, key, EvidenceRow::bytes_of(part, subject));
             next += 1;
         }
         let mut first = vec![DIVIDED];
         first.extend(next.to_be_bytes());
-        first.extend(EvidenceRow::bytes_of(&latest, subject, self.encoding));
+        first.extend(EvidenceRow::bytes_of(&latest, subject));
         self.put_bytes(Column::Evidence, subject.0.to_vec(), first);
         Ok(())
     }
@@ -191,7 +185,7 @@ impl Draft<'_> {
                 continue;
             }
             bytes.truncate(head_bytes(&bytes));
-            bytes.extend(EvidenceRow::bytes_of(&statements, subject, self.encoding));
+            bytes.extend(EvidenceRow::bytes_of(&statements, subject));
             if bytes.is_empty() && key.len() == subject.as_bytes().len() {
                 self.remove(Column::Evidence, key.clone());
             } else {

@@ -1,57 +1,41 @@
-//! The version of a ledger's format. It says what a program must know to read all of the rows, and no
-//! more: so an older program opens a ledger again as soon as it can, and refuses it as long as it cannot.
+//! The version of a ledger's format: [`BASE_FORMAT`] plus one bit for each thing that it may contain.
+//! A program refuses a ledger whose version is above its [`NEWEST_FORMAT`].
 
-use super::rows::Encoding;
 use super::{Column, Draft, Ledger, LedgerError, MetaKey};
 
-/// The version of a ledger without any [`Feature`].
+/// The version of a ledger in which no replica has taken a step.
 pub const BASE_FORMAT: u32 = 2;
 /// The version of a ledger with every [`Feature`].
 pub const NEWEST_FORMAT: u32 = BASE_FORMAT
-    + Feature::UnfinishedRecall as u32
-    + Feature::DividedEvidence as u32
-    + Feature::DividedDecisions as u32
-    + Feature::Customers as u32
+    + ROW_FORMS
     + Feature::Activities as u32
     + Feature::Loans as u32
     + Feature::Replicated as u32
-    + Feature::TrimmedJournal as u32
-    + Feature::CompactRows as u32
-    + Feature::Counter as u32
-    + Feature::BatchedRows as u32
-    + Feature::PackedLoans as u32;
+    + Feature::Counter as u32;
+
+/// The bits that every step sets, because any step may write such rows: unfinished recalls (1), divided
+/// evidence (2), divided decisions (4), customers (8), a trimmed journal (128), compact rows (256),
+/// batched rows (1024) and packed loans (2048).
+///
+/// This program reads all rows whatever these bits say. A node of 0.6.0 in the same cluster finds case
+/// numbers in the log only if 1024 is set.
+const ROW_FORMS: u32 = 1 | 2 | 4 | 8 | 128 | 256 | 1024 | 2048;
 
 // Every version up to the newest is opened, so an unused bit below it could never be given to a feature.
 const _: () = assert!((NEWEST_FORMAT - BASE_FORMAT + 1).is_power_of_two());
 
-/// What some ledgers have, and programs before it cannot read. Its number is added to the version.
+/// A fact about a ledger that its version records. Its number is added to the version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
 pub enum Feature {
-    /// A recall is being carried out over several steps.
-    UnfinishedRecall = 1,
-    /// The statements on some subject are in several rows. A backup does not have these rows.
-    DividedEvidence = 2,
-    /// The decisions on some subjects are in several rows.
-    DividedDecisions = 4,
-    /// This member has named its customers.
-    Customers = 8,
     /// There are applications and loans, which have to be destroyed in time.
     Activities = 16,
     /// There are loan rows, which must be sealed in backups and must expire.
     Loans = 32,
     /// The ledger is one of several copies, and must not be written to on its own. Its owner sets this.
     Replicated = 64,
-    /// Retention has removed the first entries of the journal.
-    TrimmedJournal = 128,
-    /// Rows may be in [`Encoding::Compact`]. The member opts in to this.
-    CompactRows = 256,
-    /// This member uses a counter. An older program would publish its customers.
+    /// This member uses a counter, and must not publish its activity.
     Counter = 512,
-    /// Rows may be in [`Encoding::Batched`]. The member opts in to this.
-    BatchedRows = 1024,
-    /// Loan rows may have [`RepeatedStates`](super::rows::RepeatedStates). The member opts in to this, and can opt out again.
-    PackedLoans = 2048,
 }
 
 impl Feature {
@@ -80,7 +64,7 @@ impl Feature {
 
 /// The version for a backup of a ledger of this version.
 pub const fn format_of_backup(format: u32) -> u32 {
-    Feature::Replicated.without(Feature::DividedEvidence.without(format))
+    Feature::Replicated.without(format)
 }
 
 fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
@@ -94,42 +78,21 @@ fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
 impl Draft<'_> {
     /// Notes that the ledger has a feature from this step on.
     pub(crate) fn add_feature(&mut self, feature: Feature) -> Result<(), LedgerError> {
-        let format = format_of(self)?;
-        if !feature.is_in(format) {
-            self.put_format(format + feature as u32);
+        self.add_format_bits(feature as u32)
+    }
+
+    /// Notes that the ledger may have rows in every form that a step writes.
+    pub(crate) fn add_row_forms(&mut self) -> Result<(), LedgerError> {
+        self.add_format_bits(ROW_FORMS)
+    }
+
+    fn add_format_bits(&mut self, bits: u32) -> Result<(), LedgerError> {
+        let stored = format_of(self)?;
+        let format = BASE_FORMAT + (stored.saturating_sub(BASE_FORMAT) | bits);
+        if format != stored {
+            let key = MetaKey::Format.bytes().to_vec();
+            self.put_bytes(Column::Meta, key, format.to_be_bytes().to_vec());
         }
         Ok(())
-    }
-
-    /// Sets how the rest of this step's rows are written.
-    pub(crate) fn set_encoding(&mut self, encoding: Encoding) -> Result<(), LedgerError> {
-        self.encoding = encoding;
-        match encoding {
-            Encoding::Plain => Ok(()),
-            Encoding::Compact => self.add_feature(Feature::CompactRows),
-            Encoding::Batched => {
-                self.add_feature(Feature::CompactRows)?;
-                self.add_feature(Feature::BatchedRows)
-            }
-        }
-    }
-
-    /// Whether the items of a batch may share rows.
-    pub(crate) fn is_batched(&self) -> bool {
-        self.encoding == Encoding::Batched
-    }
-
-    /// Notes that the ledger no longer has a feature.
-    pub(crate) fn remove_feature(&mut self, feature: Feature) -> Result<(), LedgerError> {
-        let format = format_of(self)?;
-        if feature.is_in(format) {
-            self.put_format(format - feature as u32);
-        }
-        Ok(())
-    }
-
-    fn put_format(&mut self, format: u32) {
-        let key = MetaKey::Format.bytes().to_vec();
-        self.put_bytes(Column::Meta, key, format.to_be_bytes().to_vec());
     }
 }

@@ -21,6 +21,8 @@ mod queued;
 mod records;
 mod refusals;
 mod retention;
+#[cfg(test)]
+mod tests;
 mod trust;
 mod upkeep;
 
@@ -38,9 +40,7 @@ pub use customers::{
 pub use decisions::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow, TransitionRow, measure};
 pub use effects::{AuditLinkRow, EffectLimit};
 pub use entry_copies::{CopyChanges, CopyKey, ErasedLoan};
-pub use evidence::{
-    AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, PositionedStatement, StatementRow,
-};
+pub use evidence::{AwaitedRow, DisputeDayRow, ErasureRow, EvidenceRow, StatementRow};
 pub use imports::{ImportRow, ImportState, ImportedRecord};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loan_checks::{LoanCheckRow, NamedApplicationRow};
@@ -71,19 +71,6 @@ pub use upkeep::{
 use super::{Column, LedgerError};
 use compact::Writer;
 
-/// How rows are written. All encodings are always read, and a ledger may mix them.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Encoding {
-    /// As every release reads them.
-    #[default]
-    Plain,
-    /// Smaller, and only for ledgers with [`Feature::CompactRows`](super::Feature::CompactRows).
-    Compact,
-    /// As `Compact`, and the journal entries, timers and case numbers of a batch share rows. Only for ledgers
-    /// with [`Feature::BatchedRows`](super::Feature::BatchedRows).
-    Batched,
-}
-
 /// The first byte of a compact row that would otherwise be protobuf, where it is no valid tag.
 const COMPACT: u8 = 0xfe;
 
@@ -93,10 +80,6 @@ pub trait StoredRow: Sized {
     const COLUMN: Column;
     /// The row's bytes.
     fn encode(&self) -> Vec<u8>;
-    /// The row's bytes in [`Encoding::Compact`].
-    fn encode_compact(&self) -> Vec<u8> {
-        self.encode()
-    }
     /// The row of these bytes.
     ///
     /// # Errors
@@ -165,17 +148,13 @@ stored! {
     PurgeRow => Retention,
 }
 
-/// As `stored!`, for rows that also have a compact encoding.
+/// As `stored!`, for rows that are written in a compact form. A ledger may also have them as protobuf.
 macro_rules! stored_compact {
     ($($row:ty => $column:ident, $encode:expr, $decode:expr;)+) => {$(
         impl StoredRow for $row {
             const COLUMN: Column = Column::$column;
 
             fn encode(&self) -> Vec<u8> {
-                self.encode_to_vec()
-            }
-
-            fn encode_compact(&self) -> Vec<u8> {
                 $encode(self)
             }
 

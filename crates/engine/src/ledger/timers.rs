@@ -38,7 +38,7 @@ impl Draft<'_> {
         timers.sort_unstable();
         for same_time in timers.chunk_by(|one, other| one.0 == other.0) {
             let due = same_time[0].0;
-            let is_batched = self.is_batched() && due <= now.plus(MAX_BATCH_DELAY);
+            let is_batched = due <= now.plus(MAX_BATCH_DELAY);
             for batch in same_time.chunks(if is_batched { MAX_BATCHED_TIMERS } else { 1 }) {
                 if let [(_, subject)] = batch {
                     self.put_key(Column::Timers, timer_key(due, *subject));

@@ -3,7 +3,7 @@
 
 use interlock_record::{Country, IdType};
 use interlock_types::audit::{AuditRow, MAX_BY_BYTES, MAX_WHY_BYTES};
-use interlock_types::identifiers::{identifier_in, refused_identifier};
+use interlock_types::identifiers::refused_identifier;
 
 /// The reason recorded when the caller gave none.
 const NO_REASON: &str = "(no reason given)";
@@ -152,6 +152,8 @@ fn check(home: Country, text: &str, most: usize) -> Result<(), InvalidActor> {
 
 #[cfg(test)]
 mod tests {
+    use interlock_types::identifiers::identifier_in;
+
     use super::*;
 
     #[test]

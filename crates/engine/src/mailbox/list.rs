@@ -33,15 +33,6 @@ pub struct OpenDraft {
     pub signed_rivals: BTreeSet<Digest>,
 }
 
-/// The active members whose drafts and signatures a node may lack.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct MailboxGaps {
-    /// Their programs have no mailbox.
-    pub needing_files: Vec<MemberId>,
-    /// None of their nodes is connected and has made an offer, or a draft is from one that is not.
-    pub unreachable: Vec<MemberId>,
-}
-
 impl Mailbox {
     /// The open drafts at a node of the member `me`, sorted by proposer and hash.
     pub fn open_drafts(&self, me: MemberId, charters: &Charters, now: Time) -> Vec<OpenDraft> {
@@ -53,7 +44,7 @@ impl Mailbox {
             .iter()
             .filter(|(node, _)| may_govern(**node, charters))
         {
-            for draft in offer.iter().flat_map(|it| &it.drafts) {
+            for draft in &offer.drafts {
                 drafts.insert((node.member, draft.charter.id()), (draft.clone(), None));
             }
         }
@@ -93,22 +84,24 @@ impl Mailbox {
 
     /// The members that offer a draft that this program cannot parse.
     pub fn members_with_unreadable_drafts(&self, charters: &Charters) -> Vec<MemberId> {
-        let nodes = self.offers.iter().filter(|(node, offer)| {
-            may_govern(**node, charters) && offer.as_ref().is_some_and(|it| it.has_unreadable_draft)
-        });
+        let nodes = self
+            .offers
+            .iter()
+            .filter(|(node, offer)| may_govern(**node, charters) && offer.has_unreadable_draft);
         let mut members: Vec<MemberId> = nodes.map(|(node, _)| node.member).collect();
         members.dedup();
         members
     }
 
-    /// The members other than `me` that [`Self::open_drafts`] cannot vouch for.
-    pub fn gaps(
+    /// The active members other than `me` whose drafts and signatures this node may lack: none of their nodes
+    /// is connected and has made an offer, or a draft is from one that is not connected.
+    pub fn unreachable_members(
         &self,
         me: MemberId,
         charters: &Charters,
         is_connected: impl Fn(FeedId) -> bool,
-    ) -> MailboxGaps {
-        let mut gaps = MailboxGaps::default();
+    ) -> Vec<MemberId> {
+        let mut unreachable = Vec::new();
         for (member, state) in charters
             .newest()
             .active()
@@ -120,30 +113,22 @@ impl Mailbox {
             });
             let offers: Vec<_> = nodes
                 .filter(|node| may_govern(*node, charters))
-                .filter_map(|node| Some((node, self.offers.get(&node)?.as_deref())))
+                .filter_map(|node| Some((node, self.offers.get(&node)?)))
                 .collect();
 
             let mut unconfirmed = offers
                 .iter()
                 .filter(|(node, _)| !is_connected(*node))
-                .filter_map(|(_, offer)| *offer)
-                .flat_map(|it| &it.drafts);
+                .flat_map(|(_, offer)| &offer.drafts);
             let may_be_stale =
                 unconfirmed.any(|it| it.charter.previous == Some(charters.newest().id()));
 
-            let needs_files = !offers.is_empty() && offers.iter().all(|(_, offer)| offer.is_none());
-            let has_live_offer = || {
-                offers
-                    .iter()
-                    .any(|(node, offer)| offer.is_some() && is_connected(*node))
-            };
-            if needs_files {
-                gaps.needing_files.push(member);
-            } else if may_be_stale || !has_live_offer() {
-                gaps.unreachable.push(member);
+            let has_live_offer = offers.iter().any(|(node, _)| is_connected(*node));
+            if may_be_stale || !has_live_offer {
+                unreachable.push(member);
             }
         }
-        gaps
+        unreachable
     }
 
     /// An open draft without its signatures and rivals.

@@ -17,7 +17,7 @@ use interlock_rules::charter::{
 };
 use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE, OfferedDraft};
 
-pub use list::{MailboxGaps, OpenDraft};
+pub use list::OpenDraft;
 
 /// How long after its `effective_from` a draft expires.
 pub const DRAFT_EXPIRY: Span = Span::from_days(14);
@@ -29,8 +29,8 @@ pub struct Mailbox {
     pub(crate) drafts: Vec<OwnDraft>,
     /// Oldest first. A vote outlives a withdrawn or expired draft, as the signature does.
     pub(crate) votes: Vec<Vote>,
-    /// Each node's last offer, which is never stored. `None` if its program has no mailbox.
-    pub(crate) offers: BTreeMap<FeedId, Option<Arc<DraftOffer>>>,
+    /// Each node's last offer, which is never stored.
+    pub(crate) offers: BTreeMap<FeedId, Arc<DraftOffer>>,
     /// An adopted version that this program cannot read. It overtakes the drafts that do not resolve it.
     unreadable: Option<UnreadableCharter>,
 }
@@ -142,12 +142,7 @@ impl Mailbox {
 
         // A draft that is published again, as after a restore, regains its earlier votes.
         let mut votes = self.votes_for(feed.member);
-        votes.extend(
-            self.offers
-                .values()
-                .flatten()
-                .flat_map(|it| it.votes.iter().copied()),
-        );
+        votes.extend(self.offers.values().flat_map(|it| it.votes.iter().copied()));
         Ok(self.collect_signatures(&votes, charters) || changed)
     }
 

@@ -26,16 +26,9 @@ impl Mailbox {
     /// Takes a node's offer. Returns whether it had a new signature for one of this node's drafts.
     ///
     /// Its drafts are checked only when they are listed, since the version that they follow may arrive later.
-    pub(crate) fn receive(
-        &mut self,
-        from: FeedId,
-        offer: Option<DraftOffer>,
-        charters: &Charters,
-    ) -> bool {
-        let has_new_signature = offer
-            .as_ref()
-            .is_some_and(|it| self.collect_signatures(&it.votes, charters));
-        self.offers.insert(from, offer.map(Arc::new));
+    pub(crate) fn receive(&mut self, from: FeedId, offer: DraftOffer, charters: &Charters) -> bool {
+        let has_new_signature = self.collect_signatures(&offer.votes, charters);
+        self.offers.insert(from, Arc::new(offer));
         has_new_signature
     }
 }

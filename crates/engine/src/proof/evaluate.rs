@@ -4,14 +4,12 @@ use std::collections::BTreeMap;
 
 use interlock_record::{FeedHead, FeedId, Measure, StatementId, Time};
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::timeline::{EvaluationContext, Explanation, explain, timeline};
 
 use super::proto;
 use super::verdict::VerifiedDecision;
-use crate::ledger::rows::{
-    HeadRow, PositionedStatement, ScopeRow, StatementRow, TransitionRow, measure,
-};
+use crate::ledger::rows::{HeadRow, ScopeRow, StatementRow, TransitionRow, measure};
 use crate::ledger::{Draft, LedgerError, MemoryLedger, feed_key};
 use crate::replica::{Ineligible, check_eligibility, scope_row};
 

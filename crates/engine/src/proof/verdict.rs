@@ -12,7 +12,7 @@ use crate::replica::Ineligible;
 /// What no bundle can prove.
 pub const CANNOT_SHOW: [&str; 4] = [
     "that nothing is missing: a withdrawal, a later flag, a dispute, a proof that a feed forked, or a \
-     Seen to the contrary may have been left out; `interlock audit replay` at a node checks the whole log",
+     Seen to the contrary may have been left out; `interlock audit recompute` at a node checks the whole log",
     "that the node had not received more than it says it had at that moment",
     "that a record's count of flags fits statements of it that are not revealed here",
     "that its charter chain is the newest: a later version may have ended a feed",

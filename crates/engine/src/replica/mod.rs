@@ -90,9 +90,10 @@ use std::sync::Arc;
 
 use interlock_record::{Span, SubjectTag, Time, VerifiedHeader};
 use interlock_rules::charter::Charter;
+use interlock_types::claims::CharterClaim;
 use interlock_types::claims::SignedHead;
 
-use crate::ledger::rows::{CountersRow, Encoding, LastBackupRow, RefusalsRow};
+use crate::ledger::rows::{CountersRow, LastBackupRow, RefusalsRow};
 use crate::ledger::{Changes, Column, Ledger, LedgerError, MetaKey};
 use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
@@ -132,7 +133,6 @@ pub struct Replica {
     counters: CountersRow,
     /// The last time as of which a step decided ahead of the clock. Later steps never use an earlier time.
     decided_ahead: Option<Time>,
-    encoding: Encoding,
     limits: BatchLimits,
 }
 
@@ -312,7 +312,7 @@ impl Replica {
                 version,
                 known,
             } => {
-                feeds.receive_charter_name(from, version, known, work);
+                feeds.receive_charter_name(from, CharterClaim { version, known }, work);
             }
             Input::DialLost(peer) => feeds.gossip.dial_lost(peer),
             Input::Frontier {
@@ -333,7 +333,6 @@ impl Replica {
                 feeds.compare_charters(from, charters, work);
             }
             Input::ClockCompared { with, sample } => feeds.clock.compared(with, sample),
-            Input::ClockUntimed(peer) => feeds.clock.note_untimed(peer),
             Input::Records { from, records } => {
                 let own = records
                     .iter()
@@ -557,9 +556,8 @@ impl Replica {
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
         work.draft
             .prefetch_keys(Column::Meta, [MetaKey::Format.bytes()].into_iter())?;
-        work.draft.set_encoding(self.encoding)?;
+        work.draft.add_row_forms()?;
         work.uses_counter = self.decisions.settings.uses_counter;
-        work.packs_loans = self.decisions.settings.loans.renew_every.is_some();
         let member = Some(self.feeds.own.member);
         Ok(Work {
             member,

@@ -36,7 +36,7 @@ impl Network {
                 number: FIRST_FEED,
             };
             let sender = self.replica(from);
-            let offer = Some(sender.mailbox().offer_for(node(to), sender.charters()));
+            let offer = sender.mailbox().offer_for(node(to), sender.charters());
             self.step(
                 self.seat(to),
                 [Input::Drafts {

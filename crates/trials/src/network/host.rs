@@ -46,8 +46,6 @@ pub(super) struct Host {
     pub refusals: u64,
     pub forged: u64,
     pub omission: Option<Omission>,
-    /// Whether it answers pulls as the releases up to 0.2.0 do: with every record, and no confirmation.
-    pub is_released: bool,
 }
 
 /// The longest time between two ticks of an idle replica, ms.
@@ -126,7 +124,6 @@ impl Host {
             refusals: 0,
             forged: 0,
             omission: None,
-            is_released: false,
         }
     }
 
@@ -349,5 +346,4 @@ fn open(
     )
     .expect("the charter names every member's first feed")
     .with_limits(consortium.limits)
-    .with_encoding(consortium.encoding)
 }

@@ -106,14 +106,6 @@ impl Network {
         self.host_mut(member).omission = omission.into();
     }
 
-    /// From now on a member answers pulls as the releases up to 0.2.0 do.
-    ///
-    /// # Panics
-    /// When the consortium has no such member.
-    pub fn set_released(&mut self, member: MemberId) {
-        self.host_mut(member).is_released = true;
-    }
-
     /// Sets a member's clock; `ahead` is in µs and negative where it is behind.
     ///
     /// # Panics

@@ -298,7 +298,7 @@ impl Network {
                 } => Some(Input::Frontier {
                     from: sender,
                     heads: heads.clone(),
-                    charters: Some(*charters),
+                    charters: *charters,
                     extent: *extent,
                     signed: verified_headers(signed, self.hosts[seat].replica.charters()),
                 }),
@@ -375,10 +375,7 @@ impl Network {
         mut ranges: Vec<RequestedRange>,
     ) {
         let host = &self.hosts[seat];
-        for RequestedRange { range, missing } in &mut ranges {
-            if host.is_released {
-                *missing = None;
-            }
+        for RequestedRange { range, .. } in &mut ranges {
             if range.head.is_none() && ticket.is_none() {
                 range.last = range.last.min(range.first.saturating_add(MAX_RANGE));
             }

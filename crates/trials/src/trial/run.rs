@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::MemoryLedger;
-use interlock_engine::ledger::rows::Encoding;
 use interlock_engine::replica::SEEN_EVERY;
 use interlock_record::{FeedId, MemberId, Span, Statement};
 
@@ -67,9 +66,6 @@ impl Run {
         let (kind, hostile) = Roles::draw(&trial.shape, trial.seed);
         let mut consortium = kind.consortium(trial.shape.members);
         consortium.limits = crate::limits::draw(trial.seed);
-        if trial.seed % 2 == 1 {
-            consortium.encoding = Encoding::Batched;
-        }
         let mut network = Network::new(consortium, FAIR, trial.seed);
         network.set_trace(trace);
         network.see_every(seen_every(trial));
@@ -93,13 +89,6 @@ impl Run {
         let mut dice = Dice::new(trial.seed ^ 0x5061_7374);
         for member in honest.iter().take(2) {
             backends.add_history(*member, dice.below(8), &mut network);
-        }
-
-        let released_permille = dice.weighted(&[(0, 2), (400, 1)]);
-        for member in &members {
-            if dice.permille(released_permille) {
-                network.set_released(*member);
-            }
         }
 
         Self {

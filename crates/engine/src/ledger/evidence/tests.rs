@@ -89,7 +89,7 @@ fn compare_with_one_row(cases: u32) {
 }
 
 #[test]
-fn a_long_row_is_divided_and_only_newer_programs_open_the_ledger() {
+fn a_long_row_is_divided() {
     let mut ledger = MemoryLedger::default();
     let mut written = 0;
     for millis in 0..600 {
@@ -107,8 +107,6 @@ fn a_long_row_is_divided_and_only_newer_programs_open_the_ledger() {
             .prefix(Column::Evidence, SUBJECT.as_bytes())
             .expect("memory")
             .len();
-        let format = ledger.get(Column::Meta, super::super::MetaKey::Format.bytes());
-        assert_eq!(rows > 1, format.expect("memory").is_some());
         assert!(
             if millis < 100 {
                 rows == 1

@@ -6,7 +6,7 @@ use interlock_rules::evidence::PositionedStatement;
 
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
-use super::{Encoding, StoredRow, corrupt};
+use super::{StoredRow, corrupt};
 use crate::ledger::{Column, LedgerError};
 
 /// An accepted statement and its position.
@@ -82,7 +82,7 @@ impl StatementRow {
     /// The row's bytes.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Writer::with_capacity(ROW_BYTES + self.statement.len());
-        self.write(None, Encoding::Plain, &mut out);
+        self.write(None, &mut out);
         out.into_bytes()
     }
 
@@ -98,9 +98,9 @@ impl StatementRow {
         }
     }
 
-    /// Writes the row. If it is stored under the subject that the statement contains, the subject
-    /// is cut out.
-    fn write(&self, subject: Option<SubjectTag>, encoding: Encoding, out: &mut Writer) {
+    /// Writes the row. Under a subject, which is only in the column `evidence`, the statement is packed,
+    /// and the subject is cut out of it.
+    fn write(&self, subject: Option<SubjectTag>, out: &mut Writer) {
         let names = |(_, at): &(u8, usize)| {
             let tag = self.statement.get(*at..*at + 32);
             tag.is_some_and(|tag| subject.is_some_and(|subject| tag == subject.0))
@@ -113,9 +113,7 @@ impl StatementRow {
             None => (&[][..], &self.statement[..]),
             Some((_, at)) => (&self.statement[..at], &self.statement[at + 32..]),
         };
-        let packed = (encoding != Encoding::Plain)
-            .then(|| pack(&[], &[before, behind].concat()))
-            .flatten();
+        let packed = subject.and_then(|_| pack(&[], &[before, behind].concat()));
         out.byte(first | if packed.is_some() { PACKED } else { 0 });
         out.position(self.position);
         out.number(self.of_day);
@@ -172,18 +170,14 @@ impl StatementRow {
 }
 
 /// Statements in one row.
-fn write_all(
-    statements: &[StatementRow],
-    subject: Option<SubjectTag>,
-    encoding: Encoding,
-) -> Vec<u8> {
+fn write_all(statements: &[StatementRow], subject: Option<SubjectTag>) -> Vec<u8> {
     let bytes = statements
         .iter()
         .map(|row| ROW_BYTES + row.statement.len())
         .sum();
     let mut out = Writer::with_capacity(bytes);
     for row in statements {
-        row.write(subject, encoding, &mut out);
+        row.write(subject, &mut out);
     }
     out.into_bytes()
 }
@@ -213,16 +207,12 @@ pub struct EvidenceRow {
 impl EvidenceRow {
     /// The row's bytes, kept under `subject`.
     pub fn to_bytes(&self, subject: SubjectTag) -> Vec<u8> {
-        Self::bytes_of(&self.statements, subject, Encoding::Plain)
+        Self::bytes_of(&self.statements, subject)
     }
 
     /// The bytes of a row with these statements.
-    pub(crate) fn bytes_of(
-        statements: &[StatementRow],
-        subject: SubjectTag,
-        encoding: Encoding,
-    ) -> Vec<u8> {
-        write_all(statements, Some(subject), encoding)
+    pub(crate) fn bytes_of(statements: &[StatementRow], subject: SubjectTag) -> Vec<u8> {
+        write_all(statements, Some(subject))
     }
 
     /// Whether an encoded row has a statement at this position.
@@ -255,7 +245,6 @@ impl EvidenceRow {
         subject: SubjectTag,
         mut bytes: Vec<u8>,
         row: &StatementRow,
-        encoding: Encoding,
     ) -> Result<Option<Vec<u8>>, LedgerError> {
         let mut from = Reader::new(&bytes);
         let mut place = 0;
@@ -272,7 +261,7 @@ impl EvidenceRow {
         }
         let later = bytes.split_off(place);
         let mut out = Writer::from(bytes);
-        row.write(Some(subject), encoding, &mut out);
+        row.write(Some(subject), &mut out);
         out.raw(&later);
         Ok(Some(out.into_bytes()))
     }
@@ -289,7 +278,7 @@ impl StoredRow for AwaitedRow {
     const COLUMN: Column = Column::Awaited;
 
     fn encode(&self) -> Vec<u8> {
-        write_all(&self.by, None, Encoding::Plain)
+        write_all(&self.by, None)
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
@@ -313,7 +302,7 @@ impl StoredRow for ErasureRow {
 
     fn encode(&self) -> Vec<u8> {
         let mut bytes = vec![u8::from(self.done)];
-        bytes.extend(write_all(&self.erases, None, Encoding::Plain));
+        bytes.extend(write_all(&self.erases, None));
         bytes
     }
 
@@ -343,7 +332,7 @@ impl StoredRow for DisputeDayRow {
     fn encode(&self) -> Vec<u8> {
         let mut out = Writer::default();
         out.bytes(self.subject.as_ref().map_or(&[][..], |subject| &subject.0));
-        self.dispute.write(None, Encoding::Plain, &mut out);
+        self.dispute.write(None, &mut out);
         out.into_bytes()
     }
 

@@ -208,7 +208,7 @@ impl QueuedItem {
                 import,
                 is_deferred: row.import.is_some(),
             },
-            // Its content is in a field that this release does not know.
+            // Its content is in a field that this program does not know.
             _ if row.encoded_len() < bytes.len() => return None,
             _ if row.entry.is_empty() => QueuedWrite::Placeholder,
             OutboxItem { entry, import, .. } => QueuedWrite::Barrier { entry, import },
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_of_item_keeps_its_released_bytes() {
+    fn every_kind_of_item_keeps_its_stored_bytes() {
         for bytes in [
             &b"\x0a\x01u\x12\x01l\x2a\x01t\x50\x02\x62\x01e\x68\x07\x70\x01"[..],
             b"\x12\x01l\x2a\x01t\x32\x01f\x38\x01\x40\x01\x50\x02\x5a\x00\x7a\x00",

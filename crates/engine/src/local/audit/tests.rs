@@ -1,6 +1,7 @@
 //! The chain, and what happens to it when somebody touches it.
 
 use interlock_record::{Measure, SubjectTag, Time};
+use interlock_types::audit::{AuditBroken, AuditChain};
 use proptest::prelude::*;
 
 use super::*;
@@ -146,7 +147,7 @@ proptest! {
 }
 
 #[test]
-fn an_entry_of_an_earlier_release_has_the_values_in_its_text() {
+fn an_entry_without_facts_has_the_values_in_its_text() {
     let time: Time = "2026-03-01T08:00:00Z".parse().expect("a time");
     let facts = |act: &str, detail: String| {
         AuditRow {

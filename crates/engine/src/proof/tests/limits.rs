@@ -1,5 +1,7 @@
 //! What a bundle may hold beside what it must have: at, below and above each limit.
 
+use interlock_types::proof::Difference;
+
 use super::*;
 use crate::proof::OptionalContent;
 use crate::proof::assemble::export_within;

@@ -3,6 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 
+use interlock_types::proof::Difference;
+
 use super::*;
 use crate::ledger::rows::LogRow;
 use crate::ledger::{Column, Draft, Ledger, LedgerError, Row, number_key};

@@ -12,10 +12,10 @@ use interlock_record::{
     Digest, FeedId, Measure, MemberId, Position, Reason, Span, Statement, StatementId, SubjectTag,
     Time,
 };
-use interlock_rules::evidence::{Evidence, Ids, assemble};
+use interlock_rules::evidence::{Evidence, Ids, PositionedStatement, assemble};
 use interlock_rules::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_after};
 
-use crate::ledger::rows::{LocalRow, PositionedStatement, ScopeRow, StatementRow};
+use crate::ledger::rows::{LocalRow, ScopeRow, StatementRow};
 use crate::ledger::{Draft, LedgerError};
 use crate::replica::decide::{scope_row, without_entry_numbers};
 use crate::replica::evidence::index::{Eligibility, SubjectEvidence, subject_evidence_by};

@@ -4,7 +4,7 @@
 use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::ledger::rows::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow};
-use crate::ledger::{Column, Feature, LedgerError, history_key, with_history};
+use crate::ledger::{Column, LedgerError, history_key, with_history};
 use crate::replica::step::work::Work;
 
 /// How many changes of the announced measure move to one row.
@@ -49,7 +49,7 @@ pub(super) fn divide(
     before: Time,
     decided: &mut DecisionRow,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) {
     let scopes = [&decided.consortium, &decided.own].into_iter().flatten();
     let rows = scopes
         .filter_map(|scope| scope.earlier.as_ref())
@@ -84,12 +84,6 @@ pub(super) fn divide(
             earlier.rows.push(number);
             earlier.at_least = at_least;
         }
-    }
-
-    if moved.is_empty() {
-        Ok(())
-    } else {
-        work.draft.add_feature(Feature::DividedDecisions)
     }
 }
 

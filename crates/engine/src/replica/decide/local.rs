@@ -5,16 +5,14 @@ use std::sync::Arc;
 
 use interlock_record::{Digest, Measure, MemberId, Statement, StatementId, SubjectTag, Time};
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{
     DisputeScope, Disputes, EvaluationContext, Perspective, dispute_of, timeline,
 };
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{
-    DecisionRow, DisputeRow, LocalRow, PositionedStatement, ScopeRow, SettingsRow, StatementRow,
-};
+use crate::ledger::rows::{DecisionRow, DisputeRow, LocalRow, ScopeRow, SettingsRow, StatementRow};
 use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key, row};
 use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode, Proposal};
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};

@@ -1,12 +1,12 @@
 //! Records wrongful measures in the journal, where they outlast an erasure of their evidence.
 
 use interlock_record::{Outcome, Statement, SubjectTag, Time};
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{EvaluationContext, timeline};
 
 use super::scope_row;
-use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, measure};
+use crate::ledger::rows::{DecisionRow, ScopeRow, measure};
 use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::evidence::wrongful::{
     Judge, MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, enforced_since, falls, is_wrongful,

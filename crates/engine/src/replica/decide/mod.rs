@@ -408,7 +408,7 @@ impl Decisions {
         }
 
         if let Some(before) = settled_before {
-            history::divide(subject, before, &mut decided, work)?;
+            history::divide(subject, before, &mut decided, work);
         }
         if known && work.next_entry() == first {
             return work.draft.put_if_changed(key, &decided);

@@ -58,15 +58,10 @@ impl Decisions {
         let to = timers_through(work.now);
         // Start after the fired timers: a range from the start would read their tombstones.
         let mut from = timer_key(self.fired_through, SubjectTag([0; 32]));
-        // Few rows at first if each may be a batch.
-        let per_row = if work.draft.is_batched() {
-            MAX_BATCHED_TIMERS
-        } else {
-            1
-        };
 
         let mut due = Vec::new();
-        let mut wanted = limit.div_ceil(per_row);
+        // Few rows at first, because each may be a batch.
+        let mut wanted = limit.div_ceil(MAX_BATCHED_TIMERS);
         loop {
             let rows = work.draft.range(Column::Timers, &from, &to, wanted)?;
             let is_last_page = rows.len() < wanted;

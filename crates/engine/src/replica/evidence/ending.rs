@@ -4,11 +4,11 @@ use interlock_record::{
     CureKind, Flag, Measure, Outcome, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::recalls;
+use interlock_rules::evidence::{PositionedStatement, recalls};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{Disputes, FlagDispute};
 
-use crate::ledger::rows::{DecisionRow, PositionedStatement, ScopeRow, TransitionRow, measure};
+use crate::ledger::rows::{DecisionRow, ScopeRow, TransitionRow, measure};
 use crate::ledger::{Ledger, LedgerError, decision_of};
 use crate::replica::evidence::index::{SubjectEvidence, subject_evidence};
 use crate::replica::step::interface::{EndCause, Ending};

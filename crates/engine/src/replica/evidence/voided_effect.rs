@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{
     FeedId, Measure, Position, Statement, StatementId, SubjectTag, WithdrawCause,
 };
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::timeline::timeline;
 
-use crate::ledger::rows::{LocalRow, PositionedStatement};
+use crate::ledger::rows::LocalRow;
 use crate::ledger::{LedgerError, evidence_of, row};
 use crate::local::{Account, MeasureMoves};
 use crate::replica::evidence::index::{

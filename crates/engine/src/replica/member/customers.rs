@@ -8,7 +8,7 @@ use interlock_types::audit::AuditFacts;
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
-use crate::ledger::{Column, Draft, Feature, LedgerError, MetaKey, customer_key};
+use crate::ledger::{Column, Draft, LedgerError, MetaKey, customer_key};
 use crate::local::{
     ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, AuditEntry, Registration,
     RegistrationKind, RegistrationWarning, append_audit,
@@ -59,7 +59,6 @@ pub(crate) fn change_customers(
             kind,
             person,
         } => {
-            work.draft.add_feature(Feature::Customers)?;
             prefetch(&customers, &mut work.draft)?;
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
 
@@ -263,7 +262,7 @@ fn add(
     }
 
     if let Some(known) = &known {
-        // Adding the types to a row of an older version changes nothing that the caller has sent.
+        // Adding the types to a row without them changes nothing that the caller has sent.
         let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
         if is_same && !changes_peppers(known, &row, &feeds.charters) {
             changed.unchanged.push(index);

@@ -14,7 +14,7 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::Effect;
 use crate::replica::step::work::Work;
 
-/// The row's key. Releases up to 0.3.0 ignore it, and keep it in backups.
+/// The row's key in the column `meta`.
 const KEY: &[u8] = b"charter-mailbox";
 
 /// The replica's mailbox.
@@ -27,7 +27,8 @@ impl StoredMailbox {
         let mut mailbox = Mailbox::default();
         for draft in stored.drafts {
             let signed = draft.signed()?;
-            // After a rollback, a draft may have newer rules. That must not keep the node from starting.
+            // A newer leader of the cluster may have stored a draft with newer rules.
+            // That must not keep the node from starting.
             if let Ok(charter) = Charter::parse("draft", &signed.document) {
                 mailbox.drafts.push(OwnDraft {
                     charter: Arc::new(charter),
@@ -89,7 +90,7 @@ impl StoredMailbox {
     pub(crate) fn receive(
         &mut self,
         from: FeedId,
-        offer: Option<DraftOffer>,
+        offer: DraftOffer,
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) {

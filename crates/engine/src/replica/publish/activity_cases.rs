@@ -15,7 +15,7 @@ use interlock_record::{
 
 use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
-    Column, Feature, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
+    Column, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
 };
 use crate::replica::evidence::index::{KnownStatement, known_statement};
 use crate::replica::evidence::known::is_digest;
@@ -187,7 +187,7 @@ pub fn own_case_number(
 
             let local = row::<LocalRow>(ledger, flag.subject.as_bytes())?.unwrap_or_default();
             let mut case = flag_case_number(&known, &local);
-            if case.is_none() && may_have_number(ledger, &local, signed)? {
+            if case.is_none() && may_have_number(&local, signed) {
                 // The number may be sealed under another flag of the case, usually the last.
                 let member = known.position.member;
                 let mut rows = evidence_of(ledger, flag.subject)?
@@ -210,16 +210,8 @@ pub fn own_case_number(
 }
 
 /// Whether it is worth reading records to find the number of the case that was signed as `signed`.
-///
-/// # Errors
-/// [`LedgerError`].
-pub fn may_have_number(
-    ledger: &dyn Ledger,
-    local: &LocalRow,
-    signed: &str,
-) -> Result<bool, LedgerError> {
-    Ok(local.cases.iter().any(|it| it.digest == signed)
-        || (is_digest(signed) && Feature::BatchedRows.is_used_by(ledger)?))
+pub fn may_have_number(local: &LocalRow, signed: &str) -> bool {
+    is_digest(signed) || local.cases.iter().any(|it| it.digest == signed)
 }
 
 /// The activities in one of this member's records whose case numbers this node has, with those numbers.

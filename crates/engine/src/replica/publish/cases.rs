@@ -23,13 +23,13 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;
 
-/// Puts digests in the place of case numbers, and keeps those that belong in local rows. Returns the others, to be kept once
-/// their statements are signed. Among derived statements, a flag with an expiry is a history flag.
+/// Puts digests in the place of case numbers. Returns the numbers, to be kept once their statements are signed.
+/// Among derived statements, a flag with an expiry is a history flag.
 pub(crate) fn seal_cases(
     statements: &mut [SaltedStatement],
     are_derived: bool,
     feeds: &Feeds,
-    work: &mut Work<'_>,
+    work: &Work<'_>,
 ) -> Result<SealedCases, LedgerError> {
     let mut sealed_cases = SealedCases::new();
     for (salt, bytes) in statements {
@@ -84,25 +84,10 @@ pub(crate) fn seal_cases(
             case_digest(feeds.own.member, flag.subject, &case)
         };
 
-        let key = flag.subject.0.to_vec();
-        flag.case_ref = Some(digest.clone());
-        if !replace(bytes, &Statement::Flag(flag)) {
-            continue;
-        }
-
-        // With batched rows, the number is stored in its record's row, which saves writing this one.
-        if work.draft.is_batched() {
+        flag.case_ref = Some(digest);
+        if replace(bytes, &Statement::Flag(flag)) {
             sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
-            continue;
         }
-
-        let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
-        local.cases.retain(|known| known.digest != digest);
-        local.cases.push(CaseRow {
-            digest,
-            sealed: seal_under(&case_key(salt), &case),
-        });
-        work.draft.put(key, &local);
     }
     Ok(sealed_cases)
 }

@@ -7,10 +7,10 @@ use interlock_record::{
     Cure, Dispute, Flag, Outcome, Reason, Resolve, Statement, StatementId, SubjectTag, Time,
     Withdraw, WithdrawCause,
 };
-use interlock_rules::evidence::retracts;
+use interlock_rules::evidence::{PositionedStatement, retracts};
 use interlock_rules::timeline::{DisputeScope, DisputeState};
 
-use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow, PositionedStatement};
+use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow};
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{subject_of, target};

@@ -7,10 +7,10 @@ use interlock_record::{
     WithdrawCause,
 };
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::{assemble, recalls};
+use interlock_rules::evidence::{PositionedStatement, assemble, recalls};
 use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
-use crate::ledger::rows::{DatedState, PositionedStatement, measure};
+use crate::ledger::rows::{DatedState, measure};
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
     RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,

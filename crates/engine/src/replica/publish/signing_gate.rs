@@ -164,11 +164,11 @@ impl SigningGate {
         charter: &Charter,
         from: MemberId,
         extent: FrontierCompleteness,
-        claim: Option<CharterClaim>,
+        claim: CharterClaim,
     ) {
         let is_answer =
             extent == FrontierCompleteness::Complete || self.answers.contains_key(&from);
-        let version = claim.map_or(0, |claim| claim.version);
+        let version = claim.version;
         if is_answer && self.answers.insert(from, version) != Some(version) {
             self.tally = AnswerCount::new(charter, self.feed.member, &self.answers);
         }

@@ -1,9 +1,10 @@
 //! Simulated flags: this node keeps them for itself and never signs them.
 
 use interlock_record::{Position, Reason, Statement, StatementId, SubjectTag};
+use interlock_rules::evidence::PositionedStatement;
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{LocalRow, PositionedStatement, StatementRow};
+use crate::ledger::rows::{LocalRow, StatementRow};
 use crate::ledger::{Column, Ledger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::publish::check::CheckedRequest;

@@ -11,7 +11,7 @@ use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::{ErasureRow, RecallTaskRow, StatementRow, StoredRow as _};
 use crate::ledger::{
-    Column, Feature, Ledger, LedgerError, RECALL_TASKS, end_of_prefix, evidence_of, recall_key,
+    Column, Ledger, LedgerError, RECALL_TASKS, end_of_prefix, evidence_of, recall_key,
     recall_of_task, recall_task_key,
 };
 use crate::replica::evidence::index::{SearchLimits, add_evidence, recalled_subjects};
@@ -41,8 +41,7 @@ pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), Ledg
             [LATE_RECALLS, recall_key(at).as_slice()].concat(),
         );
     }
-    // An older program would drop the task.
-    work.draft.add_feature(Feature::UnfinishedRecall)
+    Ok(())
 }
 
 /// Goes on with the recalls that were begun first; returns whether there is more to do.
@@ -57,7 +56,6 @@ pub(crate) fn continue_recalls(
             .range_from(Column::Revisits, RECALL_TASKS, 1)?
             .pop();
         let Some((key, value)) = first else {
-            work.draft.remove_feature(Feature::UnfinishedRecall)?;
             return Ok(false);
         };
         if limits.are_reached() {

@@ -8,7 +8,7 @@ use interlock_rules::timeline::Perspective;
 
 use super::announced::ScheduleEvaluator;
 use super::{ReviewBudget, ReviewError, ReviewedNode};
-use crate::ledger::rows::{DecisionRow, Encoding, LocalRow};
+use crate::ledger::rows::{DecisionRow, LocalRow};
 use crate::ledger::{ForecastLedger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
@@ -30,8 +30,7 @@ impl<'a> ForecastReplica<'a> {
         changed: Option<Charters>,
         budget: &mut ReviewBudget<'_>,
     ) -> Result<Self, ReviewError> {
-        let mut replica = Replica::reader(node.ledger, node.charters.clone(), node.feed)?
-            .with_encoding(Encoding::Compact);
+        let mut replica = Replica::reader(node.ledger, node.charters.clone(), node.feed)?;
         replica
             .decisions
             .set_settings(node.ledger, node.settings.clone())?;

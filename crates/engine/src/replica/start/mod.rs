@@ -6,7 +6,7 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Signer, SigningKey, Time};
 use interlock_rules::charter::{BadCharter, Charter, Charters, SignedCharter};
 
-use crate::ledger::rows::{CountersRow, Encoding, RestoreRow};
+use crate::ledger::rows::{CountersRow, RestoreRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::local::{CounterUse, LocalSettings};
 use crate::replica::Replica;
@@ -182,7 +182,6 @@ impl Replica {
             mailbox: StoredMailbox::read(ledger)?,
             decided_ahead: None,
             counters,
-            encoding: Encoding::Plain,
             limits: BatchLimits::DEFAULT,
         })
     }
@@ -221,14 +220,6 @@ impl Replica {
     #[must_use]
     pub const fn with_limits(mut self, limits: BatchLimits) -> Self {
         self.limits = limits;
-        self
-    }
-
-    /// The same replica, which writes rows in this encoding. Once it has taken a step in any
-    /// encoding but [`Encoding::Plain`], older programs refuse the ledger and its backups.
-    #[must_use]
-    pub const fn with_encoding(mut self, encoding: Encoding) -> Self {
-        self.encoding = encoding;
         self
     }
 

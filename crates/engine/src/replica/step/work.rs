@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, StatementId, SubjectTag, Time};
+use interlock_rules::evidence::PositionedStatement;
 use interlock_types::claims::SignedHead;
 
-use crate::ledger::rows::{CountersRow, ImportRow, PositionedStatement, StatementRow, WrongfulRow};
+use crate::ledger::rows::{CountersRow, ImportRow, StatementRow, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
 use crate::replica::step::interface::{
@@ -69,8 +70,6 @@ pub(crate) struct Work<'a> {
     pub mistaken_activities: Vec<(SubjectTag, StatementId)>,
     /// Whether activity goes to a counter.
     pub uses_counter: bool,
-    /// Whether runs of similar loan states are stored packed.
-    pub packs_loans: bool,
     /// The borrowers whose loans may now match another application check.
     pub rematch: TagPrefixes,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
@@ -125,7 +124,6 @@ impl<'a> Work<'a> {
             disputes: Vec::new(),
             mistaken_activities: Vec::new(),
             uses_counter: false,
-            packs_loans: false,
             rematch: TagPrefixes::default(),
             contested: BTreeSet::new(),
             defaulted: Vec::new(),
@@ -148,7 +146,6 @@ impl<'a> Work<'a> {
             member: self.member,
             trusted: self.trusted,
             uses_counter: self.uses_counter,
-            packs_loans: self.packs_loans,
             import: self.import.clone(),
             limits: self.limits,
             ..Work::new(&self.draft, self.now, self.counters, false, self.mode)

@@ -264,12 +264,10 @@ fn whoever_answers_with_another_charter_is_asked_for_it() {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
     let own = lone.replica.charters().known_digest();
     let cases = [
-        (1, None, vec![]),
-        (1, Some(own), vec![]),
-        (2, None, vec![(member(1), 1)]),
-        (2, Some(Digest([7; 32])), vec![(member(1), 1)]),
+        (1, own, vec![]),
+        (2, Digest([7; 32]), vec![(member(1), 1)]),
         // A rival of the version that this node has.
-        (1, Some(Digest([7; 32])), vec![(member(1), 1)]),
+        (1, Digest([7; 32]), vec![(member(1), 1)]),
     ];
     for (number, (version, known, expected)) in (0..).zip(cases) {
         let answer = Input::CharterNamed {
@@ -387,7 +385,12 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
         }];
         count(&lone.step(
             at(time),
-            vec![frontier(member(1), heads, FrontierCompleteness::Changes)],
+            vec![frontier(
+                &lone.replica,
+                member(1),
+                heads,
+                FrontierCompleteness::Changes,
+            )],
         ));
     }
     assert_eq!((refused, pulled), (0, 0));
@@ -448,10 +451,9 @@ fn a_peer_that_does_not_reach_a_node_is_offered_the_charters_that_it_lacks() {
     };
     let now = lone.replica.charters().known_digest();
     let told = [
-        named(1, 1, Some(first.known_digest())),
-        named(2, 2, Some(now)),
-        // A node of an older program takes no offers.
-        named(3, 1, None),
+        named(1, 1, first.known_digest()),
+        named(2, 2, now),
+        named(3, 2, now),
     ];
     lone.step(at(0), told.into_iter().flatten().collect());
     let every = EXCHANGE_CHARTERS_EVERY.micros() / 1_000;
@@ -462,14 +464,24 @@ fn a_peer_that_does_not_reach_a_node_is_offered_the_charters_that_it_lacks() {
 }
 
 #[test]
-fn peers_of_an_older_program_that_do_not_reach_a_node_are_asked_for_charters_in_turn() {
+fn peers_that_do_not_reach_a_node_are_offered_charters_in_turn() {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
-    let dialled = (1..4).map(|peer| Input::Dialled(member(peer)));
+    let known = lone.replica.charters().known_digest();
+    let charter = amended(&lone, at(1), |text| text);
+    lone.step(at(0), vec![Input::ApplyCharter { ticket: 1, charter }]);
+    let dialled = (1..4).map(member).flat_map(|from| {
+        let named = Input::CharterNamed {
+            from,
+            version: 1,
+            known,
+        };
+        [Input::Dialled(from), named]
+    });
     lone.step(at(0), dialled.chain([Input::Heard(member(2))]).collect());
     let every = EXCHANGE_CHARTERS_EVERY.micros() / 1_000;
     let mut turns = Vec::new();
     for tick in 0..=40 {
-        turns.extend(asked(&lone.tick(at(tick * every / 10))));
+        turns.extend(offered(&lone.tick(at(tick * every / 10))));
     }
     assert_eq!(turns, [1, 3, 1, 3].map(|peer| (member(peer), 2)));
 }

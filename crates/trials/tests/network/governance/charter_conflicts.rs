@@ -211,7 +211,7 @@ fn an_outdated_node_applies_a_resolution() {
         let named = |version| Input::CharterNamed {
             from: member(1),
             version,
-            known: Some(unreadable.id),
+            known: unreadable.id,
         };
         if names_unreadable {
             network.inject(member(0), vec![named(4)]);

@@ -32,7 +32,12 @@ fn tells(lone: &mut Lone, now: Time, head: Option<&VerifiedRecord>) {
     let heads = head.into_iter().collect();
     lone.step(
         now,
-        vec![frontier(member(1), heads, FrontierCompleteness::Changes)],
+        vec![frontier(
+            &lone.replica,
+            member(1),
+            heads,
+            FrontierCompleteness::Changes,
+        )],
     );
 }
 
@@ -176,6 +181,7 @@ fn it_is_the_issuers_own_word_that_counts() {
     lone.step(
         at(9 * HOUR),
         vec![frontier(
+            &lone.replica,
             member(2),
             vec![claim],
             FrontierCompleteness::Changes,

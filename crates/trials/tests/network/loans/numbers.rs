@@ -8,7 +8,7 @@ use interlock_types::loans::LoanStatus::{Current, Settled};
 
 use crate::network::support::lender::{Lender, day, overdue, report};
 
-/// Makes the row of L-1 look as release 0.5.0 wrote it. Returns when the loan was first reported.
+/// Makes the row of L-1 one that was stored without its number. Returns when the loan was first reported.
 fn forget_number(lender: &mut Lender) -> Option<i64> {
     let mut row = lender.loan("L-1").expect("it is stored").row;
     assert_eq!(row.number.take().as_deref(), Some("L-1"));
@@ -36,7 +36,7 @@ fn adding_the_number_keeps_a_simulated_flag() {
 }
 
 #[test]
-fn a_repeat_adds_the_number_that_an_older_release_left_out() {
+fn a_repeat_adds_the_number_that_the_stored_row_lacks() {
     let mut lender = Lender::new(3);
     lender.report(report(Current, 1));
     let first_reported_at = forget_number(&mut lender);

@@ -1,7 +1,7 @@
-//! Packing a loan's states changes no result, and can be reversed.
+//! Packing a loan's states changes no result.
 
 use interlock_engine::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use interlock_engine::ledger::{Column, Draft, Feature, LOANS, Ledger as _};
+use interlock_engine::ledger::{Column, Draft, LOANS, Ledger as _};
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{Input, LoanBatch, LoanReport};
 use interlock_record::{IdType, Outcome};
@@ -9,9 +9,7 @@ use interlock_trials::dice::Dice;
 use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold};
 
 use crate::network::loans::renewals::every;
-use crate::network::support::lender::{
-    Lender, batch, day, named, numbered, overdue, report, with_activity,
-};
+use crate::network::support::lender::{Lender, batch, day, named, overdue, report, with_activity};
 
 impl Lender {
     /// The number of entries in the stored history of the only loan.
@@ -79,7 +77,13 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
             ""
         };
         let quota = (seed % 4 == 3).then_some((4, "24h"));
-        let mut lenders = [(); 2].map(|()| Lender::with(3, quota, limits).configured(every(6)));
+        let settings = if seed % 3 == 2 {
+            LoanSettings::default()
+        } else {
+            every(6)
+        };
+        let mut lenders =
+            [(); 2].map(|()| Lender::with(3, quota, limits).configured(settings.clone()));
         let (mut sent, mut imports) = (vec![overdue(80, 20)], Vec::new());
         for today in 21..if seed < 2 { 450 } else { 90 } {
             let tonight = next_report(&sent[sent.len() - 1], today, &mut dice);
@@ -151,56 +155,15 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
 }
 
 #[test]
-fn existing_states_are_packed_with_the_setting_and_unpacked_without_it() {
-    let format = |it: &Lender| {
-        (
-            it.stored_entries(),
-            Feature::PackedLoans
-                .is_used_by(&it.lone.ledger)
-                .expect("memory"),
-        )
-    };
+fn states_are_packed_without_any_setting_also_those_of_an_unpacked_row() {
     let mut lender = Lender::new(3);
     for as_of in 1..20 {
         lender.report(overdue(95, as_of));
     }
-    assert_eq!(format(&lender), (19, false));
-    lender = lender.configured(every(14));
+    assert_eq!(lender.stored_entries(), 2);
+    lender.unpack_rows();
+    assert_eq!(lender.stored_entries(), 19);
     lender.report(overdue(95, 20));
-    let row = lender.loan("L-1").map(|it| it.row);
-    lender = lender.configured(every(14));
-    assert_eq!(format(&lender), (2, true));
-    lender = lender.configured(LoanSettings::default());
-    assert_eq!(
-        (format(&lender), lender.loan("L-1").map(|it| it.row)),
-        ((20, false), row)
-    );
-}
-
-#[test]
-fn the_format_stays_while_a_packed_row_that_seemed_expired_does() {
-    let mut lender =
-        Lender::with(3, None, "retention = \"365d\"\nmin_keep = \"1d\"").configured(every(14));
-    for as_of in 1..6 {
-        // A scan of this many rows takes two steps.
-        lender.submit(batch(
-            (0..300)
-                .map(|it| numbered(&it.to_string(), report(Current, as_of)))
-                .collect(),
-        ));
-    }
-    lender.now = day(386);
-    lender = lender.configured(LoanSettings::default());
-    // The clock is corrected in the middle of the scan.
-    lender.now = day(21);
-    for (entries, is_used) in [(2, true), (5, true), (5, false)] {
-        lender.step(vec![Input::Tick]);
-        assert_eq!(lender.stored_entries(), entries);
-        assert_eq!(
-            Feature::PackedLoans
-                .is_used_by(&lender.lone.ledger)
-                .expect("memory"),
-            is_used
-        );
-    }
+    let states = lender.loan("L-1").map(|it| it.row.history.len());
+    assert_eq!((lender.stored_entries(), states), (2, Some(20)));
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::replica::{Effect, Input, OWN_FEED_TIMEOUT, PullEnd};
+use interlock_engine::replica::{Effect, Input, OWN_FEED_TIMEOUT, PullEnd, Replica};
 use interlock_record::{RecordId, Span};
 use interlock_trials::checks::{agree, journal_is_true};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
@@ -21,8 +21,8 @@ fn claim(feed: interlock_record::FeedId, sequence: u64) -> HeadClaim {
     }
 }
 
-fn tells(from: interlock_record::MemberId, heads: Vec<HeadClaim>) -> Input {
-    frontier(from, heads, FrontierCompleteness::Changes)
+fn tells(to: &Replica, from: interlock_record::MemberId, heads: Vec<HeadClaim>) -> Input {
+    frontier(to, from, heads, FrontierCompleteness::Changes)
 }
 
 fn lone() -> Lone {
@@ -39,15 +39,15 @@ fn lone() -> Lone {
 #[test]
 fn a_false_claim_of_a_longer_own_feed_silences_a_replica_only_for_a_while() {
     let mut lone = lone();
-    let lie = || vec![tells(member(1), vec![claim(feed(0, 1), 7)])];
-    lone.step(at(0), lie());
+    let lie = |lone: &Lone| vec![tells(&lone.replica, member(1), vec![claim(feed(0, 1), 7)])];
+    lone.step(at(0), lie(&lone));
     assert!(lone.replica.not_signing(at(0)).is_some());
     let patience = OWN_FEED_TIMEOUT.micros() / 1_000;
-    lone.step(at(patience / 2), lie());
+    lone.step(at(patience / 2), lie(&lone));
     assert!(lone.replica.not_signing(at(patience - 1)).is_some());
     assert!(lone.replica.not_signing(at(patience)).is_none());
     // It may repeat itself as often as it likes.
-    lone.step(at(patience + 1), lie());
+    lone.step(at(patience + 1), lie(&lone));
     assert!(lone.replica.not_signing(at(patience + 1)).is_none());
 }
 
@@ -63,7 +63,8 @@ fn a_liar_that_always_claims_one_more_silences_a_replica_only_once() {
             .get(&feed(0, 1))
             .map_or(0, |head| head.sequence);
         let heads = vec![claim(feed(0, 1), own + 1)];
-        network.inject(member(0), vec![tells(member(1), heads)]);
+        let lie = tells(network.replica(member(0)), member(1), heads);
+        network.inject(member(0), vec![lie]);
         let ticket = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
         refused += i64::from(network.answer(ticket).is_some_and(Result::is_err));
         network.run(secs(1));
@@ -118,7 +119,8 @@ fn a_peer_that_does_not_deliver_what_it_claims_is_asked_ever_more_rarely() {
         let heads = (1..4)
             .map(|number| claim(feed(number, 1), 1_000 + round))
             .collect();
-        network.inject(member(0), vec![tells(member(1), heads)]);
+        let lie = tells(network.replica(member(0)), member(1), heads);
+        network.inject(member(0), vec![lie]);
         network.run(Span::from_millis(100));
     }
     let pulls = network.pulls(member(0));
@@ -140,7 +142,7 @@ fn a_peer_that_claims_other_records_for_known_places_is_not_asked_without_end() 
     for round in 0..1_000 {
         let heads = vec![claim(feed(2, 1), 1)];
         let now = at(round * 10);
-        let step = lone.step(now, vec![tells(member(1), heads)]);
+        let step = lone.step(now, vec![tells(&lone.replica, member(1), heads)]);
         asked += pulls(&step);
         if pulls(&step) > 0 {
             lone.step(
@@ -166,7 +168,7 @@ fn claims_of_any_size_and_of_unknown_feeds_are_harmless() {
         claim(feed(1, 7), 5),
         claim(feed(3, 1), 0),
     ];
-    let step = lone.step(at(0), vec![tells(member(1), heads.clone())]);
+    let step = lone.step(at(0), vec![tells(&lone.replica, member(1), heads.clone())]);
     let asked: Vec<_> = step
         .effects
         .iter()
@@ -184,7 +186,7 @@ fn claims_of_any_size_and_of_unknown_feeds_are_harmless() {
         "{asked:?}"
     );
     // A member that the charter does not name is nobody.
-    lone.step(at(1), vec![tells(member(77), heads)]);
+    lone.step(at(1), vec![tells(&lone.replica, member(77), heads)]);
     lone.step(
         at(2),
         vec![Input::Heard(member(77)), Input::Dialled(member(77))],

@@ -71,60 +71,52 @@ fn missing(network: &Network, number: u32) -> u64 {
 
 #[test]
 fn a_restored_member_gets_more_applications_back_than_a_pull_has_ranges() {
-    for is_released in [false, true] {
-        let mut network = Network::new(consortium(2), Faults::NONE, 1);
-        if is_released {
-            network.set_released(member(0));
-        }
-        let records = applications(network.consortium(), 1_100, at(0));
-        network.inject(
-            member(0),
-            vec![Input::Records {
-                from: member(0),
-                records,
-            }],
-        );
-        network.run(secs(8));
-        let backup = restored(network.ledger(member(1)), &mut erase_activities);
-        network.restore(member(1), backup, Memory::Kept);
-        assert_eq!(missing(&network, 1), 1_100);
-        network.run(secs(5));
-        assert_eq!(missing(&network, 1), 0);
-        agree(&network).expect("both have the same evidence");
-    }
+    let mut network = Network::new(consortium(2), Faults::NONE, 1);
+    let records = applications(network.consortium(), 1_100, at(0));
+    network.inject(
+        member(0),
+        vec![Input::Records {
+            from: member(0),
+            records,
+        }],
+    );
+    network.run(secs(8));
+    let backup = restored(network.ledger(member(1)), &mut erase_activities);
+    network.restore(member(1), backup, Memory::Kept);
+    assert_eq!(missing(&network, 1), 1_100);
+    network.run(secs(5));
+    assert_eq!(missing(&network, 1), 0);
+    agree(&network).expect("both have the same evidence");
 }
 
 #[test]
 fn a_new_member_learns_from_a_majority_that_old_applications_are_gone() {
-    for released in 0..=2 {
-        let mut consortium = consortium(3);
-        consortium.limits.pull_statements = 40;
-        let mut network = Network::new(consortium, Faults::NONE, 2);
-        (0..released).for_each(|number| network.set_released(member(number)));
-        let records = aged(network.consortium(), 90);
-        network.inject(
-            member(0),
-            vec![Input::Records {
-                from: member(0),
-                records,
-            }],
-        );
-        network.run(secs(20));
-        network.kill(member(1));
-        network.restore(member(2), MemoryLedger::default(), Memory::Lost);
-        network.run(secs(20));
-        let progress = network.replica(member(2)).content_progress(network.now());
-        let answers: Vec<_> = progress
-            .peers
-            .iter()
-            .map(|it| (it.member, it.answered))
-            .collect();
-        assert_eq!(answers, [(member(0), progress.generation)]);
-        assert_eq!(progress.missing, 90, "one of two groups is no majority");
-        network.restart(member(1));
-        network.run(secs(3));
-        assert_eq!(missing(&network, 2), 0, "{released} released peers");
-    }
+    let mut consortium = consortium(3);
+    consortium.limits.pull_statements = 40;
+    let mut network = Network::new(consortium, Faults::NONE, 2);
+    let records = aged(network.consortium(), 90);
+    network.inject(
+        member(0),
+        vec![Input::Records {
+            from: member(0),
+            records,
+        }],
+    );
+    network.run(secs(20));
+    network.kill(member(1));
+    network.restore(member(2), MemoryLedger::default(), Memory::Lost);
+    network.run(secs(20));
+    let progress = network.replica(member(2)).content_progress(network.now());
+    let answers: Vec<_> = progress
+        .peers
+        .iter()
+        .map(|it| (it.member, it.answered))
+        .collect();
+    assert_eq!(answers, [(member(0), progress.generation)]);
+    assert_eq!(progress.missing, 90, "one of two groups is no majority");
+    network.restart(member(1));
+    network.run(secs(3));
+    assert_eq!(missing(&network, 2), 0);
 }
 
 /// A member of five that lacks the content of aged applications.
@@ -259,7 +251,7 @@ fn a_peer_is_not_stalled_while_it_delivers_and_is_then_asked_only_about_new_hole
     );
     assert!(!is_stalled(&lone, 7_000));
 
-    // A released node confirms nothing.
+    // Its answer confirms nothing.
     lone.step(at(7_000), answer(0, ticket, PullEnd::Complete, &[]));
     let step = lone.step(
         at(8_000),

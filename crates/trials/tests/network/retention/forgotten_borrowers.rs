@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::{DecisionRow, Encoding, LocalRow, LogRow, StoredRow};
+use interlock_engine::ledger::rows::{DecisionRow, LocalRow, LogRow, StoredRow};
 use interlock_engine::ledger::{
     Column, Draft, Ledger as _, MemoryLedger, evidence_of, timer_subjects,
 };
@@ -315,13 +315,10 @@ proptest! {
 
     /// A new kind of row with a tag fails this until it is both removed and purged from the disk.
     #[test]
-    fn no_row_and_no_old_version_of_one_keeps_a_tag(seed: u64, rules in 1..=3_u32, is_batched: bool) {
+    fn no_row_and_no_old_version_of_one_keeps_a_tag(seed: u64, rules in 1..=3_u32) {
         let mut dice = Dice::new(seed);
         let simulated_reasons = [Reason::PolicyChange].into();
         let mut world = World::new(rules, LocalSettings { simulated_reasons, ..keeping(400) });
-        if is_batched {
-            world.lone.replica = world.lone.replica.with_encoding(Encoding::Batched);
-        }
         let mut known = Vec::new();
         for _ in 0..80 {
             world.do_anything(&mut dice, rules, &mut known);
@@ -347,6 +344,14 @@ proptest! {
     }
 }
 
+/// The lengths of the sealed case numbers in the log.
+fn stored_cases(ledger: &MemoryLedger) -> impl Iterator<Item = usize> {
+    let log = ledger.all(Column::Log).expect("memory");
+    log.into_iter()
+        .flat_map(|(_, row)| LogRow::decode(&row).expect("a row").cases)
+        .map(|case| case.len())
+}
+
 #[test]
 fn a_case_number_and_a_notice_go_with_their_flag_without_any_setting() {
     let mut world = World::new(3, LocalSettings::default());
@@ -358,11 +363,15 @@ fn a_case_number_and_a_notice_go_with_their_flag_without_any_setting() {
         let local = world.row::<LocalRow>(1).unwrap_or_default();
         let case = own_case_number(&world.lone.ledger, other).expect("memory");
         let notice = notice_ref(&world.lone.ledger, &local, other).expect("memory");
-        (local.cases.len(), local.notices.len(), case.zip(notice))
+        (
+            stored_cases(&world.lone.ledger).sum::<usize>(),
+            local.notices.len(),
+            case.zip(notice),
+        )
     };
     assert_eq!(
         take_back(wrong),
-        (1, 1, Some(("L-2".to_owned(), "N-2".to_owned())))
+        ("L-2".len(), 1, Some(("L-2".to_owned(), "N-2".to_owned())))
     );
     assert_eq!(take_back(other), (0, 0, None));
     assert_eq!(world.subject_rows(), []);
@@ -371,7 +380,6 @@ fn a_case_number_and_a_notice_go_with_their_flag_without_any_setting() {
 #[test]
 fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
     let mut world = World::new(3, LocalSettings::default());
-    world.lone.replica = world.lone.replica.with_encoding(Encoding::Batched);
     let published = world.step(publish(flags(3)));
     let ids = done(&published, 1).statements.clone();
     let waits = |ledger: &MemoryLedger| {
@@ -386,11 +394,7 @@ fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
     world.finalise();
     world.pass_to(at(60_000));
     let ledger = &world.lone.ledger;
-    let log = ledger.all(Column::Log).expect("memory");
-    let cases = log
-        .iter()
-        .flat_map(|(_, row)| LogRow::decode(row).expect("a row").cases);
-    assert!(cases.map(|case| case.len()).eq([3, 0, 3]));
+    assert!(stored_cases(ledger).eq([3, 0, 3]));
     assert_eq!(
         own_case_number(ledger, ids[2]).expect("memory").as_deref(),
         Some("L-2")
@@ -399,7 +403,7 @@ fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
 }
 
 #[test]
-fn the_first_sweep_removes_what_a_released_program_left_of_an_erased_flag() {
+fn the_first_sweep_removes_what_is_left_of_an_erased_flag() {
     let mut world = World::new(2, LocalSettings::default());
     let flag = world.flag("L-1");
     world.publish(withdraw(flag), &[]);
@@ -413,7 +417,7 @@ fn the_first_sweep_removes_what_a_released_program_left_of_an_erased_flag() {
         .expect("memory");
     left.put(
         subject(1).0.to_vec(),
-        &world.row::<LocalRow>(1).expect("a case and a notice"),
+        &world.row::<LocalRow>(1).expect("a notice"),
     );
     let decided = DecisionRow {
         applied_since: Some(1),

@@ -1,6 +1,6 @@
 //! Retention of the journal and of idempotency keys.
 
-use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, Ledger as _, LedgerError, MetaKey};
+use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::local::{ActionError, LocalSettings, ManualAction, RetentionSettings};
 use interlock_engine::proof::{DecisionSelector, ExportError, export};
 use interlock_engine::replica::{
@@ -72,17 +72,6 @@ fn floor(lone: &Lone) -> u64 {
     journal_floor(&lone.ledger).expect("memory").through
 }
 
-fn is_marked(lone: &Lone) -> bool {
-    let format = lone
-        .ledger
-        .get(Column::Meta, MetaKey::Format.bytes())
-        .expect("memory");
-    let format = format.map_or(BASE_FORMAT, |it| {
-        u32::from_be_bytes(it.try_into().expect("a u32"))
-    });
-    Feature::TrimmedJournal.is_in(format)
-}
-
 fn purges(steps: &[Step]) -> usize {
     let effects = steps.iter().flat_map(|step| &step.effects);
     effects
@@ -106,7 +95,7 @@ fn without_a_setting_everything_is_kept() {
             .iter()
             .all(|step| step.changes.is_empty())
     );
-    assert_eq!((floor(&lone), is_marked(&lone)), (0, false));
+    assert_eq!(floor(&lone), 0);
     assert_eq!(count(&lone.ledger, Column::Requests), 1);
 }
 
@@ -117,18 +106,13 @@ fn old_entries_go_in_bounded_steps_and_a_restart_resumes() {
     add_entries(&mut lone, day(0), OLD);
     add_entries(&mut lone, day(2), 3);
     trim(&mut lone, day(400));
-    assert_eq!(
-        (floor(&lone), is_marked(&lone)),
-        (0, false),
-        "they are exactly 400 days old"
-    );
+    assert_eq!(floor(&lone), 0, "they are exactly 400 days old");
 
     let first = lone.tick(day(401));
     assert_eq!(
         first.changes.all(Column::Journal).count(),
         MAX_TRIMMED_PER_STEP
     );
-    assert!(is_marked(&lone));
     restart(&mut lone, keeping(400));
     lone.step(day(401), vec![Input::ConfirmClock]);
     let steps = trim(&mut lone, day(401));

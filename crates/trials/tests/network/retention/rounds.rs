@@ -232,18 +232,18 @@ fn a_backlog_gets_what_the_platform_has_left_unused() {
 }
 
 #[test]
-fn the_mark_of_a_released_program_is_taken_over_and_sends_that_program_back_to_the_start() {
+fn a_mark_without_an_index_is_taken_over_and_cleared() {
     let mut world = World::new("");
     for number in 0..3 {
         flag_and_withdraw(&mut world, number * 10);
     }
     let key = feed_key(world.own());
-    let released = RetentionRow {
+    let unindexed = RetentionRow {
         through: 6,
         open: vec![3, 5],
         ..RetentionRow::default()
     };
-    world.restart_after(|draft| draft.put(key.clone(), &released));
+    world.restart_after(|draft| draft.put(key.clone(), &unindexed));
     let (over, marks) = round(
         &world.lone.ledger,
         &world.lone.replica,

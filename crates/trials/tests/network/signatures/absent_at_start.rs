@@ -8,7 +8,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
 use interlock_types::claims::{CharterClaim, SignedHead};
 
-use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, knows_nothing, secs};
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, secs};
 
 const DAY: u32 = 86_400;
 /// The wait in seconds, with and without `last-signed`.
@@ -41,17 +41,21 @@ fn started(members: u32, group: u32, memory: Memory) -> (Lone, VerifiedRecord) {
 fn answer(lone: &mut Lone, members: impl IntoIterator<Item = u32>) {
     lone.step(
         lone.now,
-        members.into_iter().map(member).map(knows_nothing).collect(),
+        members
+            .into_iter()
+            .map(member)
+            .map(|it| lone.knows_nothing(it))
+            .collect(),
     );
 }
 
-fn names_later_charter(number: u32) -> Input {
-    let mut answer = knows_nothing(member(number));
+fn names_later_charter(lone: &Lone, number: u32) -> Input {
+    let mut answer = lone.knows_nothing(member(number));
     if let Input::Frontier { charters, .. } = &mut answer {
-        *charters = Some(CharterClaim {
+        *charters = CharterClaim {
             version: 2,
             known: Digest([7; 32]),
-        });
+        };
     }
     answer
 }
@@ -151,7 +155,7 @@ fn an_answer_that_names_a_later_charter_counts_once_that_has_arrived() {
         let (mut lone, _) = started(5, 1, memory);
         lone.step(
             lone.now,
-            vec![knows_nothing(member(1)), names_later_charter(2)],
+            vec![lone.knows_nothing(member(1)), names_later_charter(&lone, 2)],
         );
         assert_ne!(after(&mut lone, DAY), "");
         amend(&mut lone, |text| text);
@@ -164,7 +168,7 @@ fn a_finished_wait_is_not_enough_once_an_answer_names_a_later_charter() {
     let (mut lone, _) = started(5, 1, Memory::Kept);
     answer(&mut lone, 1..=2);
     signs_after(&mut lone, 10);
-    lone.step(lone.now, vec![names_later_charter(2)]);
+    lone.step(lone.now, vec![names_later_charter(&lone, 2)]);
     assert_ne!(after(&mut lone, DAY), "");
     amend(&mut lone, |text| text);
     assert_eq!(after(&mut lone, 0), "");
@@ -189,7 +193,7 @@ fn a_rolled_back_replica_waits_for_a_shown_record_without_a_time_limit() {
             let (mut lone, lost) = started(10, 1, memory);
             answer(&mut lone, 1..=5);
             after(&mut lone, shown_after);
-            let mut shows = knows_nothing(member(5));
+            let mut shows = lone.knows_nothing(member(5));
             if let Input::Frontier { signed, .. } = &mut shows {
                 signed.push(VerifiedHeader::from(&lost));
             }

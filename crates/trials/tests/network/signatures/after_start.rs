@@ -11,9 +11,7 @@ use interlock_trials::network::{Faults, Memory, Network};
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim, SignedHead};
 use proptest::prelude::*;
 
-use crate::network::support::world::{
-    Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs,
-};
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, frontier, secs};
 
 fn careful(last_signed: Option<SignedHead>) -> SigningPrecondition {
     SigningPrecondition::Careful { last_signed }
@@ -59,7 +57,7 @@ fn a_quorum_of_groups_must_have_answered() {
                 _ => format!("{answered} of the {needed} groups needed have answered"),
             };
             assert!(why(&lone).contains(&expected), "{}", why(&lone));
-            lone.step(at(0), vec![knows_nothing(member(answered + 1))]);
+            lone.step(at(0), vec![lone.knows_nothing(member(answered + 1))]);
         }
         assert_eq!(why(&lone), "", "{needed} of {members} have answered");
     }
@@ -69,12 +67,21 @@ fn a_quorum_of_groups_must_have_answered() {
 fn only_a_complete_answer_of_another_group_counts_and_only_once() {
     // m0 and m1 are of one group, m2 and m3 of another, m4 and m5, m6 and m7: 3 of 4 are a quorum.
     let mut lone = opened(8, 2, careful(None));
-    let changes = frontier(member(2), vec![], FrontierCompleteness::Changes);
-    let strangers = [changes, knows_nothing(member(1)), knows_nothing(member(77))];
+    let changes = frontier(
+        &lone.replica,
+        member(2),
+        vec![],
+        FrontierCompleteness::Changes,
+    );
+    let strangers = [
+        changes,
+        lone.knows_nothing(member(1)),
+        lone.knows_nothing(member(77)),
+    ];
     lone.step(at(0), strangers.into());
     assert!(why(&lone).contains("0 of the 2 groups"), "{}", why(&lone));
     for same in [2, 3, 2] {
-        lone.step(at(0), vec![knows_nothing(member(same))]);
+        lone.step(at(0), vec![lone.knows_nothing(member(same))]);
         assert!(why(&lone).contains("1 of the 2 groups"), "{}", why(&lone));
         assert!(
             !why(&lone).contains("g1") && why(&lone).contains("g2, g3"),
@@ -82,16 +89,16 @@ fn only_a_complete_answer_of_another_group_counts_and_only_once() {
             why(&lone)
         );
     }
-    lone.step(at(0), vec![knows_nothing(member(4))]);
+    lone.step(at(0), vec![lone.knows_nothing(member(4))]);
     assert_eq!(why(&lone), "");
 }
 
 #[test]
 fn without_last_signed_a_feed_with_records_waits_for_every_member() {
     let mut lone = opened(8, 2, careful(None));
-    lone.step(at(0), vec![knows_nothing(member(2))]);
+    lone.step(at(0), vec![lone.knows_nothing(member(2))]);
     assert_eq!(lone.replica.awaited_members(), [3, 4, 5, 6, 7].map(member));
-    lone.step(at(0), vec![knows_nothing(member(4))]);
+    lone.step(at(0), vec![lone.knows_nothing(member(4))]);
     assert_eq!(
         (why(&lone), lone.replica.awaited_members()),
         (String::new(), vec![])
@@ -105,18 +112,18 @@ fn without_last_signed_a_feed_with_records_waits_for_every_member() {
         why(&lone)
     );
     // A later charter version may name more members.
-    let mut ahead = knows_nothing(member(1));
+    let mut ahead = lone.knows_nothing(member(1));
     if let Input::Frontier { charters, .. } = &mut ahead {
-        *charters = Some(CharterClaim {
+        *charters = CharterClaim {
             version: 2,
             known: Digest([7; 32]),
-        });
+        };
     }
     lone.step(
         at(0),
         (2..8)
             .map(member)
-            .map(knows_nothing)
+            .map(|it| lone.knows_nothing(it))
             .chain([ahead])
             .collect(),
     );
@@ -141,7 +148,11 @@ fn until_then_a_write_is_refused_and_changes_nothing() {
     // The answers may come in the very step that asks.
     let step = lone.step(
         at(0),
-        vec![ask(2), knows_nothing(member(1)), knows_nothing(member(2))],
+        vec![
+            ask(2),
+            lone.knows_nothing(member(1)),
+            lone.knows_nothing(member(2)),
+        ],
     );
     assert_eq!(step.signed.map(|signed| signed.sequence), Some(1));
 }
@@ -154,8 +165,13 @@ fn an_answer_that_knows_more_is_caught_up_with_first() {
         sequence: 3,
         id: RecordId([1; 32]),
     }];
-    let knows = frontier(member(1), heads, FrontierCompleteness::Complete);
-    lone.step(at(0), vec![knows, knows_nothing(member(2))]);
+    let knows = frontier(
+        &lone.replica,
+        member(1),
+        heads,
+        FrontierCompleteness::Complete,
+    );
+    lone.step(at(0), vec![knows, lone.knows_nothing(member(2))]);
     assert!(
         why(&lone).contains("others know record 3"),
         "{}",
@@ -177,7 +193,10 @@ fn the_record_that_was_signed_last_is_waited_for() {
         id: records[2].id(),
     };
     lone.reopen_unasked(careful(Some(last)));
-    lone.step(at(5), (1..4).map(|n| knows_nothing(member(n))).collect());
+    lone.step(
+        at(5),
+        (1..4).map(|n| lone.knows_nothing(member(n))).collect(),
+    );
     let restored = "has signed record 3 of its feed, but its store ends at record 1";
     assert!(why(&lone).contains(restored), "{}", why(&lone));
     lone.take(at(5), &[&records[1]]);
@@ -216,7 +235,10 @@ fn another_record_in_the_place_of_the_last_signed_one_silences_for_good() {
         sequence: 1,
         id: RecordId([7; 32]),
     })));
-    lone.step(at(5), (1..4).map(|n| knows_nothing(member(n))).collect());
+    lone.step(
+        at(5),
+        (1..4).map(|n| lone.knows_nothing(member(n))).collect(),
+    );
     lone.take(at(5), &[&record]);
     let said = lone
         .replica

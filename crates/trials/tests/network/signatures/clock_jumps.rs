@@ -9,7 +9,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::random_statements::subject;
 
 use crate::network::decisions::activities::{applied, policy};
-use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, knows_nothing};
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag};
 use crate::network::writes::manual_actions::{person, reviewed};
 
 const HOUR: i64 = 3_600_000;
@@ -27,15 +27,9 @@ fn jump(lone: &mut Lone, to: i64) {
 fn restart(lone: &mut Lone, to: i64) {
     lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
     jump(lone, to);
-    lone.step(
-        at(to),
-        lone.consortium
-            .members()
-            .into_iter()
-            .skip(1)
-            .map(knows_nothing)
-            .collect(),
-    );
+    let others = lone.consortium.members().into_iter().skip(1);
+    let answers = others.map(|it| lone.knows_nothing(it)).collect();
+    lone.step(at(to), answers);
 }
 
 fn act(lone: &mut Lone, act: ManualAction) {
@@ -205,12 +199,10 @@ fn nightly_downtime_neither_degrades_a_lone_member_nor_stops_destruction() {
 }
 
 #[test]
-fn after_downtime_a_node_signs_if_forced_or_among_peers_that_send_no_times() {
+fn after_downtime_a_node_signs_if_forced() {
     let mut lone = replica(2);
     restart(&mut lone, DAY);
     assert!(!signs(&lone) && !is_degraded(&lone));
-    lone.step(at(DAY), vec![Input::ClockUntimed(member(1))]);
-    assert!(signs(&lone));
     lone.reopen_unasked(SigningPrecondition::Forced {
         reason: "alone".to_owned(),
         last_signed: None,

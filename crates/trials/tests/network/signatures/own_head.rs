@@ -13,11 +13,11 @@ use interlock_record::{
 use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
-use interlock_types::claims::{FrontierCompleteness, HeadClaim, MissingHead, SignedHead};
-
-use crate::network::support::world::{
-    Lone, RawSigner, at, drafts, flag, frontier, knows_nothing, secs,
+use interlock_types::claims::{
+    CharterClaim, FrontierCompleteness, HeadClaim, MissingHead, SignedHead,
 };
+
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, frontier, secs};
 
 /// Every frame takes so long, to the millisecond.
 const DELAY_MS: u32 = 100;
@@ -85,14 +85,15 @@ fn records(consortium: &Consortium, count: i64) -> Vec<VerifiedRecord> {
 }
 
 /// A peer announces the head of a feed with its signed header.
-fn shows(from: MemberId, record: &VerifiedRecord) -> Input {
+fn shows(lone: &Lone, from: MemberId, record: &VerifiedRecord) -> Input {
     let (feed, sequence) = (record.header().feed, record.header().sequence);
     let heads = vec![HeadClaim {
         feed,
         sequence,
         id: record.id(),
     }];
-    let (charters, extent) = (None, FrontierCompleteness::Complete);
+    let charters = CharterClaim::of(lone.replica.charters());
+    let extent = FrontierCompleteness::Complete;
     let signed = vec![VerifiedHeader::from(record)];
     Input::Frontier {
         from,
@@ -126,7 +127,7 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     let mut lone = lone();
     let records = records(&lone.consortium, 4);
     let head = signed_head(&records[2]);
-    let step = lone.step(at(10), vec![shows(member(2), &records[2])]);
+    let step = lone.step(at(10), vec![shows(&lone, member(2), &records[2])]);
     assert_eq!(step.signed, Some(head));
     let expected = [
         "has signed record 3 of its feed, but its store ends at record 0".to_owned(),
@@ -141,7 +142,10 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     }
     let step = lone.step(
         at(11),
-        vec![shows(member(1), &records[2]), shows(member(1), &records[1])],
+        vec![
+            shows(&lone, member(1), &records[2]),
+            shows(&lone, member(1), &records[1]),
+        ],
     );
     assert_eq!(step.signed, None, "that is no news");
 
@@ -168,7 +172,7 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     assert_eq!(why(&lone, MUCH_LATER), "");
     // One that is in the ledger changes nothing.
     assert_eq!(
-        lone.step(at(21), vec![shows(member(1), &records[0])])
+        lone.step(at(21), vec![shows(&lone, member(1), &records[0])])
             .signed,
         None
     );
@@ -212,7 +216,7 @@ fn headers_of_other_feeds_and_claims_without_headers_do_not_last() {
     for other in [feed(0, 2), feed(1, 1)] {
         let mut signer = RawSigner::new(&lone.consortium, other);
         let record = signer.sign(at(0), &[flag(1, at(0))]);
-        let step = lone.step(at(1), vec![shows(member(1), &record)]);
+        let step = lone.step(at(1), vec![shows(&lone, member(1), &record)]);
         assert_eq!(
             (step.signed, why(&lone, 1)),
             (None, String::new()),
@@ -225,14 +229,15 @@ fn headers_of_other_feeds_and_claims_without_headers_do_not_last() {
         sequence: 3,
         id: records[2].id(),
     };
-    let claims = || {
+    let claims = |lone: &Lone| {
         vec![frontier(
+            &lone.replica,
             member(1),
             vec![claim],
             FrontierCompleteness::Complete,
         )]
     };
-    assert_eq!(lone.step(at(2), claims()).signed, None);
+    assert_eq!(lone.step(at(2), claims(&lone)).signed, None);
     let patience = OWN_FEED_TIMEOUT.micros() / 1_000;
     let said = why(&lone, 1 + patience);
     assert!(
@@ -251,7 +256,7 @@ fn a_forced_start_gives_up_what_it_names_and_nothing_later() {
     let mut lone = lone();
     let records = records(&lone.consortium, 5);
     lone.take(at(5), &[&records[0]]);
-    lone.step(at(6), vec![shows(member(1), &records[3])]);
+    lone.step(at(6), vec![shows(&lone, member(1), &records[3])]);
     let (reason, head) = ("m1 is gone for good".to_owned(), signed_head(&records[3]));
     lone.reopen_unasked(SigningPrecondition::Forced {
         reason: reason.clone(),
@@ -269,10 +274,10 @@ fn a_forced_start_gives_up_what_it_names_and_nothing_later() {
     assert_eq!(last, JournalEvent::SigningForced { reason, given_up });
 
     for record in [&records[2], &records[3]] {
-        lone.step(at(8), vec![shows(member(1), record)]);
+        lone.step(at(8), vec![shows(&lone, member(1), record)]);
         assert_eq!(lone.replica.missing_head(), None);
     }
-    lone.step(at(9), vec![shows(member(1), &records[4])]);
+    lone.step(at(9), vec![shows(&lone, member(1), &records[4])]);
     assert!(
         why(&lone, MUCH_LATER).contains("record 5"),
         "nobody has given that one up"
@@ -388,7 +393,7 @@ fn a_member_is_shown_its_own_head_when_it_is_reached_and_when_it_claims_less() {
         sequence: 3,
         id: records[2].id(),
     };
-    let heads = |from, heads, extent| vec![frontier(from, heads, extent)];
+    let heads = |from, heads, extent| vec![frontier(&other.replica, from, heads, extent)];
     let shown = [(Some(member(0)), true)];
     for (ms, input, expected) in [
         (
@@ -416,7 +421,7 @@ fn a_member_is_shown_its_own_head_when_it_is_reached_and_when_it_claims_less() {
             heads(member(0), vec![less], FrontierCompleteness::Changes),
             &[],
         ),
-        (6_003, vec![knows_nothing(member(0))], &shown),
+        (6_003, vec![other.knows_nothing(member(0))], &shown),
     ] {
         assert_eq!(
             announced(&other.step(at(ms), input), own),
@@ -522,7 +527,7 @@ fn the_header_of_another_branch_is_waited_for_until_the_branch_is_here() {
         vec![Input::Heard(member(1)), Input::Dialled(member(1))],
     );
     // The header alone does not tell on which branch it is.
-    let step = lone.step(at(201), vec![shows(member(1), &long[5])]);
+    let step = lone.step(at(201), vec![shows(&lone, member(1), &long[5])]);
     assert!(
         why(lone, 201).contains("has signed record 6"),
         "{}",
@@ -550,7 +555,7 @@ fn the_header_of_another_record_in_a_known_place_proves_a_fork() {
     let (short, long) = (forked.short.clone(), forked.long.clone());
     forked.take(&short);
     let lone = &mut forked.lone;
-    let step = lone.step(at(200), vec![shows(member(1), &long[2])]);
+    let step = lone.step(at(200), vec![shows(&lone, member(1), &long[2])]);
     assert!(
         step.effects
             .iter()

@@ -1,7 +1,10 @@
-//! With `batched_rows`, the journal entries, timers and case numbers of a batch share rows.
+//! The journal entries, timers and case numbers of a batch share rows. A ledger may also have one row for each.
 
-use interlock_engine::ledger::rows::Encoding;
-use interlock_engine::ledger::{Column, Ledger as _};
+use interlock_engine::ledger::rows::StoredRow;
+use interlock_engine::ledger::{
+    Column, Draft, Ledger as _, LedgerError, MetaKey, number_key, number_of_key, timer_due,
+    timer_key, timer_subjects,
+};
 use interlock_engine::replica::{
     BatchLimits, EntryFilter, JournalEvent, OBSERVED_WHEN_SIGNED, journal_row, own_case_number,
     read_journal,
@@ -10,20 +13,34 @@ use interlock_record::{Flag, StatementId};
 use interlock_trials::checks::{decision, journal, records};
 use interlock_trials::random_statements::subject;
 
-use crate::network::storage::cost::{flags, lone, publish, reopen};
+use crate::network::storage::cost::{flags, lone, publish};
 use crate::network::support::world::{Lone, at, flag_of, withdraw};
 use crate::network::writes::publication::done;
 
 /// More than fit into one row of either kind.
 const FLAGS: u8 = 150;
 
-fn flagged(encoding: Encoding) -> (Lone, Vec<StatementId>) {
+fn flagged() -> (Lone, Vec<StatementId>) {
     let mut lone = lone();
-    reopen(&mut lone, encoding);
     let ids = done(&lone.step(at(0), vec![publish(flags(FLAGS))]), 1)
         .statements
         .clone();
     (lone, ids)
+}
+
+/// The row with a ledger's format.
+struct Format(u32);
+
+impl StoredRow for Format {
+    const COLUMN: Column = Column::Meta;
+
+    fn encode(&self) -> Vec<u8> {
+        self.0.to_be_bytes().to_vec()
+    }
+
+    fn decode(_: &[u8]) -> Result<Self, LedgerError> {
+        unreachable!("it is only written")
+    }
 }
 
 fn rows(lone: &Lone, column: Column) -> usize {
@@ -39,13 +56,63 @@ fn in_force(lone: &Lone) -> usize {
     (0..FLAGS).filter(|number| applied(*number) > 0).count()
 }
 
+/// Gives each batched journal entry and each timer a row of its own, and restarts.
+fn split_batches(lone: &mut Lone) {
+    let mut draft = Draft::new(&lone.ledger);
+    let mut first = 1;
+    for (key, _) in lone.ledger.all(Column::Journal).expect("memory") {
+        let last = number_of_key(&key).expect("a number");
+        for number in first..=last {
+            // The entries of a record's statements share a row in every ledger.
+            let entry = journal_row(&lone.ledger, number).expect("memory");
+            if let Some(entry) = entry {
+                draft.put(number_key(number), &entry);
+            }
+        }
+        first = last + 1;
+    }
+
+    for (key, value) in lone.ledger.all(Column::Timers).expect("memory") {
+        let due = timer_due(&key).expect("a time");
+        draft.remove(Column::Timers, key.clone());
+        for subject in timer_subjects(&key, &value) {
+            draft.put_key(Column::Timers, timer_key(due, subject));
+        }
+    }
+    let changes = draft.into_changes();
+    lone.ledger.commit(&changes);
+    lone.reopen();
+}
+
+#[test]
+fn the_first_step_sets_the_bits_of_all_row_forms_and_keeps_the_others() {
+    let format = |lone: &Lone| {
+        let bytes = lone.ledger.get(Column::Meta, MetaKey::Format.bytes());
+        let bytes = bytes.expect("memory").expect("the format is set");
+        u32::from_be_bytes(bytes.try_into().expect("four bytes"))
+    };
+    let mut lone = lone();
+    assert_eq!(format(&lone), 3_473);
+
+    // Loans, a replicated store and compact rows; then every bit.
+    for (stored, expected) in [(2 + 32 + 64 + 256, 3_473 + 32 + 64), (4_097, 4_097)] {
+        let mut draft = Draft::new(&lone.ledger);
+        draft.put(MetaKey::Format.bytes().to_vec(), &Format(stored));
+        let changes = draft.into_changes();
+        lone.ledger.commit(&changes);
+        lone.reopen();
+        assert_eq!(format(&lone), expected);
+    }
+}
+
 #[test]
 fn any_page_or_entry_of_the_journal_reads_as_in_plain_rows() {
-    let [plain, batched] = [Encoding::Plain, Encoding::Batched].map(|encoding| {
-        let (mut lone, _) = flagged(encoding);
+    let [mut plain, batched] = [(); 2].map(|()| {
+        let (mut lone, _) = flagged();
         lone.tick(at(5_000));
         lone
     });
+    split_batches(&mut plain);
     assert!(20 * rows(&batched, Column::Journal) < rows(&plain, Column::Journal));
     let all = journal(&plain.ledger);
     for from in 0..=all.len() as u64 + 1 {
@@ -76,15 +143,17 @@ fn any_page_or_entry_of_the_journal_reads_as_in_plain_rows() {
 
 #[test]
 fn a_flag_that_is_withdrawn_during_its_notice_leaves_the_other_timers_of_its_batch() {
-    let [plain, batched] = [Encoding::Plain, Encoding::Batched].map(|encoding| {
-        let (mut lone, ids) = flagged(encoding);
+    let [plain, batched] = [true, false].map(|is_split| {
+        let (mut lone, ids) = flagged();
+        if is_split {
+            split_batches(&mut lone);
+        }
         let timers = rows(&lone, Column::Timers);
         lone.step(
             at(1),
             vec![publish(ids.into_iter().step_by(2).map(withdraw).collect())],
         );
-        // A restart with the other setting must not matter either.
-        reopen(&mut lone, Encoding::Plain);
+        lone.reopen();
         lone.tick(at(5_001));
         assert_eq!(in_force(&lone), usize::from(FLAGS / 2));
         (
@@ -99,7 +168,7 @@ fn a_flag_that_is_withdrawn_during_its_notice_leaves_the_other_timers_of_its_bat
 
 #[test]
 fn a_step_fires_no_more_batches_than_its_limit_needs() {
-    let (mut lone, _) = flagged(Encoding::Batched);
+    let (mut lone, _) = flagged();
     lone.replica = lone.replica.with_limits(BatchLimits {
         step_timers: 10,
         ..BatchLimits::DEFAULT
@@ -117,7 +186,7 @@ fn a_step_fires_no_more_batches_than_its_limit_needs() {
 
 #[test]
 fn case_numbers_need_no_local_row_and_are_found_through_any_flag_of_the_case() {
-    let (mut lone, ids) = flagged(Encoding::Batched);
+    let (mut lone, ids) = flagged();
     assert_eq!(rows(&lone, Column::Local), 0);
     let number = |lone: &Lone, id| own_case_number(&lone.ledger, id).expect("memory");
     assert!(

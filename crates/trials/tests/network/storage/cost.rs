@@ -1,14 +1,11 @@
-//! What a step reads from the ledger, and how many bytes it leaves there.
+//! What a step reads from the ledger.
 
 use std::cell::Cell;
 
-use interlock_engine::ledger::rows::Encoding;
-use interlock_engine::ledger::{Column, Feature, Ledger, LedgerError, MemoryLedger, Row};
-use interlock_engine::replica::{
-    Input, OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, SigningPrecondition, own_case_number,
-};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row};
+use interlock_engine::replica::{Input, OBSERVED_WHEN_SIGNED, SaltedDraft};
 use interlock_record::{Flag, Statement};
-use interlock_trials::checks::{decision, evidence, journal, records};
+use interlock_trials::checks::decision;
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::random_statements::subject;
 
@@ -104,92 +101,6 @@ fn more_flags_in_a_step_need_no_more_reads() {
         })
     };
     assert_eq!(calls(200), calls(2));
-}
-
-fn has(feature: Feature, lone: &Lone) -> bool {
-    feature.is_used_by(&lone.ledger).expect("memory")
-}
-
-pub(crate) fn reopen(lone: &mut Lone, encoding: Encoding) {
-    let opening = lone.consortium.opening(
-        lone.feed,
-        SigningPrecondition::Careful { last_signed: None },
-    );
-    let replica = Replica::open(&lone.ledger, opening).expect("opens");
-    lone.replica = replica.with_encoding(encoding);
-    lone.answered();
-}
-
-/// Raises, renews and withdraws flags, and restarts before each round with the given encoding.
-fn after_rounds(encodings: [Encoding; 3]) -> Lone {
-    let mut lone = lone();
-    for (round, encoding) in (1..).zip(encodings) {
-        reopen(&mut lone, encoding);
-        let ms = round * 10_000;
-        let step = lone.step(at(ms), vec![publish(flags(20))]);
-        let raised = done(&step, 1).statements.clone();
-        assert_eq!(
-            own_case_number(&lone.ledger, raised[7])
-                .expect("memory")
-                .as_deref(),
-            Some("L-7")
-        );
-        lone.tick(at(ms + 5_000));
-        lone.step(at(ms + 6_000), vec![publish(vec![withdraw(raised[3])])]);
-    }
-    lone
-}
-
-#[test]
-fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
-    use Encoding::{Batched, Compact, Plain};
-    let plain = after_rounds([Plain; 3]);
-    assert!(
-        !has(Feature::CompactRows, &plain),
-        "an upgrade alone can be rolled back"
-    );
-    let mixed = [
-        [Plain, Compact, Plain],
-        [Compact, Plain, Batched],
-        [Batched, Plain, Compact],
-    ];
-    for encodings in [[Compact; 3], [Batched; 3]].into_iter().chain(mixed) {
-        let other = after_rounds(encodings);
-        assert!(has(Feature::CompactRows, &other));
-        assert_eq!(
-            has(Feature::BatchedRows, &other),
-            encodings.contains(&Batched)
-        );
-        assert_eq!(journal(&other.ledger), journal(&plain.ledger));
-        let signed = |lone: &Lone| -> Vec<_> {
-            records(&lone.ledger)
-                .iter()
-                .map(|it| it.signed().encode())
-                .collect()
-        };
-        assert_eq!(signed(&other), signed(&plain));
-        assert!(evidence(&other.ledger).eq(evidence(&plain.ledger)));
-        for tag in (0..20).map(subject) {
-            assert_eq!(decision(&other.ledger, tag), decision(&plain.ledger, tag));
-        }
-    }
-    let compact = after_rounds([Compact; 3]);
-    for column in [
-        Column::Log,
-        Column::Evidence,
-        Column::Decisions,
-        Column::Local,
-    ] {
-        let bytes = |lone: &Lone| -> usize {
-            lone.ledger
-                .all(column)
-                .expect("memory")
-                .iter()
-                .map(|(_, value)| value.len())
-                .sum()
-        };
-        assert!(bytes(&compact) * 10 < bytes(&plain) * 9, "{column:?}");
-    }
 }
 
 #[test]

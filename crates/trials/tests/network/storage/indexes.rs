@@ -1,5 +1,5 @@
 //! The indexes of pending erasures and held records: neither is found by reading the log, and both are
-//! rebuilt after a roll-back.
+//! rebuilt where a ledger lacks them.
 
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, Ledger as _, MetaKey, PENDING_ERASURES};
@@ -64,7 +64,7 @@ fn a_start_reads_only_pending_erasures() {
 }
 
 #[test]
-fn erasures_that_a_released_program_has_accepted_are_indexed_in_bounded_steps() {
+fn erasures_that_the_index_lacks_are_indexed_in_bounded_steps() {
     let mut world = with_erasures(2_200);
     let counters = CountersRow {
         has_erasure_index: false,
@@ -81,7 +81,7 @@ fn erasures_that_a_released_program_has_accepted_are_indexed_in_bounded_steps() 
         for (key, _) in index {
             draft.remove(Column::Meta, key);
         }
-        // And it has carried out one that was pending before the roll-back.
+        // And one that the index still lists has been carried out.
         draft.put_key(Column::Meta, done);
     });
     world.lone.tick(at(141_000));
@@ -106,7 +106,7 @@ fn erasures_that_a_released_program_has_accepted_are_indexed_in_bounded_steps() 
 }
 
 #[test]
-fn held_records_are_found_without_reading_the_log_also_after_a_roll_back() {
+fn held_records_are_found_without_reading_the_log_and_a_missing_index_is_rebuilt() {
     let consortium = Consortium::new(&Shape {
         quota: Some((1, "1s")),
         ..Shape::default()

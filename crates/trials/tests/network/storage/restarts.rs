@@ -150,7 +150,7 @@ impl Ledger for Counting<'_> {
 }
 
 #[test]
-fn the_quota_is_restored_from_the_index_or_from_an_older_programs_records() {
+fn the_quota_is_restored_from_the_index_or_from_the_records() {
     let mut lone = replica(Some((1_000, "600s")));
     for number in 0..700 {
         let now = at(i64::from(number) * 1_000);

@@ -1,6 +1,6 @@
 //! Helpers of these tests: short ways to say things.
 
-use interlock_engine::ledger::MemoryLedger;
+use interlock_engine::ledger::{Column, MemoryLedger, MetaKey};
 use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, SigningPrecondition, Step};
 use interlock_record::{
     FeedId, Flag, MemberId, Span, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_trials::consortium::Consortium;
 use interlock_trials::random_statements::{hard_flag, subject};
 pub(crate) use interlock_trials::raw_signer::RawSigner;
-use interlock_types::claims::{FrontierCompleteness, HeadClaim};
+use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
 /// 2026-01-01T00:00:00Z and so many milliseconds.
 pub(crate) fn at(ms: i64) -> Time {
@@ -91,7 +91,15 @@ impl Lone {
     }
 
     fn asked(&mut self) {
-        assert!(self.answered().changes.is_empty(), "nothing has happened");
+        // A ledger's first step sets its format.
+        let format = (Column::Meta, MetaKey::Format.bytes());
+        let changes = self.answered().changes;
+        assert!(
+            changes
+                .iter()
+                .all(|(column, key, _)| (column, key) == format),
+            "nothing has happened"
+        );
     }
 
     /// All others tell it that they know nothing, so that it may sign.
@@ -99,8 +107,19 @@ impl Lone {
         let others = self.consortium.members().into_iter();
         let answers = others
             .filter(|member| *member != self.feed.member)
-            .map(knows_nothing);
-        self.step(self.now, answers.collect())
+            .map(|member| self.knows_nothing(member));
+        let answers = answers.collect();
+        self.step(self.now, answers)
+    }
+
+    /// A peer tells that it knows no record at all.
+    pub(crate) fn knows_nothing(&self, from: MemberId) -> Input {
+        frontier(
+            &self.replica,
+            from,
+            Vec::new(),
+            FrontierCompleteness::Complete,
+        )
     }
 
     pub(crate) fn step(&mut self, now: Time, inputs: Vec<Input>) -> Step {
@@ -140,8 +159,9 @@ fn open(
     Replica::open(ledger, consortium.opening(feed, start)).expect("opens")
 }
 
-/// A peer announces heads, without signatures.
+/// A peer with the same charters as `to` announces heads, without signatures.
 pub(crate) fn frontier(
+    to: &Replica,
     from: MemberId,
     heads: Vec<HeadClaim>,
     extent: FrontierCompleteness,
@@ -149,15 +169,10 @@ pub(crate) fn frontier(
     Input::Frontier {
         from,
         heads,
-        charters: None,
+        charters: CharterClaim::of(to.charters()),
         extent,
         signed: Vec::new(),
     }
-}
-
-/// A peer tells that it knows no record at all.
-pub(crate) fn knows_nothing(from: MemberId) -> Input {
-    frontier(from, Vec::new(), FrontierCompleteness::Complete)
 }
 
 pub(crate) fn drafts(statements: Vec<Statement>) -> Vec<SaltedDraft> {

@@ -276,7 +276,7 @@ pub(crate) fn adding(customers: Vec<CustomerDraft>) -> CustomersChange {
 }
 
 #[test]
-fn after_a_conflict_a_start_restores_the_counts_that_an_older_release_has_dropped() {
+fn after_a_conflict_a_start_restores_the_counts_that_the_stored_row_lacks() {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
     // Whether the registration counts as a change.
     let register = |lone: &mut Lone, checks: &[u32]| {
@@ -311,7 +311,7 @@ fn after_a_conflict_a_start_restores_the_counts_that_an_older_release_has_droppe
     register(&mut lone, &[]);
     assert!(
         register(&mut lone, &[1]),
-        "it ends the doubt about an older release's row"
+        "it ends the doubt about a row without peppers"
     );
 
     let counts = lone.replica.customers().clone();

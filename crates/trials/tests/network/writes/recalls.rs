@@ -1,7 +1,7 @@
 //! A recall of many flags is carried out over several steps, and comes to what one step would have
 //! come to, whatever happens meanwhile.
 
-use interlock_engine::ledger::{BASE_FORMAT, Column, Feature, Ledger as _, MetaKey};
+use interlock_engine::ledger::Column;
 use interlock_engine::replica::{JournalEvent, Replica, SigningPrecondition};
 use interlock_record::{
     Dispute, Measure, Recall, Statement, SubjectTag, Time, VerifiedRecord, WithdrawCause,
@@ -80,16 +80,6 @@ fn finish(lone: &mut Lone) -> usize {
     steps
 }
 
-/// Whether an older program must not open the ledger: it would drop what is left to be done.
-fn is_for_newer_programs(lone: &Lone) -> bool {
-    let format = lone
-        .ledger
-        .get(Column::Meta, MetaKey::Format.bytes())
-        .expect("memory");
-    let format = format.map(|bytes| u32::from_be_bytes(bytes.try_into().expect("a number")));
-    Feature::UnfinishedRecall.is_in(format.unwrap_or(BASE_FORMAT))
-}
-
 /// How many subjects are locked at present.
 fn locks(replica: &Replica) -> u64 {
     replica.standing()[usize::from(Measure::Lock.number())]
@@ -117,10 +107,8 @@ fn a_large_recall_takes_several_steps_and_is_told_once() {
         (FLAGGED - decided) as u64,
         "the others are still locked"
     );
-    assert!(is_for_newer_programs(&lone));
     assert!(finish(&mut lone) >= FLAGGED / MOST_DECIDED);
     assert_eq!(locks(&lone.replica), 0);
-    assert!(!is_for_newer_programs(&lone));
     let told = journal(&lone.ledger).into_iter().filter(
         |entry| matches!(&entry.event, JournalEvent::Statement { kind, .. } if *kind == "recall"),
     );

@@ -307,7 +307,7 @@ mod tests {
             (place, byte) in any::<(prop::sample::Index, u8)>(),
         ) {
             let row = DecisionRow { consortium, own, due, applied, applied_since, protection, applied_before };
-            let mut bytes = row.encode_compact();
+            let mut bytes = row.encode();
             prop_assert_eq!(DecisionRow::decode(&bytes).ok(), Some(row));
             let place = place.index(bytes.len()).max(1);
             prop_assert!(DecisionRow::decode(&bytes[..place]).is_err());

@@ -102,8 +102,7 @@ fn statements_are_kept_in_their_order_and_once() {
             SUBJECT,
             &"x".repeat(usize::try_from(micros).expect("small")),
         );
-        let inserted =
-            EvidenceRow::insert(SUBJECT, bytes.clone(), &row(micros, &said), Encoding::Plain);
+        let inserted = EvidenceRow::insert(SUBJECT, bytes.clone(), &row(micros, &said));
         let inserted = inserted.expect("it reads");
         assert_eq!(inserted.is_some(), is_new, "{micros}");
         bytes = inserted.unwrap_or(bytes);

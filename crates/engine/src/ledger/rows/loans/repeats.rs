@@ -66,6 +66,7 @@ impl StoredRow for LoanRow {
 }
 
 impl LoanRow {
+    #[cfg(test)]
     pub(crate) fn is_packed(&self) -> bool {
         self.history.iter().any(|it| it.repeats.is_some())
     }

@@ -8,10 +8,9 @@ use std::collections::BTreeMap;
 
 use interlock_record::{FeedId, Position, Statement};
 use interlock_rules::charter::Charters;
+use interlock_rules::evidence::PositionedStatement;
 
-use crate::ledger::rows::{
-    DisputeDayRow, HeadRow, PositionedStatement, StatementRow, StoredRow as _,
-};
+use crate::ledger::rows::{DisputeDayRow, HeadRow, StatementRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, dispute_day, dispute_day_key, feed_key, row};
 
 /// Why a well-formed statement does not count.

@@ -2,9 +2,9 @@
 
 use interlock_record::{StatementId, SubjectTag};
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::{Evidence, Ids, assemble};
+use interlock_rules::evidence::{Evidence, Ids, PositionedStatement, assemble};
 
-use crate::ledger::rows::{PositionedStatement, StatementRow};
+use crate::ledger::rows::StatementRow;
 use crate::ledger::{EvidenceSize, Ledger, LedgerError, evidence_of};
 use crate::replica::evidence::index::Eligibility;
 use crate::replica::step::work::Work;

@@ -12,14 +12,14 @@ use interlock_record::{
     Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::{CureScope, Policy};
 use interlock_rules::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
     closed_disputes, dispute_state, explain, moot_dispute,
 };
 
-use crate::ledger::rows::{LoanRow, PackedLoanRow, PositionedStatement};
+use crate::ledger::rows::{LoanRow, PackedLoanRow};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 

@@ -13,7 +13,7 @@ mod intent;
 mod past;
 mod states;
 
-use interlock_record::{IdType, SubjectTag, Time};
+use interlock_record::{SubjectTag, Time};
 use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
@@ -74,7 +74,7 @@ pub(super) struct MergedLoan {
     pub erased_repayment: Option<Time>,
     /// The disputes that it has lost. Set when the evidence is read.
     pub disputes: LoanDisputes,
-    /// Whether the stored row has no list of states, like those that release 0.2.0 wrote.
+    /// Whether the stored row has no list of states.
     is_upgraded: bool,
     now: Time,
 }
@@ -236,8 +236,8 @@ impl MergedLoan {
     /// Whether this correction was stored before, so that the report is a retry.
     fn has_seen(&self, report: &LoanReport) -> bool {
         let hash = fingerprint(report);
-        // Release 0.2.0 hashed only the preferred identifier.
-        let as_released = || {
+        // In a row without a list of states, the hashes cover only the preferred identifier.
+        let of_preferred = || {
             let borrower = report.borrower.iter().take(1).cloned().collect();
             fingerprint(&LoanReport {
                 borrower,
@@ -246,7 +246,7 @@ impl MergedLoan {
         };
         self.row.corrections.contains(&hash)
             || self.row.past_corrections.contains(&hash)
-            || (self.is_upgraded && self.stored.corrections.contains(&as_released()))
+            || (self.is_upgraded && self.stored.corrections.contains(&of_preferred()))
     }
 
     /// Merges a report whose `as_of` is not before that of any stored state.
@@ -448,17 +448,6 @@ impl MergedLoan {
             let is_new_correction = report.correction && self.corrected.contains(&as_of);
             identifiers
                 .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
-        }
-
-        let leading = identifiers
-            .iter()
-            .min_by_key(|it| it.rank())
-            .and_then(|it| it.id_type);
-        // An identity number needs no entry, because nothing is preferred to it.
-        if let Some(id_type) = leading.filter(|it| it.is_document() && *it != IdType::IdNumber)
-            && let Err(place) = row.leading_types.binary_search(&id_type.number().into())
-        {
-            row.leading_types.insert(place, id_type.number().into());
         }
 
         self.add_identifiers(&identifiers);

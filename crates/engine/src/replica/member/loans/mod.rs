@@ -272,8 +272,9 @@ pub(crate) fn report_loans(
     }
     let mut answer = executor.answer;
 
-    for (report, row) in continued {
-        put_row(std::mem::take(&mut keys[report]), row, work)?;
+    for (report, mut row) in continued {
+        row.pack();
+        work.draft.put(std::mem::take(&mut keys[report]), &row);
     }
 
     if batch.has_current_reports() {
@@ -518,7 +519,8 @@ impl PlanExecutor<'_, '_> {
         waiting::enqueue(&key, &row, self.work);
 
         let changed_listing = (row.is_listed != loan.stored.is_listed).then(|| key.clone());
-        put_row(key, row, self.work)?;
+        row.pack();
+        self.work.draft.put(key, &row);
         if let Some(key) = changed_listing {
             listed::update_index(&key, self.work)?;
         }
@@ -545,18 +547,4 @@ fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDra
         notice,
         ..SaltedDraft::new(seed.bytes(), statement.clone())
     }
-}
-
-/// Writes a row, with its runs of similar states packed if the settings ask for that.
-fn put_row(key: Vec<u8>, mut row: LoanRow, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    if work.packs_loans {
-        row.pack();
-    } else {
-        row.unpack(|_| true);
-    }
-    if row.is_packed() {
-        work.draft.add_feature(Feature::PackedLoans)?;
-    }
-    work.draft.put(key, &row);
-    Ok(())
 }

@@ -10,7 +10,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::evidence::assemble;
 use interlock_rules::policy::Schedule;
 
-use crate::ledger::rows::{CountersRow, Encoding};
+use crate::ledger::rows::CountersRow;
 use crate::ledger::{LedgerError, MemoryLedger, evidence_of};
 use crate::local::{Actor, LocalSettings};
 use crate::replica::evidence::index::SubjectEvidence;
@@ -93,7 +93,6 @@ impl LoanReplay {
         let settings = LocalSettings::default();
         let mut work = Work::new(&*ledger, now, *counters, false, settings.mode);
         work.member = Some(member);
-        work.draft.set_encoding(Encoding::Batched)?;
         let batch = LoanBatch::new(reports, self.seed.split(), Actor::node());
         let answer = report_loans(&batch, publisher, feeds, &settings, &mut work)??;
 

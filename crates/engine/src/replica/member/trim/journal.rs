@@ -4,9 +4,7 @@ use interlock_record::{Span, Time};
 
 use super::{MAX_TRIMMED_PER_STEP, purge};
 use crate::ledger::rows::{JournalFloorRow, JournalRow, StoredRow as _};
-use crate::ledger::{
-    Column, Feature, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
-};
+use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key};
 use crate::replica::step::work::Work;
 
 /// The pause between two runs. Each ends with a purge, which is too expensive for every tick.
@@ -84,8 +82,6 @@ impl JournalTrim {
         }
 
         if floor != before {
-            // An older program would skip the gap without telling its clients.
-            work.draft.add_feature(Feature::TrimmedJournal)?;
             work.draft.put(key.to_vec(), &floor);
         }
         Ok(true)

@@ -1,18 +1,18 @@
 //! Removes what is left under a borrower's tag when the statements that it belonged to are gone.
 //!
 //! Most of it goes in the step that destroys a statement. A sweep finds the rest: local state that
-//! expires with time, and rows that an older program or a restore left behind. Once a subject has
+//! expires with time, and rows that a past erasure or a restore left behind. Once a subject has
 //! neither evidence nor local state, deciding on it again removes its decision and timer.
 
 use std::collections::BTreeSet;
 
 use interlock_record::{Span, Statement, SubjectTag, Time};
-use interlock_rules::evidence::{assemble, orphans};
+use interlock_rules::evidence::{PositionedStatement, assemble, orphans};
 use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
 use interlock_types::audit::AuditHeadRow;
 
 use super::sweep::{Page, Sweep};
-use crate::ledger::rows::{LocalRow, PositionedStatement, StatementRow, StoredRow as _, SweepRow};
+use crate::ledger::rows::{LocalRow, StatementRow, StoredRow as _, SweepRow};
 use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, end_of_prefix, evidence_of};
 use crate::replica::decide::APPLICANT_FOR;
 use crate::replica::evidence::index::{TargetKind, target};

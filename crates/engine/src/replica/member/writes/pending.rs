@@ -247,8 +247,7 @@ impl WriteExecutor<'_, '_> {
     /// Signs the disputes that nobody has answered in time and the changes that lack only a signature,
     /// and expires other requests.
     pub(super) fn end_due_requests(&mut self) -> Result<(), LedgerError> {
-        use PublishRefused::{NoSuchDispute, SignerFailed};
-        use interlock_types::not_signing::NotSigning;
+        use PublishRefused::{NoSuchDispute, NotSigning, SignerFailed};
         let horizon = self.work.horizon();
         if self.timers.pending.is_some_and(|next| horizon < next) {
             return Ok(());

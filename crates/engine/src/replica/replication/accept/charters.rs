@@ -56,16 +56,14 @@ impl Feeds {
     pub(crate) fn compare_charters(
         &mut self,
         from: MemberId,
-        claim: Option<CharterClaim>,
+        claim: CharterClaim,
         work: &mut Work<'_>,
     ) {
         let own = CharterClaim::of(&self.charters);
-        if let Some(claim) = claim {
-            self.gossip.note_claimed_version(from, claim.version);
-        }
-        let Some(claim) = claim.filter(|claim| claim.known != own.known) else {
+        self.gossip.note_claimed_version(from, claim.version);
+        if claim.known == own.known {
             return;
-        };
+        }
         let is_retry = self.gossip.has_fetched(from) && self.unreadable_charter().is_none();
         if self.is_only_behind(claim) || !self.may_fetch(from, work.now) {
             return;
@@ -85,19 +83,11 @@ impl Feeds {
     pub(crate) fn receive_charter_name(
         &mut self,
         from: MemberId,
-        version: u32,
-        known: Option<Digest>,
+        claim: CharterClaim,
         work: &mut Work<'_>,
     ) {
-        let claim = known.map(|known| CharterClaim { version, known });
         self.gossip.note_charters(from, claim);
-        let own = self.charters.newest().version;
-        if claim.is_some() {
-            self.compare_charters(from, claim, work);
-        } else if version > own && self.may_fetch(from, work.now) {
-            work.effects
-                .push(Effect::FetchCharters { from, version: own });
-        }
+        self.compare_charters(from, claim, work);
     }
 
     /// Exchanges charter versions with a peer that does not reach this node and so can neither tell
@@ -107,17 +97,7 @@ impl Feeds {
             return;
         };
         let own = CharterClaim::of(&self.charters);
-        let Some(named) = named else {
-            // A node of an older program does not tell when it has a new version, and takes no
-            // offers.
-            let version = own.version.saturating_add(1);
-            work.effects.push(Effect::FetchCharters {
-                from: peer,
-                version,
-            });
-            return;
-        };
-        self.compare_charters(peer, Some(named), work);
+        self.compare_charters(peer, named, work);
         if named.known != own.known && named.version <= own.version {
             // With the same version in force, it may lack a rival of that one or of the next.
             let next = own.version.min(named.version.saturating_add(1));

@@ -1,6 +1,6 @@
 //! What the records and the charter say of this node's clock, and the time of each step.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{Span, Time};
 use interlock_types::not_signing::NotSigning;
@@ -92,14 +92,6 @@ impl Feeds {
             .filter(|group| Some(*group) != own_group);
         let other_groups = others.count();
         self.clock.other_groups = other_groups;
-
-        let untimed = self
-            .clock
-            .untimed
-            .iter()
-            .filter_map(|peer| charter.group_of(*peer));
-        let untimed: BTreeSet<_> = untimed.filter(|group| Some(*group) != own_group).collect();
-        self.clock.untimed_groups = untimed.len();
 
         // Clocks are judged by a majority of groups, so each group contributes one sample.
         let mut compared: BTreeMap<&str, ClockSample> = BTreeMap::new();

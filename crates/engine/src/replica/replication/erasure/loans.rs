@@ -1,10 +1,10 @@
 //! Destroys loan rows, and drops their past states, once their retention has passed.
-//! The same scan unpacks the rows of a member that no longer packs them, and links new loans to their checks.
+//! The same scan links new loans to their checks.
 
 use interlock_record::{Span, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use crate::ledger::{Column, Feature, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::replication::erasure::checks::link_check;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::rematch::TagPrefixes;
@@ -27,8 +27,6 @@ pub(super) struct LoanExpiry {
     next_key: Option<Vec<u8>>,
     /// The keys of the expired rows that it has found.
     expired: Vec<Vec<u8>>,
-    /// Whether packing has been off since the scan started.
-    unpacks: bool,
     /// What has changed since the last scan started.
     pub changed: TagPrefixes,
     /// What had changed before that; `None` if that is unknown.
@@ -58,9 +56,7 @@ impl LoanExpiry {
                 .then_some(changed);
             self.started_at = Some(now);
             self.next_key = Some(LOANS.to_vec());
-            self.unpacks = true;
         }
-        self.unpacks &= !work.packs_loans;
 
         let Some(from) = self.next_key.take() else {
             return Ok(());
@@ -71,7 +67,6 @@ impl LoanExpiry {
             .range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
             let PackedLoanRow(mut row) = PackedLoanRow::decode(value)?;
-            let unpacks = self.unpacks && row.is_packed();
             if row.expires_at(retention) <= now {
                 self.expired.push(key.clone());
                 continue;
@@ -86,9 +81,8 @@ impl LoanExpiry {
             if checked.concerns(&row) && may_have_changed() {
                 link_check(key, &row, work)?;
             }
-            if row.drop_expired_states(retention, now) || unpacks {
+            if row.drop_expired_states(retention, now) {
                 work.rematch.insert_loan(&row);
-                row.unpack(|_| unpacks);
                 work.draft.put(key.clone(), &row);
             }
         }
@@ -103,16 +97,8 @@ impl LoanExpiry {
                 let row = work.draft.row::<LoanRow>(&key)?;
                 if let Some(row) = row.filter(|row| row.expires_at(retention) <= now) {
                     destroy_loan(&key, &row, work);
-                } else {
-                    // It may still be packed.
-                    self.unpacks = false;
                 }
             }
-        }
-
-        // Packing was off during the whole scan, so no packed row is left.
-        if self.next_key.is_none() && self.unpacks {
-            work.draft.remove_feature(Feature::PackedLoans)?;
         }
         Ok(())
     }

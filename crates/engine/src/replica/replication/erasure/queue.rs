@@ -2,7 +2,7 @@
 //!
 //! A step that overwrites erased content adds an entry in the same commit, so the work survives a
 //! crash and reaches every copy of the ledger. It also sets the row `destroying` until the node
-//! reports the purge as done: a released program knows only that row, and then purges everything.
+//! reports the purge as done. Where that row is not marked as queued, the node purges everything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +27,7 @@ pub fn destruction_begun(ledger: &dyn Ledger) -> Result<Option<u64>, LedgerError
     Ok(pending(ledger)?.map(|row| row.number))
 }
 
-/// Whether a released program has left a destruction unfinished, which is in no queue.
+/// Whether the ledger has an unfinished destruction that is in no queue.
 ///
 /// # Errors
 /// [`LedgerError`].
@@ -56,7 +56,7 @@ pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> 
         return Ok(());
     }
     let earlier = pending(&work.draft)?;
-    // A released program drops the counter, but not the row of a purge that it has not finished.
+    // The stored counter may be behind the row of an unfinished purge.
     let number = work
         .counters
         .destructions
@@ -179,15 +179,15 @@ mod tests {
     }
 
     #[test]
-    fn the_unfinished_destruction_of_a_released_program_is_not_hidden_by_a_later_one() {
+    fn an_unfinished_destruction_in_no_queue_is_not_hidden_by_a_later_one() {
         let mut ledger = MemoryLedger::default();
-        let released = DestroyingRow {
+        let unqueued = DestroyingRow {
             number: 5,
             is_queued: false,
         };
         step(&mut ledger, 0, |work| {
             work.draft
-                .put(MetaKey::Destroying.bytes().to_vec(), &released);
+                .put(MetaKey::Destroying.bytes().to_vec(), &unqueued);
         });
         step(&mut ledger, 0, erase);
         assert!(has_unqueued_destruction(&ledger).unwrap());

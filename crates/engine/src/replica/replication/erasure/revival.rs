@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Erase, EraseGround, MemberId, Statement, StatementId, Time};
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::timeline::{EvaluationContext, FlagScore, FlagStatus, explain};
 
-use crate::ledger::rows::{ErasureRow, PositionedStatement};
+use crate::ledger::rows::ErasureRow;
 use crate::ledger::{Ledger, LedgerError, row};
 use crate::replica::evidence::index::{subject_evidence, subject_of};
 

@@ -70,26 +70,23 @@ impl Gossip {
             .any(|peer| peer.claimed_version > version)
     }
 
-    /// Notes which charters a peer has named; none: it has an older program, which names no digest.
-    pub(crate) fn note_charters(&mut self, peer: MemberId, charters: Option<CharterClaim>) {
+    /// Notes which charters a peer has named.
+    pub(crate) fn note_charters(&mut self, peer: MemberId, charters: CharterClaim) {
         if let Some(peer) = self.peers.get_mut(&peer) {
-            peer.charters = charters;
+            peer.charters = Some(charters);
         }
     }
 
     /// Chooses a peer that this node reaches and that does not reach this node, each in turn, once
     /// in [`EXCHANGE_CHARTERS_EVERY`]. Returns also which charters it has named.
-    pub(crate) fn next_silent_peer(
-        &mut self,
-        now: Time,
-    ) -> Option<(MemberId, Option<CharterClaim>)> {
+    pub(crate) fn next_silent_peer(&mut self, now: Time) -> Option<(MemberId, CharterClaim)> {
         let (asked_at, last) = *self.charters_exchanged.get_or_insert((now, None));
         if asked_at <= now && now < asked_at.plus(EXCHANGE_CHARTERS_EVERY) {
             return None;
         }
         let next = self.next_after(last, |peer| peer.dialled && peer.heard == 0);
         self.charters_exchanged = Some((now, next.or(last)));
-        next.map(|member| (member, self.peers[&member].charters))
+        next.and_then(|member| Some((member, self.peers[&member].charters?)))
     }
 
     /// The first peer after `last` of which `is_wanted` holds; after the last peer comes the first.

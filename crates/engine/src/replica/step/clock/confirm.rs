@@ -4,9 +4,7 @@ use interlock_record::Time;
 use interlock_types::clock::ClockProblem;
 
 use super::jump::JUMP;
-use super::{
-    CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockState, ClockStatus, UNCERTAIN_PATIENCE,
-};
+use super::{CheckMode, ClockCheck, ClockEvidence, ClockSample, ClockState, ClockStatus};
 use crate::ledger::rows::ClockRow;
 use crate::ledger::{Draft, MetaKey};
 
@@ -15,8 +13,6 @@ use crate::ledger::{Draft, MetaKey};
 pub(super) enum Witnesses {
     /// Those of other groups, now or once they connect.
     Peers,
-    /// None: the peers run a release that does not send its time.
-    Untimed,
     /// None: there is no other group, or the operator forced a start without them.
     Absent,
 }
@@ -41,9 +37,8 @@ impl ClockCheck {
     }
 
     /// Whether the replica may adopt a clock that was set, without confirmation.
-    pub(crate) fn may_adopt(&self) -> bool {
-        self.jump
-            .is_none_or(|jump| self.witnesses == Witnesses::Untimed && jump.is_minor())
+    pub(crate) const fn may_adopt(&self) -> bool {
+        self.jump.is_none()
     }
 
     /// Stores the unconfirmed jump if it has changed, so that a restart does not confirm it.
@@ -76,18 +71,16 @@ impl ClockCheck {
         if !status.state.is_wrong() {
             if evidence.compared.iter().any(agrees) {
                 self.jump = None;
-            } else if self.witnesses != Witnesses::Peers {
+            } else if self.witnesses == Witnesses::Absent {
                 self.jump = self
                     .jump
                     .and_then(|jump| jump.after_waiting(evidence.clock));
             }
         }
         status.jump = self.jump;
-        // Mere downtime must not degrade a node. Connected peers have checked its certificate's dates.
+        // Mere downtime must not degrade a node.
         let is_suspect = self.jump.is_some_and(|jump| {
-            status.state == ClockState::Uncertain
-                || !jump.is_minor()
-                || (jump.exceeds_downtime() && self.witnesses != Witnesses::Untimed)
+            status.state == ClockState::Uncertain || !jump.is_minor() || jump.exceeds_downtime()
         });
         if is_suspect && !status.state.is_wrong() {
             status.state = ClockState::Jumped;
@@ -96,14 +89,8 @@ impl ClockCheck {
     }
 
     fn find_witnesses(&self, evidence: &ClockEvidence) -> Witnesses {
-        let untimed = self.untimed_groups;
-        let has_waited = |latest| evidence.clock.minus(UNCERTAIN_PATIENCE).micros() >= latest;
-        let has_waited = self.jump.is_none_or(|jump| has_waited(jump.latest));
-        if !evidence.compared.is_empty() {
-            Witnesses::Peers
-        } else if untimed > 0 && (untimed >= evidence.other_groups || has_waited) {
-            Witnesses::Untimed
-        } else if evidence.other_groups == 0 || self.is_start_forced {
+        let is_alone = evidence.other_groups == 0 || self.is_start_forced;
+        if is_alone && evidence.compared.is_empty() {
             Witnesses::Absent
         } else {
             Witnesses::Peers

@@ -15,7 +15,7 @@ mod verdict;
 pub use compare::{ClockSample, LastFrames, MAX_ROUND_TRIP};
 pub use verdict::{CLOCK_MARGIN, ClockEvidence, ClockState, ClockStatus, MIN_GROUPS_AGAINST};
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, Span, Time};
 use interlock_types::clock::ClockProblem;
@@ -28,8 +28,8 @@ use jump::JUMP;
 
 /// How long the replica waits before it adopts a minor jump ahead that its peers cannot confirm.
 pub const JUMP_DOUBTED: Span = Span::from_secs(5);
-/// The same for a clock that was set back, while peers are connected. Those of older versions do not
-/// name their time; their records show within that time whether the clock is behind.
+/// The same for a clock that was set back, while peers are connected. Even if no comparison
+/// succeeds, their records show within that time whether the clock is behind.
 pub const SET_BACK_DOUBTED: Span = Span::from_secs(120);
 /// How long the replica does not sign while its clock is [`ClockState::Uncertain`]: further groups
 /// may still say that it is wrong.
@@ -62,9 +62,6 @@ pub(crate) struct ClockCheck {
     /// The time by which the replica went last.
     pub(crate) reached: Time,
     pub(crate) other_groups: usize,
-    /// The peers whose frames carry no times, and the number of other groups among them.
-    pub(crate) untimed: BTreeSet<MemberId>,
-    pub(crate) untimed_groups: usize,
     pub(crate) is_start_forced: bool,
     /// Whether the replica took over from one that ran on the same ledger.
     pub(crate) is_resumed: bool,
@@ -138,8 +135,6 @@ impl ClockCheck {
             set: None,
             reached: reached.unwrap_or(Time::MIN),
             other_groups: 0,
-            untimed: BTreeSet::new(),
-            untimed_groups: 0,
             is_start_forced: false,
             is_resumed: false,
             witnesses: Witnesses::Peers,
@@ -167,7 +162,6 @@ impl ClockCheck {
 
     /// This node's clock was compared with a peer's.
     pub(crate) fn compared(&mut self, with: MemberId, sample: ClockSample) {
-        self.untimed.remove(&with);
         let is_from_before = |clock: Time| {
             self.set_at
                 .is_some_and(|set| clock < set.plus(COMPARED_BEFORE))
@@ -176,11 +170,6 @@ impl ClockCheck {
             self.peers.entry(with).or_default().add(clock, sample);
             self.has_news = true;
         }
-    }
-
-    /// A peer has sent a frame without times.
-    pub(crate) fn note_untimed(&mut self, peer: MemberId) {
-        self.has_news |= self.untimed.insert(peer);
     }
 
     /// Why not to sign because of the clock, if so.

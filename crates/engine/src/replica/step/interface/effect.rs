@@ -6,7 +6,7 @@ use std::sync::Arc;
 use interlock_record::{FeedId, MemberId, SignedHeader};
 use interlock_rules::charter::{BadCharter, Charters, UnreadableCharter};
 use interlock_types::claims::{
-    CharterClaim, FrontierCompleteness, HeadClaim, PullRange, SignedHead,
+    CharterClaim, FrontierCompleteness, HeadClaim, PullRange, RequestedRange, SignedHead,
 };
 
 use crate::ledger::Changes;
@@ -55,7 +55,7 @@ pub enum Effect {
         /// Identifies the pull in its answer.
         ticket: u64,
         /// What is missing.
-        ranges: Vec<super::RequestedRange>,
+        ranges: Vec<RequestedRange>,
     },
     /// Report to a peer that something it sent is refused.
     Refuse {

@@ -41,8 +41,8 @@ pub enum Input {
         from: MemberId,
         /// The version in force there.
         version: u32,
-        /// Digest of the hashes of all versions that it has; none from a node of an older program.
-        known: Option<Digest>,
+        /// Digest of the hashes of all versions that it has.
+        known: Digest,
     },
     /// This node's connection to a peer has ended.
     DialLost(MemberId),
@@ -52,8 +52,8 @@ pub enum Input {
         from: MemberId,
         /// The heads.
         heads: Vec<HeadClaim>,
-        /// Its charter versions, if it named them.
-        charters: Option<CharterClaim>,
+        /// Its charter versions.
+        charters: CharterClaim,
         /// Whether the list of heads is complete.
         extent: FrontierCompleteness,
         /// The headers of records of this node's own feed, where the peer has sent them: their
@@ -130,8 +130,8 @@ pub enum Input {
     Drafts {
         /// That node's feed.
         from: FeedId,
-        /// The offer, or `None` if its program is too old to make one.
-        offer: Option<DraftOffer>,
+        /// The offer.
+        offer: DraftOffer,
     },
     /// The destruction with this number ([`destruction_begun`](crate::replica::destruction_begun)), and
     /// all before it, is done on disk.
@@ -170,8 +170,6 @@ pub enum Input {
     AcknowledgeLoss(String),
     /// An operator confirms that the clock is right after a jump. Includes a tick.
     ConfirmClock,
-    /// A peer runs a release that does not send its time.
-    ClockUntimed(MemberId),
     /// Time has passed: the node sends this several times a second.
     Tick,
 }

@@ -279,10 +279,7 @@ pub(crate) fn append(
 
     while let Some(event) = events.next() {
         let mut row = next_row(&event, last);
-        if draft.is_batched()
-            && event.may_be_batched()
-            && events.peek().is_some_and(JournalEvent::may_be_batched)
-        {
+        if event.may_be_batched() && events.peek().is_some_and(JournalEvent::may_be_batched) {
             row = row.into_batch();
             while row.count < MAX_BATCHED_ENTRIES
                 && let Some(next) = events.next_if(JournalEvent::may_be_batched)

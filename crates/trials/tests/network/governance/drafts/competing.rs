@@ -156,9 +156,12 @@ fn with_a_quorum_of_two_in_three_one_restored_voter_can_cause_a_conflict_that_is
             let next = draft(&network, &format!("from {proposer}"));
             publish(&mut network, proposer, &next);
             let voter = network.replica(member(1));
-            let gaps = voter.mailbox().gaps(member(1), voter.charters(), |_| true);
+            let unreachable =
+                voter
+                    .mailbox()
+                    .unreachable_members(member(1), voter.charters(), |_| true);
             assert_eq!(
-                gaps.unreachable,
+                unreachable,
                 [member(cut_off)],
                 "this is the voter's only warning"
             );

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{CharterRow, MailboxRow};
 use interlock_engine::ledger::{Draft, row};
-use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftRefused, MailboxGaps};
+use interlock_engine::mailbox::{DRAFT_EXPIRY, DraftRefused};
 use interlock_engine::replica::Input;
 use interlock_record::FeedId;
 use interlock_rules::charter::{BadCharter, CharterSignature, NEWEST_CHARTER_RULES};
@@ -19,7 +19,7 @@ use super::{
 use crate::network::support::world::secs;
 
 /// Gives the first member any offer.
-fn receive(network: &mut Network, from: FeedId, offer: Option<DraftOffer>) {
+fn receive(network: &mut Network, from: FeedId, offer: DraftOffer) {
     network.inject(member(0), vec![Input::Drafts { from, offer }]);
 }
 
@@ -116,11 +116,11 @@ fn a_signature_that_does_not_count_is_refused_from_operators_and_ignored_from_pe
     receive(
         &mut network,
         feed(1, 1),
-        Some(DraftOffer {
+        DraftOffer {
             drafts,
             votes,
             ..DraftOffer::default()
-        }),
+        },
     );
     assert_eq!(listed(&network, 0, 0).signatures, Some(vec![valid]));
     assert!(listed(&network, 0, 1).signers.is_empty());
@@ -149,10 +149,10 @@ fn retired_feeds_and_trustees_neither_publish_nor_receive_signatures() {
         charter: next.clone(),
         signers: BTreeSet::new(),
     }];
-    let offered = Some(DraftOffer {
+    let offered = DraftOffer {
         drafts,
         ..DraftOffer::default()
-    });
+    };
     for node in [feed(2, 1), feed(3, 1), feed(3, 2)] {
         receive(&mut network, node, offered.clone());
     }
@@ -176,12 +176,12 @@ fn each_node_of_a_member_has_its_own_offer_and_gaps_are_reported() {
         let replica = network.replica(member(0));
         replica
             .mailbox()
-            .gaps(member(0), replica.charters(), |node| {
+            .unreachable_members(member(0), replica.charters(), |node| {
                 node.member != member(3)
             })
     };
     assert_eq!(
-        gaps(&network).unreachable,
+        gaps(&network),
         [1, 2, 3].map(member),
         "nobody has made an offer yet"
     );
@@ -191,13 +191,13 @@ fn each_node_of_a_member_has_its_own_offer_and_gaps_are_reported() {
     receive(
         &mut network,
         feed(1, 2),
-        Some(DraftOffer {
+        DraftOffer {
             has_unreadable_draft: true,
             ..DraftOffer::default()
-        }),
+        },
     );
-    // This node was rolled back to a release without drafts.
-    receive(&mut network, feed(2, 1), None);
+    // An offer replaces the previous one.
+    receive(&mut network, feed(2, 1), DraftOffer::default());
     assert!(
         network
             .open_drafts(member(0))
@@ -205,22 +205,15 @@ fn each_node_of_a_member_has_its_own_offer_and_gaps_are_reported() {
             .map(|it| it.proposer)
             .eq([member(1)])
     );
-    let expected = MailboxGaps {
-        needing_files: vec![member(2)],
-        unreachable: vec![member(3)],
-    };
-    assert_eq!(gaps(&network), expected);
+    assert_eq!(gaps(&network), [member(3)]);
     let replica = network.replica(member(0));
     let (mailbox, charters) = (replica.mailbox(), replica.charters());
     assert_eq!(
         mailbox.members_with_unreadable_drafts(charters),
         [member(1)]
     );
-    let unreachable = |number| {
-        mailbox
-            .gaps(member(0), charters, |node| node != feed(1, number))
-            .unreachable
-    };
+    let unreachable =
+        |number| mailbox.unreachable_members(member(0), charters, |node| node != feed(1, number));
     assert_eq!(
         [1, 2].map(unreachable),
         [vec![member(1)], Vec::new()],

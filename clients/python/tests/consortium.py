@@ -94,7 +94,7 @@ class Consortium:
         return [answer.apply for answer in answers]
 
     def _is_ready(self, member: str) -> bool:
-        status = json.loads(self.command(member, "status", "-o", "json"))
+        status = json.loads(self.command(member, "node", "status", "-o", "json"))
         return not status["not_signing"] and bool(status["readiness"]["ready"])
 
     def _found(self, port: int) -> None:

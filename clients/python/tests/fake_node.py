@@ -11,14 +11,13 @@ from typing import Any, Callable, NamedTuple
 import grpc
 from google.protobuf.message import Message
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
-from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, operator_pb2, platform_pb2, review_pb2
+from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2, review_pb2
 
 from interlock_client import Measure
 
 PLATFORM = "/interlock.v1.Platform/"
 CUSTOMERS = "/interlock.v1.Customers/"
 ACTIVITIES = "/interlock.v1.Activities/"
-OPERATOR = "/interlock.v1.Operator/"
 REVIEW = "/interlock.v1.Review/"
 LOANS = "/interlock.v1.Loans/"
 
@@ -26,7 +25,6 @@ REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "Lookup": platform_pb2.LookupRequest,
     PLATFORM + "StreamLookup": platform_pb2.StreamLookupRequest,
     PLATFORM + "RaiseFlags": platform_pb2.RaiseFlagsRequest,
-    PLATFORM + "OpenDispute": platform_pb2.OpenDisputeRequest,
     PLATFORM + "WatchDecisions": platform_pb2.WatchDecisionsRequest,
     CUSTOMERS + "AddCustomers": customers_pb2.AddCustomersRequest,
     CUSTOMERS + "ListCustomers": customers_pb2.ListCustomersRequest,
@@ -37,7 +35,6 @@ REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "Explain": platform_pb2.ExplainRequest,
     PLATFORM + "GetFlags": platform_pb2.GetFlagsRequest,
     REVIEW + "ListDisputes": review_pb2.ListDisputesRequest,
-    OPERATOR + "GetStatus": operator_pb2.GetStatusRequest,
     LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
 }
 
@@ -109,7 +106,7 @@ class Decisions:
     def __init__(self) -> None:
         self.store = 1
         self.outdated = 0
-        self._heartbeat = platform_pb2.StateEnd()
+        self._heartbeat = platform_pb2.StateEnd(readiness={"ready": True})
         self.measures: dict[str, Measure] = {}
         self._journal: list[tuple[str, Measure]] = []
         self._changed = threading.Condition()

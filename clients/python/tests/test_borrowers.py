@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from consortium import Consortium
-from fake_node import ACTIVITIES, PLATFORM, FakeNode
-from interlock_client.v1 import activity_pb2, platform_pb2
+from fake_node import PLATFORM, FakeNode
+from interlock_client.v1 import platform_pb2
 from poll import until
 
 from interlock_client import (
@@ -18,7 +18,6 @@ from interlock_client import (
     DisputeGround,
     Flag,
     InEffect,
-    InterlockError,
     Measure,
     OverdueWindow,
     Reason,
@@ -32,7 +31,7 @@ from interlock_client import (
 from interlock_client.subjects import borrower_field
 
 
-def test_one_identifier_is_sent_as_older_nodes_expect() -> None:
+def test_one_identifier_is_sent_as_the_subject() -> None:
     assert list(borrower_field(device("d"))) == list(borrower_field([device("d")])) == ["subject"]
 
 
@@ -42,18 +41,6 @@ def test_warnings_are_listed_once(node: FakeNode) -> None:
     node.answers[PLATFORM + "Lookup"] = lambda *_: response
     with Client(node.target, deadline=10) as client:
         assert client.lookup_applicant([device("a"), device("b")]).warnings == ("pepper 1 is missing",)
-
-
-def test_an_ignored_ground_is_an_error(node: FakeNode) -> None:
-    response = platform_pb2.PublishResponse(statements=[bytes(32)], outcomes=[{"effect": "STATEMENT_EFFECT_IN_EFFECT"}])
-    node.answers[PLATFORM + "OpenDispute"] = lambda *_: response
-    node.answers[ACTIVITIES + "DisputeActivity"] = lambda *_: activity_pb2.DisputeActivityResponse(disputed=1)
-    with Client(node.target) as client:
-        client.open_dispute(bytes(32))
-        with pytest.raises(InterlockError, match="GROUND_IGNORED"):
-            client.open_dispute(bytes(32), ground=DisputeGround.REPAID)
-        with pytest.raises(InterlockError, match="GROUND_IGNORED"):
-            client.dispute_activity(device("d"), ground=DisputeGround.NOT_MINE)
 
 
 def test_a_mistyped_phone_does_not_hide_a_victim(consortium: Consortium) -> None:
@@ -115,8 +102,9 @@ def test_attributes_remember_repaid_arrears(consortium: Consortium) -> None:
     found = client.check_application(person, "A-1", attributes=True).attributes
     assert found is not None
     assert (found.overdue_lenders, found.worst_severity, found.days_since_overdue) == (0, Severity.UNSPECIFIED, 0)
-    assert found.overdue[3] == OverdueWindow(lenders=1, overdue_months=1, worst_severity=Severity.HIGH, partial=True)
-    assert found.overdue[3].calendar_months == 1
+    assert found.overdue[3] == OverdueWindow(
+        lenders=1, overdue_months=1, worst_severity=Severity.HIGH, partial=True, calendar_months=1
+    )
     assert found.repaid_lenders == 1
     assert (found.applied[7].lenders, found.granted[30].lenders) == (1, 0)
     assert client.lookup_applicant(person, attributes=True).attributes == found

@@ -1,43 +1,27 @@
-"""This client and the released ones, at a sandbox with a counter."""
+"""The client at a sandbox with a counter."""
 
 from __future__ import annotations
 
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import grpc
 import pytest
-from consortium import REPOSITORY
 from either_client import both_clients, opened, result
 from fake_node import ACTIVITIES, PLATFORM, FakeNode, refusal
 from interlock_client.v1 import platform_pb2
 from poll import until
 from test_manual import PAGE, blocks
 
-import interlock_client
 from interlock_client import Client, IdType, Measure, SharedCounts, Unavailable, device, id_number, phone
 from interlock_client.explanations import read_explanation
 
 OWES = id_number("999999199001010091")
 OUTAGE = id_number("999999199001010120")
 RING = [id_number("999999199001010104"), device("dev-ring")]
-
-RELEASED_BACKEND = """
-import sys
-import interlock_client
-from interlock_client import Client, Measure, device
-
-assert not hasattr(interlock_client, "SharedCounts"), "this is not a released client"
-with Client(sys.argv[1], deadline=30, on_unavailable=Measure.REVIEW) as client:
-    for name, deadline in [("dev-owes", 30), ("dev-outage", 1)]:
-        answer = client.check_application([device(name)], "A-1", deadline=deadline)
-        print(answer.apply.name, answer.complete, answer.counts)
-"""
 
 
 @pytest.fixture(scope="module")
@@ -123,20 +107,6 @@ async def test_a_counter_failure_is_not_retried_and_keeps_the_node(kind: type, n
         with pytest.raises(Unavailable, match="COUNTER_BUDGET_USED"):
             await result(client.dispute_identifiers(RING))
         assert (len(calls), client._ranking.best()) == (2, 0)
-
-
-@pytest.mark.parametrize("commit", ["c1959f6", "2d1d4d7f"])
-def test_released_clients_get_counts_or_none(commit: str, sandbox: str, tmp_path: Path) -> None:
-    command = ["git", "archive", f"{commit}:clients/python/src"]
-    archive = subprocess.run(command, cwd=REPOSITORY, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"this checkout's history lacks {commit}")
-    command = ["tar", "-x"]
-    subprocess.run(command, cwd=tmp_path, input=archive.stdout, check=True)
-    # Generated messages are not in the history. Today's only add fields, which the released code never uses.
-    (tmp_path / "interlock_client" / "v1").symlink_to(Path(interlock_client.__file__).with_name("v1"))
-    printed = subprocess.check_output([sys.executable, "-c", RELEASED_BACKEND, sandbox], cwd=tmp_path, text=True)
-    assert printed == "REDUCE_LIMIT True asked 1 lender within 7 days, 3 running loans\nREVIEW False None\n"
 
 
 def test_the_guides_example_prints_what_it_says(sandbox: str, capsys: pytest.CaptureFixture[str]) -> None:

@@ -62,7 +62,7 @@ def test_a_used_budget_does_not_hide_a_lock(node: FakeNode, client: Client) -> N
     assert client.check_drawdown(OWES, "L-1", deadline=30, on_unavailable=Measure.REVIEW).apply == Measure.LOCK
 
 
-def test_an_older_node_is_no_outage(client: Client) -> None:
+def test_an_unsupported_call_is_no_outage(client: Client) -> None:
     with pytest.raises(Refused, match="CheckDrawdown"):
         client.check_drawdown(OWES, "L-1", deadline=30, on_unavailable=Measure.NONE)
 

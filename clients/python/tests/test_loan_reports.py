@@ -69,7 +69,7 @@ def test_invalid_arguments_fail_before_anything_is_sent(node: FakeNode) -> None:
         assert client.report_loans([]) == []
 
 
-def test_an_older_node_is_named_as_the_cause(node: FakeNode) -> None:
+def test_an_unsupported_call_is_named(node: FakeNode) -> None:
     with Client(node.target) as client, pytest.raises(Refused, match="ReportLoans: upgrade it"):
         client.report_loans([CURRENT])
 

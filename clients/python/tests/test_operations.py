@@ -146,14 +146,14 @@ def lock_by_hand(nodes: Consortium, reference: str) -> None:
 @pytest.mark.parametrize("database", ["mysql"])
 def test_a_follower_reports_a_restore_and_eases_nothing(nodes: Consortium, connect: Connect) -> None:
     client, accounts, customers = nodes.clients[OWN], Accounts(connect), [Customer("K-1", [LOCKED])]
-    nodes.command(OWN, "backup", "--out", "backup")
+    nodes.command(OWN, "store", "backup", "--out", "backup")
     client.add_customers(customers)
     lock_by_hand(nodes, "K-1")
     with Follower(client, connect, accounts.handle) as follower, closing(connect()) as connection:
         until(accounts.mirror, "the lock is stored")
         nodes.kill(OWN)
         shutil.rmtree(nodes.home(OWN) / "data")
-        nodes.command(OWN, "restore", "--from", "backup", "--data", "data")
+        nodes.command(OWN, "store", "restore", "--backup", "backup", "--data", "data")
         nodes.start(OWN)
         until(lambda: Mirror().status(connection).unknown_customers == 1, "the lost customer is reported")
         assert follower.unknown_customers == {"K-1"}
@@ -172,7 +172,7 @@ def test_a_follower_reports_a_restore_and_eases_nothing(nodes: Consortium, conne
         assert accounts.mirror()["K-1"] is Measure.LOCK
         lock_by_hand(nodes, "K-1")
         client.remove_customers(["K-2"])
-        nodes.command(OWN, "store", "acknowledge", "--reason", "customers added again")
+        nodes.command(OWN, "store", "acknowledge", "--why", "customers added again")
         until(lambda: "K-2" not in accounts.mirror(), "the removal is applied")
         until(lambda: not Mirror().lookup(connection, "K-1").is_degraded, "the alarm has ended")
     assert accounts.told() == [("K-1", "NONE", "LOCK"), ("K-2", "NONE", "LOCK"), ("K-2", "LOCK", "NONE")]

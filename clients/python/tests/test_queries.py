@@ -13,14 +13,11 @@ from interlock_client.v1 import platform_pb2, review_pb2
 from poll import until
 
 from interlock_client import (
-    Client,
-    CustomerRef,
     DisputeGround,
     DisputeOutcome,
     Flag,
     Measure,
     Reason,
-    Refused,
     Severity,
     Standing,
     device,
@@ -72,12 +69,6 @@ async def test_all_pages_are_read(node: FakeNode, kind: type) -> None:
             await result(client.list_disputes()),
         ):
             assert [it.issuer for it in found] == ["a", "b"]
-
-
-def test_an_ignored_borrower_filter_is_an_error(node: FakeNode, client: Client) -> None:
-    node.answers[PLATFORM + "GetFlags"] = lambda *_: platform_pb2.GetFlagsResponse(flags=[{}])
-    with pytest.raises(Refused, match="upgrade it"):
-        client.find_flags(CustomerRef("K-1"), case_ref="C-1")
 
 
 @both_clients

@@ -13,8 +13,8 @@ import pytest
 from accounts import Accounts
 from databases import Connect
 from either_client import both_clients, opened, result
-from fake_node import ACTIVITIES, OPERATOR, PLATFORM, Decisions, FakeNode, refusal
-from interlock_client.v1 import operator_pb2, platform_pb2
+from fake_node import ACTIVITIES, PLATFORM, Decisions, FakeNode, refusal
+from interlock_client.v1 import platform_pb2
 from poll import until
 
 from interlock_client import (
@@ -36,10 +36,6 @@ BEHIND = Readiness((DegradedReason.BEHIND,))
 one_database = pytest.mark.parametrize("database", ["sqlite"])
 
 
-def derived(*reasons: DegradedReason) -> Readiness:
-    return Readiness(reasons, is_derived=True)
-
-
 def stored(connect: Connect) -> FollowerStatus:
     with closing(connect()) as connection:
         return Mirror().status(connection)
@@ -51,11 +47,7 @@ def stored(connect: Connect) -> FollowerStatus:
         ({"readiness": {"ready": True}, "members_unheard": ["a", "b"]}, Readiness()),
         ({"readiness": {"reasons": [1]}}, BEHIND),
         ({"readiness": {"reasons": [99]}}, Readiness((DegradedReason(99),))),
-        ({"members_unheard": ["a"], "clock": {"state": 2}}, derived()),
-        ({"members_unheard": ["a", "b"]}, derived(DegradedReason.ISOLATED)),
-        ({"clock": {"state": 3}}, derived(DegradedReason.CLOCK)),
-        ({"missing_statements": 1}, derived(DegradedReason.MISSING_CONTENT)),
-        ({"unreadable_charter": {"version": 2}}, derived(DegradedReason.UNREADABLE_CHARTER)),
+        ({}, Readiness((DegradedReason.UNSPECIFIED,))),
     ],
 )
 def test_answers_carry_the_verdict(node: FakeNode, client: Client, freshness: Any, expected: Readiness) -> None:
@@ -117,7 +109,7 @@ def test_the_mirror_carries_the_verdict(client: Client, decisions: Decisions, co
             decisions.announce(readiness={"ready": True})
             until(lambda: not Mirror().lookup(connection, "K-2").is_degraded, "the node has recovered")
         assert stored(connect) == FollowerStatus(Readiness(), is_stopped=True)
-        # A released follower takes over, which knows only its own row.
+        # A status row that was not written with the follower's row is ignored.
         Session(connection).execute("UPDATE interlock_follower SET as_of = as_of + 1 WHERE name = 'default'")
         connection.commit()
     assert stored(connect) == FollowerStatus()
@@ -209,7 +201,8 @@ def test_the_mirror_is_degraded_while_a_rebuilt_node_withholds_its_snapshot(
         until(lambda: stored(connect).readiness == Readiness(), "the mirror is ready")
         node.answers[PLATFORM + "WatchDecisions"] = watch
         decisions.forget_journal()
-        until(lambda: stored(connect).readiness == derived(DegradedReason.BEHIND), "the mirror is degraded")
+        derived = Readiness((DegradedReason.BEHIND,), is_derived=True)
+        until(lambda: stored(connect).readiness == derived, "the mirror is degraded")
         assert "CURSOR_OF_OTHER_STORE" in str(follower.problem)
         caught_up.set()
         until(lambda: stored(connect).readiness == Readiness(), "the snapshot is applied")
@@ -229,16 +222,6 @@ def test_a_clock_jump_does_not_keep_the_mirror_fresh(client: Client, connect: Co
         assert (mirror.age(connection) or timedelta()) > timedelta(hours=23)
         with Follower(client, connect, handle):
             until(lambda: not mirror.lookup(connection, "K-1").is_stale, "the follower corrects the time")
-
-
-@one_database
-@pytest.mark.usefixtures("decisions")
-def test_an_older_node_is_asked_for_its_status(node: FakeNode, client: Client, connect: Connect) -> None:
-    status = operator_pb2.GetStatusResponse(disk={"state": "FULL"}, loss={"entries": 1})
-    node.answers[OPERATOR + "GetStatus"] = lambda *_: status
-    with Follower(client, connect, Accounts(connect).handle):
-        expected = FollowerStatus(derived(DegradedReason.DISK), lost_commits=True)
-        until(lambda: stored(connect) == expected, "the derived verdict is stored")
 
 
 def test_the_format_of_the_status_row() -> None:

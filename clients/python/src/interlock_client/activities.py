@@ -16,7 +16,7 @@ from .subjects import Borrower, applicant_message, borrower_field, borrower_mess
 from .terms import ActivityKind, DisputeGround, Measure, WithdrawCause, number
 from .times import optional_time, to_micros
 from .v1 import activity_pb2, decision_pb2, platform_pb2
-from .writing import InEffect, NoEffect, Outcome, check_ground, new_key
+from .writing import InEffect, NoEffect, Outcome, new_key
 
 ApplicationResult = TypeVar("ApplicationResult")
 ClosedResult = TypeVar("ClosedResult")
@@ -131,8 +131,8 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         `case_ref` is your number of the application: with the same number it is one, however often you check it.
         `journey` is the same at all lenders that one step of the applicant's has reached, which count as one.
 
-        A malformed identifier is skipped, and the answer is then not `complete`. With `partial=False`, with no valid
-        identifier, or at an older node, it raises `Refused` instead.
+        A malformed identifier is skipped, and the answer is then not `complete`. With `partial=False`, or with no
+        valid identifier, it raises `Refused` instead.
 
         A node that cannot write still answers. If the check fails or takes three quarters of the deadline, the answer
         is the more severe of a look-up and `on_unavailable`, or the latter alone if the look-up fails too. In all these
@@ -178,7 +178,6 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         other loan, this raises `Refused` with the reason NO_SUCH_ENTRY: call `check_application` instead.
 
         Options and fallbacks are those of `check_application`. Nothing is recorded, so a failed check needs no repeat.
-        A node that is too old for this call raises `Refused`.
         """
         request = activity_pb2.CheckDrawdownRequest(
             applicant=applicant_message(identifiers),
@@ -261,9 +260,7 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
             by=by,
             why=why,
         )
-        result: DisputedResult = self._write(
-            methods.DISPUTE_ACTIVITY, request, lambda answer: _disputed(answer, ground), deadline
-        )
+        result: DisputedResult = self._write(methods.DISPUTE_ACTIVITY, request, _disputed, deadline)
         return result
 
     def dispute_identifiers(
@@ -287,9 +284,7 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
             by=by,
             why=why,
         )
-        result: DisputedResult = self._write(
-            methods.DISPUTE_ACTIVITY, request, lambda answer: _disputed(answer, ground), deadline
-        )
+        result: DisputedResult = self._write(methods.DISPUTE_ACTIVITY, request, _disputed, deadline)
         return result
 
 
@@ -361,6 +356,5 @@ def _closed(answer: activity_pb2.CloseActivityResponse) -> ClosedActivities:
     return ClosedActivities(answer.closed, tuple(answer.unknown))
 
 
-def _disputed(answer: activity_pb2.DisputeActivityResponse, ground: DisputeGround) -> DisputedActivities:
-    check_ground(ground, answer.ground)
+def _disputed(answer: activity_pb2.DisputeActivityResponse) -> DisputedActivities:
     return DisputedActivities(answer.disputed, optional_time(answer, "deadline"), answer.over_limit)

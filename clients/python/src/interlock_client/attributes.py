@@ -13,15 +13,14 @@ from .v1 import activity_pb2, decision_pb2, platform_pb2
 class OverdueWindow:
     """The arrears within some months, including repaid ones. `partial` says that the history is shorter.
 
-    `overdue_months` counts 30-day periods. `calendar_months` is None if the node runs 0.3.0 or earlier. `==` ignores
-    it, so that a window still equals one that was constructed without it.
+    `overdue_months` counts 30-day periods.
     """
 
     lenders: int
     overdue_months: int
     worst_severity: Severity
     partial: bool
-    calendar_months: int | None = field(default=None, compare=False)
+    calendar_months: int
 
 
 @dataclass(frozen=True)
@@ -39,8 +38,7 @@ class Attributes:
     A severity is `UNSPECIFIED`, which is 0, if there are no arrears. With `activity_unknown`, `running_loans` is None,
     and `applied` and `granted` have no keys.
 
-    `repaid_lenders` counts the lenders whose last arrears have a reported repayment; for the others, it is unknown. It
-    is None if the node runs 0.4.0 or earlier, and `==` ignores it.
+    `repaid_lenders` counts the lenders whose last arrears have a reported repayment; for the others, it is unknown.
     """
 
     risk_points: int
@@ -54,7 +52,7 @@ class Attributes:
     overdue: Mapping[int, OverdueWindow] = field(hash=False)
     applied: Mapping[int, LenderWindow] = field(hash=False)
     granted: Mapping[int, LenderWindow] = field(hash=False)
-    repaid_lenders: int | None = field(default=None, compare=False)
+    repaid_lenders: int
 
     @property
     def activity_unknown(self) -> bool:
@@ -81,13 +79,12 @@ def read_attributes(
         overdue={window.months: _overdue(window) for window in it.overdue},
         applied=_by_days(it.applied),
         granted=_by_days(it.granted),
-        repaid_lenders=it.repaid_lenders if it.HasField("repaid_lenders") else None,
+        repaid_lenders=it.repaid_lenders,
     )
 
 
 def _overdue(it: decision_pb2.OverdueWindow) -> OverdueWindow:
-    calendar_months = it.calendar_months if it.HasField("calendar_months") else None
-    return OverdueWindow(it.lenders, it.overdue_months, Severity(it.worst_severity), it.partial, calendar_months)
+    return OverdueWindow(it.lenders, it.overdue_months, Severity(it.worst_severity), it.partial, it.calendar_months)
 
 
 def _by_days(windows: Iterable[decision_pb2.LenderWindow]) -> dict[int, LenderWindow]:

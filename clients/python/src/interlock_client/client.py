@@ -18,7 +18,7 @@ from .activities import Activities, ApplicationAnswer, ClosedActivities, Dispute
 from .calls import Question, Write
 from .connection import connections
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
-from .errors import InterlockError, Refused, Unavailable
+from .errors import InterlockError, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
 from .failover import Attempt, Failover, Ranking
 from .link import Link
@@ -29,7 +29,7 @@ from .retry import Retry
 from .subjects import Customer
 from .terms import Measure
 from .tokens import TokenSource
-from .v1 import customers_pb2, operator_pb2, platform_pb2
+from .v1 import customers_pb2, platform_pb2
 from .watch import Liveness, Watch
 from .writing import Written
 
@@ -109,20 +109,6 @@ class Client(
                 request.page_token = page.next_page_token
                 if not request.page_token:
                     break
-
-    def check_customers(self) -> None:
-        """Raises `Refused` if the node is too old to know this platform's customers."""
-        try:
-            self._try(methods.LIST_CUSTOMERS, customers_pb2.ListCustomersRequest(page_size=1), Retry(5.0))
-        except Refused as error:
-            if error.code is grpc.StatusCode.UNIMPLEMENTED:
-                message = "this version of the node knows no customers: upgrade it"
-                raise Refused(message, code=error.code) from None
-            raise
-
-    def _status(self) -> operator_pb2.GetStatusResponse:
-        """For followers of older nodes, whose heartbeats carry no verdict."""
-        return self._try(methods.GET_STATUS, operator_pb2.GetStatusRequest(), Retry(5.0))
 
     def _watch(self, request: platform_pb2.WatchDecisionsRequest, liveness: Liveness) -> Watch:
         """For followers."""

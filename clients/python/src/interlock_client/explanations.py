@@ -78,7 +78,7 @@ class CheckReasons:
 
 @dataclass(frozen=True)
 class Notice:
-    """What a borrower may be told. Older nodes send no `readiness`."""
+    """What a borrower may be told."""
 
     text: str
     measure: Measure
@@ -86,14 +86,14 @@ class Notice:
     since: datetime | None
     until: datetime | None
     warning: str
-    readiness: Readiness | None
+    readiness: Readiness
     details: platform_pb2.GetNoticeResponse = field(repr=False)
     last_check: CheckReasons | None = None
 
     @property
     def is_degraded(self) -> bool:
         """Whether the text may be wrong and should not be sent. `warning` or `readiness` says why."""
-        return bool(self.warning) or (self.readiness is not None and not self.readiness.ready)
+        return bool(self.warning) or not self.readiness.ready
 
 
 @dataclass(frozen=True)
@@ -139,14 +139,12 @@ def read_explanation(pages: list[platform_pb2.ExplainResponse]) -> Explanation:
     whole.flags.extend(flag for page in rest for flag in page.flags)
     whole.ClearField("next_page_token")
     decision = subject_answer(whole.decision, read_freshness(whole.freshness))
-    # Nodes of 0.3.0 have the check only in the counter's part.
-    part = whole.counter if whole.HasField("counter") else whole
     return Explanation(
         decision=decision,
         flags=tuple(map(read_flag, whole.flags)),
         counts=None if whole.HasField("counter") else read_counts(whole.counts),
         details=whole,
-        last_check=_last_check(part.last_check) if part.HasField("last_check") else None,
+        last_check=_last_check(whole.last_check) if whole.HasField("last_check") else None,
         counter_problem=whole.counter.problem,
         counts_partial=whole.counts_partial,
     )
@@ -161,7 +159,7 @@ def read_notice(notice: platform_pb2.GetNoticeResponse) -> Notice:
         since=optional_time(notice.borrower, "since"),
         until=optional_time(notice.borrower, "until"),
         warning=notice.warning,
-        readiness=read_readiness(notice.readiness) if notice.HasField("readiness") else None,
+        readiness=read_readiness(notice.readiness),
         details=notice,
         last_check=_check_reasons(notice.borrower.last_check) if notice.borrower.HasField("last_check") else None,
     )

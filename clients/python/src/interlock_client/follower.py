@@ -24,7 +24,7 @@ from .follower_status import FollowerStatus
 from .follower_store import FollowerStore, Overtaken
 from .mirror import MirrorRow
 from .pools import borrow
-from .readiness import Loss, Readiness, read_loss, read_readiness, readiness_of
+from .readiness import Loss, Readiness, read_loss, read_readiness
 from .retry import Backoff
 from .terms import DegradedReason, Measure
 from .times import from_micros, to_micros
@@ -102,7 +102,6 @@ class Follower:
         self._liveness = Liveness()
         self._must_compare = False
         self._outdated = 0
-        self._may_ask_status = True
         self._idle_timeout = 0.0
         self._committed_place: str | None = None
         self._backoff = Backoff()
@@ -179,7 +178,7 @@ class Follower:
         place = self._prepare(store)
         started = datetime.now(timezone.utc)
         snapshot = Snapshot(started) if place is None or self._must_compare else None
-        is_first = self._may_ask_status = True
+        is_first = True
         # The stored cursor stays before the first withheld change, so the next stream repeats it, in any follower.
         has_withheld = False
         for message, arrived in self._messages("" if snapshot is not None or place is None else place):
@@ -220,8 +219,9 @@ class Follower:
                 self.state, self.problem = State.FOLLOWING, None
 
     def _read_heartbeat(self, heartbeat: platform_pb2.StateEnd) -> None:
-        readiness, loss = self._verdict(heartbeat)
-        if readiness is not None and readiness != self.readiness:
+        readiness = read_readiness(heartbeat.readiness)
+        loss = read_loss(heartbeat.loss) if heartbeat.HasField("loss") else None
+        if readiness != self.readiness:
             level = logging.INFO if readiness.ready else logging.WARNING
             LOG.log(level, "follower %s: the node is %s", self._name, readiness)
         if loss is not None and loss != self.loss:
@@ -230,22 +230,6 @@ class Follower:
         if outdated and outdated != self._outdated:
             LOG.warning("follower %s: %d customers predate the current pepper: add them again", self._name, outdated)
         self.readiness, self.loss, self._outdated = readiness, loss, outdated
-
-    def _verdict(self, heartbeat: platform_pb2.StateEnd) -> tuple[Readiness | None, Loss | None]:
-        if heartbeat.HasField("readiness"):
-            loss = read_loss(heartbeat.loss) if heartbeat.HasField("loss") else None
-            return read_readiness(heartbeat.readiness), loss
-        if not self._may_ask_status:
-            return None, None
-        try:
-            status = self._client._status()  # noqa: SLF001
-        except Unavailable:
-            return self.readiness, self.loss
-        except Refused as error:
-            LOG.info("follower %s: cannot tell whether this older node is ready: %s", self._name, error)
-            self._may_ask_status = False
-            return None, None
-        return readiness_of(status), read_loss(status.loss) if status.HasField("loss") else None
 
     def _status(self) -> FollowerStatus:
         return FollowerStatus(self.readiness, self.loss is not None, len(self.unknown_customers), self._outdated)
@@ -320,7 +304,6 @@ class Follower:
         """
         request = platform_pb2.WatchDecisionsRequest(cursor=cursor, customers=True, early_warnings=True)
         request.changes.append(_APPLIED)  # type: ignore[arg-type]
-        self._client.check_customers()
         watch = self._watch = self._client._watch(request, self._liveness)  # noqa: SLF001
         arrived = from_micros(0)
         try:

@@ -14,7 +14,7 @@ _MAX_PREFIX = 64 - len(_SUFFIX)
 
 @dataclass(frozen=True)
 class FollowerStatus:
-    """What the active follower last knew about its node. `readiness` is None if either is too old to tell.
+    """What the active follower last knew about its node. `readiness` is None if it is unknown.
 
     `unknown_customers` counts customers under a measure whom the node no longer knows, and `outdated_customers` those
     registered without a pepper in use. The mirror misses their changes until they are added again.

@@ -11,7 +11,7 @@ from . import methods
 from .attributes import Attributes, read_attributes
 from .calls import Calls, Fallback, Question
 from .errors import Refused
-from .readiness import Readiness, readiness_of
+from .readiness import Readiness, read_readiness
 from .subjects import Borrower, Subject, applicant_message, subject_message
 from .terms import AppliedBecause, ClockState, Measure
 from .times import from_micros, optional_time
@@ -107,7 +107,7 @@ class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
     If the node cannot be reached, is too slow or too busy, the answer is `on_unavailable`, after at most `deadline`
     seconds. By default both are the client's.
 
-    With `attributes`, answers about identity documents carry scorecard attributes. Older nodes return none.
+    With `attributes`, answers about identity documents carry scorecard attributes.
     With a counter, a look-up knows no applications or loans, and returns attributes only with `allow_unknown_activity`.
     """
 
@@ -223,5 +223,5 @@ def read_freshness(freshness: decision_pb2.Freshness) -> Freshness:
         clock=ClockState(clock.state),
         clock_ahead=timedelta(microseconds=clock.ahead_micros) if clock.HasField("ahead_micros") else None,
         clock_problem=clock.problem,
-        readiness=readiness_of(freshness),
+        readiness=read_readiness(freshness.readiness),
     )

@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
-from .v1 import activity_pb2, customers_pb2, loans_pb2, operator_pb2, platform_pb2, review_pb2
+from .v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2, review_pb2
 
 
 def serialize(request: Message) -> bytes:
@@ -49,4 +49,3 @@ EXPLAIN = Method("/interlock.v1.Platform/Explain", platform_pb2.ExplainResponse)
 GET_NOTICE = Method("/interlock.v1.Platform/GetNotice", platform_pb2.GetNoticeResponse)
 GET_FLAGS = Method("/interlock.v1.Platform/GetFlags", platform_pb2.GetFlagsResponse)
 LIST_DISPUTES = Method("/interlock.v1.Review/ListDisputes", review_pb2.ListDisputesResponse)
-GET_STATUS = Method("/interlock.v1.Operator/GetStatus", operator_pb2.GetStatusResponse)

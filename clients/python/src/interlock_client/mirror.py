@@ -46,7 +46,7 @@ class MirrorAnswer:
 
     @property
     def readiness(self) -> Readiness | None:
-        """The verdict of the node that feeds the mirror; None if it or the follower is too old to tell."""
+        """The verdict of the node that feeds the mirror; None if it is unknown."""
         return self.status.readiness
 
     @property
@@ -74,7 +74,7 @@ class Mirror:
         self._max_age = max_age
         self._on_stale = on_stale
         self._tables = tables
-        # An older follower does not update the status row, whose `as_of` then differs.
+        # A status row whose `as_of` differs from that of the follower's row is outdated.
         self._with_status = f"{tables.follower} f LEFT JOIN {tables.follower} s ON s.name = ? AND s.as_of = f.as_of"
 
     def lookup(self, connection: Any, reference: str | CustomerRef) -> MirrorAnswer:

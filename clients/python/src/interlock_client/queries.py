@@ -6,12 +6,9 @@ from collections.abc import Iterable
 from datetime import datetime
 from typing import Generic, TypeVar
 
-import grpc
-
 from . import methods
 from .calls import Calls
 from .customers import BATCH, batches
-from .errors import Refused
 from .explanations import Dispute, KnownFlag, read_dispute, read_explanation, read_flag, read_notice
 from .subjects import Borrower, borrower_field
 from .times import to_micros
@@ -24,10 +21,7 @@ DisputesResult = TypeVar("DisputesResult")
 
 
 class Queries(Calls, Generic[ExplanationResult, NoticeResult, FlagsResult, DisputesResult]):
-    """Reads all pages of a result. Each may take `deadline` seconds, by default the client's `write_deadline`.
-
-    Older nodes accept only a single identifier as the `borrower`; anything else raises `Refused`.
-    """
+    """Reads all pages of a result. Each may take `deadline` seconds, by default the client's `write_deadline`."""
 
     def explain(
         self,
@@ -79,9 +73,6 @@ class Queries(Calls, Generic[ExplanationResult, NoticeResult, FlagsResult, Dispu
         request = platform_pb2.GetFlagsRequest(**person, case_ref=case_ref, live_only=live_only, page_size=BATCH)
 
         def advance(page: platform_pb2.GetFlagsResponse) -> bool:
-            if request.HasField("borrower") and not page.filtered_by_borrower:
-                message = "the node cannot search by several identifiers or a customer reference: upgrade it"
-                raise Refused(message, code=grpc.StatusCode.UNIMPLEMENTED)
             request.page_token = page.next_page_token
             return bool(request.page_token)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from .terms import ClockState, DegradedReason
+from .terms import DegradedReason
 from .times import from_micros, optional_time
 from .v1 import decision_pb2, operator_pb2
 
@@ -14,7 +14,7 @@ from .v1 import decision_pb2, operator_pb2
 class Readiness:
     """A node's verdict. A degraded node still answers, but may miss a measure or report one that has ended.
 
-    Older nodes give no verdict. It `is_derived` from their other fields, which do not show every problem.
+    A verdict `is_derived` if a follower inferred it: a rebuilt node sends none while it catches up.
     """
 
     reasons: tuple[DegradedReason, ...] = ()
@@ -37,7 +37,7 @@ class Loss:
     """Commits that the node's store has lost, for example in a restore.
 
     They were made between `since` (None if unknown) and `until`. `kinds` names the affected data, such as `CUSTOMERS`
-    and `MANUAL_ACTIONS`; older nodes leave it empty.
+    and `MANUAL_ACTIONS`.
     """
 
     found_at: datetime
@@ -55,24 +55,6 @@ def read_readiness(verdict: decision_pb2.Readiness) -> Readiness:
     """Converts a verdict that the node sent."""
     reasons = tuple(DegradedReason(reason) for reason in verdict.reasons)
     return Readiness(reasons if reasons or verdict.ready else (DegradedReason.UNSPECIFIED,))
-
-
-def readiness_of(message: decision_pb2.Freshness | operator_pb2.GetStatusResponse) -> Readiness:
-    """The verdict in a message, or one derived from its other fields."""
-    if message.HasField("readiness"):
-        return read_readiness(message.readiness)
-    problems = {
-        DegradedReason.CLOCK: ClockState(message.clock.state) is ClockState.WRONG,
-        DegradedReason.MISSING_CONTENT: message.missing_statements > 0,
-        DegradedReason.UNREADABLE_CHARTER: message.HasField("unreadable_charter"),
-    }
-    if isinstance(message, decision_pb2.Freshness):
-        # The number of peers is unknown here, and one member that is down must not degrade the others.
-        problems[DegradedReason.ISOLATED] = len(message.members_unheard) > 1
-    else:
-        problems[DegradedReason.DISK] = message.disk.state == "FULL"
-        problems[DegradedReason.MISSING_PEPPER] = message.missing_pepper > 0
-    return Readiness(tuple(sorted(reason for reason, applies in problems.items() if applies)), is_derived=True)
 
 
 def read_loss(loss: operator_pb2.Loss) -> Loss:

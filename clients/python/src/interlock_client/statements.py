@@ -10,7 +10,7 @@ from .calls import Calls, Write
 from .subjects import Borrower, borrower_field
 from .terms import CureKind, DisputeGround, DisputeOutcome, OverQuota, WithdrawCause, number
 from .v1 import platform_pb2
-from .writing import Flag, InEffect, Outcome, Written, check_ground, flag_message, new_key, written
+from .writing import Flag, InEffect, Outcome, Written, flag_message, new_key, written
 
 Result = TypeVar("Result")
 
@@ -112,14 +112,7 @@ class Statements(Calls, Generic[Result]):
         request = platform_pb2.OpenDisputeRequest(
             flag=flag, ground=number(ground), idempotency_key=new_key(idempotency_key), by=by, why=why
         )
-
-        def read(answer: platform_pb2.PublishResponse) -> Written:
-            dispute = written(answer, request.idempotency_key, accept)
-            check_ground(ground, answer.outcomes[0].ground if answer.outcomes else DisputeGround.UNSPECIFIED)
-            return dispute
-
-        result: Result = self._write(methods.OPEN_DISPUTE, request, read, deadline)
-        return result
+        return self._publish(methods.OPEN_DISPUTE, request, accept, deadline)
 
     def resolve_dispute(
         self,

@@ -129,7 +129,10 @@ def borrower_message(borrower: Borrower) -> borrower_pb2.Borrower:
 
 
 def borrower_field(borrower: Borrower) -> dict[str, Any]:
-    """The request field that names a person. A single identifier goes in `subject`, which older nodes understand."""
+    """The request field that names a person. A single identifier goes in `subject`.
+
+    The field is part of the request's digest, which must stay the same for a retry with the same idempotency key.
+    """
     subjects = subjects_of(borrower)
     if len(subjects) == 1:
         return {"subject": subject_message(subjects[0])}

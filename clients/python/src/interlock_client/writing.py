@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import ClassVar
 
-from .errors import InterlockError, NotInEffect
+from .errors import NotInEffect
 from .subjects import Subject, Tag, subject_message
-from .terms import DisputeGround, Effect, Measure, Reason, Severity, number
+from .terms import Effect, Measure, Reason, Severity, number
 from .times import from_micros, optional_time, to_micros
 from .v1 import platform_pb2
 
@@ -128,13 +128,6 @@ def new_key(key: str | None) -> str:
     return key or uuid.uuid4().hex
 
 
-def check_ground(ground: DisputeGround, echoed: int) -> None:
-    """Raises if the node ignored the ground of a dispute, as older nodes do."""
-    if ground and not echoed:
-        message = "the dispute was filed without its ground, which the node does not support: upgrade it"
-        raise InterlockError(message, reason="GROUND_IGNORED")
-
-
 def flag_message(flag: Flag) -> platform_pb2.FlagDraft:
     """The message that raises a flag."""
     draft = platform_pb2.FlagDraft(
@@ -161,7 +154,7 @@ def flag_message(flag: Flag) -> platform_pb2.FlagDraft:
 
 def written(answer: platform_pb2.PublishResponse, key: str, accept: tuple[type[Outcome], ...]) -> Written:
     """Reads the answer to a write. Raises `NotInEffect` for an outcome that the caller does not accept."""
-    # An older version of the node may have written it, and said nothing of outcomes.
+    # A repeated request has no outcomes if the node stored it without them.
     outcomes = list(answer.outcomes) or [platform_pb2.StatementOutcome() for _ in answer.statements]
     result = Written(
         outcomes=tuple(
@@ -202,5 +195,5 @@ def _outcome(statement: bytes, outcome: platform_pb2.StatementOutcome, *, is_hid
         return NoEffect(statement, why, stands=outcome.stands or None)
     if effect is Effect.REFUSED:
         return NotWritten(statement, why, room_at=optional_time(outcome, "room_at"))
-    # An older node says nothing of it, a newer one perhaps what this client does not know.
+    # The effect was not stored with a repeated request, or this client does not know it.
     return Outcome(statement, f"{effect} {why}".strip())

@@ -118,9 +118,6 @@ final class Activities {
         ActivitiesGrpc.getDisputeActivityMethod(),
         options,
         key -> request.setIdempotencyKey(key).build(),
-        (response, key) -> {
-          Writes.checkGround(options, response.getGroundValue());
-          return new DisputedActivities(response);
-        });
+        (response, key) -> new DisputedActivities(response));
   }
 }

@@ -72,7 +72,7 @@ public class ApplicantAnswer {
 
   /**
    * The scorecard attributes. Empty without {@link LookupOptions#attributes}, without an identity
-   * document, or if the node is older or gave no answer.
+   * document, or if the node gave no answer.
    */
   public Optional<Attributes> attributes() {
     return decision.hasAttributes()

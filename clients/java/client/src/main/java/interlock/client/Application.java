@@ -49,8 +49,8 @@ public final class Application {
   }
 
   /**
-   * Refuses the check if any identifier is malformed, as older nodes always do. By default it is
-   * skipped, and the answer is not {@link ApplicantAnswer#isComplete}.
+   * Refuses the check if any identifier is malformed. By default it is skipped, and the answer is
+   * not {@link ApplicantAnswer#isComplete}.
    */
   public Application strict() {
     return new Application(request.toBuilder().setPartial(false).build());

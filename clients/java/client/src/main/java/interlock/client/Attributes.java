@@ -65,13 +65,11 @@ public final class Attributes {
   }
 
   /**
-   * The lenders whose last arrears have a reported repayment. For the others, it is unknown. Empty
-   * if the node runs 0.4.0 or earlier.
+   * The lenders whose last arrears have a reported repayment. For the others, it is unknown. The
+   * count is always present.
    */
   public OptionalInt repaidLenders() {
-    return message.hasRepaidLenders()
-        ? OptionalInt.of(message.getRepaidLenders())
-        : OptionalInt.empty();
+    return OptionalInt.of(message.getRepaidLenders());
   }
 
   /** The arrears within 3, 6, 12 or 24 months, including repaid ones. */
@@ -148,11 +146,9 @@ public final class Attributes {
       return message.getOverdueMonths();
     }
 
-    /** The calendar months with a report; empty if the node runs 0.3.0 or earlier. */
+    /** The calendar months with a report. The count is always present. */
     public OptionalInt calendarMonths() {
-      return message.hasCalendarMonths()
-          ? OptionalInt.of(message.getCalendarMonths())
-          : OptionalInt.empty();
+      return OptionalInt.of(message.getCalendarMonths());
     }
 
     /** The worst severity. */

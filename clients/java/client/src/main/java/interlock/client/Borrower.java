@@ -62,8 +62,8 @@ public final class Borrower {
   }
 
   /**
-   * Sets one of two request fields. A single identifier goes in {@code subject}, which older nodes
-   * understand.
+   * Sets one of two request fields. A single identifier goes in {@code subject}. The field is part
+   * of the request's digest, which must stay the same for a retry with the same idempotency key.
    */
   void setOn(
       Consumer<PlatformOuterClass.Subject> subject,

@@ -5,10 +5,8 @@ import interlock.v1.DecisionOuterClass.DecisionEvent;
 import interlock.v1.DecisionOuterClass.SubjectDecision;
 import java.sql.Connection;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,7 +71,7 @@ final class Changes {
     void add(SubjectDecision decision) {
       Instant since =
           decision.getOwn().hasSince() ? Wire.instant(decision.getOwn().getSince()) : begun;
-      for (CustomerDecision customer : known(decision.getCustomersList())) {
+      for (CustomerDecision customer : decision.getCustomersList()) {
         MirrorRow row = row(customer, since);
         MirrorRow other = rows.get(row.reference);
         if (other != null && decision.getApplyValue() != customer.getApplyValue()) {
@@ -162,7 +160,6 @@ final class Changes {
   void apply(String from, DecisionEvent event, Instant arrived, String to) throws Exception {
     AppliedBecause because = Wire.because(event.getAppliedBecause());
     Ending ended = event.hasEnded() ? new Ending(event.getEnded()) : null;
-    List<CustomerDecision> concerned = known(event.getCustomersList());
     Instant at = event.hasAt() ? Wire.instant(event.getAt()) : arrived;
     Instant recorded = event.hasRecordedAt() ? Wire.instant(event.getRecordedAt()) : Instant.EPOCH;
     store.advance(
@@ -170,7 +167,7 @@ final class Changes {
         () -> nextPlace(from, to),
         recorded.isBefore(arrived) ? recorded : arrived,
         connection -> {
-          for (CustomerDecision customer : concerned) {
+          for (CustomerDecision customer : event.getCustomersList()) {
             Cause cause = new Cause(at, because, ended, customer.getRemoved(), false);
             MirrorRow before = store.row(connection, customer.getReference());
             MirrorRow after = row(customer, at);
@@ -230,17 +227,5 @@ final class Changes {
   private static MirrorRow row(CustomerDecision customer, Instant since) {
     Measure measure = customer.getRemoved() ? Measure.NONE : Wire.measure(customer.getApplyValue());
     return new MirrorRow(customer.getReference(), customer.getGroup(), measure, since);
-  }
-
-  /**
-   * An older node ignores that only customers were asked for. To go on would open all who are
-   * locked.
-   */
-  private static List<CustomerDecision> known(List<CustomerDecision> customers) {
-    if (customers.isEmpty()) {
-      throw new RefusedException(
-          "UNIMPLEMENTED", "this version of the node knows no customers: upgrade it");
-    }
-    return new ArrayList<>(customers);
   }
 }

@@ -49,12 +49,8 @@ public final class Explanation {
    * #counterProblem}.
    */
   public Optional<LastCheck> lastCheck() {
-    if (message.hasLastCheck()) {
-      return Optional.of(new LastCheck(message.getLastCheck()));
-    }
-    // Nodes of 0.3.0 have the check only in the counter's part.
-    return message.getCounter().hasLastCheck()
-        ? Optional.of(new LastCheck(message.getCounter().getLastCheck()))
+    return message.hasLastCheck()
+        ? Optional.of(new LastCheck(message.getLastCheck()))
         : Optional.empty();
   }
 

@@ -69,7 +69,7 @@ public final class Follower implements AutoCloseable {
 
   private Follower(Builder builder) {
     this.node = builder.client.node();
-    this.monitor = new HealthMonitor(node, builder.client.customers());
+    this.monitor = new HealthMonitor(builder.client.customers());
     this.store =
         new FollowerStore(
             builder.database,
@@ -152,7 +152,6 @@ public final class Follower implements AutoCloseable {
     boolean shouldMove = false;
     try (DecisionWatch opened = new DecisionWatch(node, cursor)) {
       watch = opened;
-      monitor.onConnect();
       changes.onConnect();
       while (!isClosing() && !shouldMove && !changes.shouldReplay()) {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? silence : SILENCE_IN_STATE);

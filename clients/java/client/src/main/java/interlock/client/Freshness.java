@@ -17,7 +17,7 @@ public final class Freshness {
 
   /** Whether the answer can be relied on. The other methods give details. */
   public Readiness readiness() {
-    return Readiness.of(message);
+    return Readiness.of(message.getReadiness());
   }
 
   /** The node's time when it answered. */

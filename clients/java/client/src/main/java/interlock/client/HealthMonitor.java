@@ -1,15 +1,8 @@
 package interlock.client;
 
-import interlock.v1.OperatorGrpc;
-import interlock.v1.OperatorOuterClass.GetStatusRequest;
-import interlock.v1.OperatorOuterClass.GetStatusResponse;
-import interlock.v1.OperatorOuterClass.ListPeersRequest;
-import interlock.v1.OperatorOuterClass.Peer;
 import interlock.v1.PlatformOuterClass.StateEnd;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -23,15 +16,11 @@ final class HealthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  private final Node node;
   private final Customers customers;
   private volatile NodeHealth health = NodeHealth.UNKNOWN;
-  private StateEnd lastHeartbeat = StateEnd.getDefaultInstance();
-  private boolean mayReadStatus;
   private long refreshedNanos = System.nanoTime();
 
-  HealthMonitor(Node node, Customers customers) {
-    this.node = node;
+  HealthMonitor(Customers customers) {
     this.customers = customers;
   }
 
@@ -39,38 +28,19 @@ final class HealthMonitor {
     return health;
   }
 
-  /** The new stream may have a token with other roles. */
-  void onConnect() {
-    mayReadStatus = true;
-  }
-
   void onHeartbeat(StateEnd heartbeat) {
-    lastHeartbeat = heartbeat;
     refreshedNanos = System.nanoTime();
     Set<String> unknown = unknownAmong(health.unknownCustomers);
-    Readiness readiness = null;
-    Loss loss = null;
-    if (heartbeat.hasReadiness()) {
-      readiness = Readiness.of(heartbeat.getReadiness());
-      loss = heartbeat.hasLoss() ? new Loss(heartbeat.getLoss()) : null;
-    } else if (mayReadStatus) {
-      try {
-        GetStatusResponse status =
-            call(OperatorGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
-        loss = status.hasLoss() ? new Loss(status.getLoss()) : null;
-        readiness = Readiness.of(status, peers());
-      } catch (InterlockException failed) {
-        mayReadStatus = !failed.reason().equals("MISSING_ROLE");
-        LOG.warn("the node's readiness is unknown: {}", failed.getMessage());
-      }
-    }
+    Readiness readiness = Readiness.of(heartbeat.getReadiness());
+    Loss loss = heartbeat.hasLoss() ? new Loss(heartbeat.getLoss()) : null;
     set(new NodeHealth(readiness, loss, unknown, heartbeat.getOutdatedCustomers()));
   }
 
   /** A busy stream may have no heartbeats. */
   void onEvent() {
     if (System.nanoTime() - refreshedNanos > POLL_INTERVAL.toNanos()) {
-      onHeartbeat(lastHeartbeat);
+      refreshedNanos = System.nanoTime();
+      setUnknown(unknownAmong(health.unknownCustomers));
     }
   }
 
@@ -96,15 +66,6 @@ final class HealthMonitor {
     Set<String> unknown = new TreeSet<>(references);
     customers.list(references).forEach(customer -> unknown.remove(customer.reference()));
     return unknown;
-  }
-
-  private List<Peer> peers() {
-    return call(OperatorGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance())
-        .getPeersList();
-  }
-
-  private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
-    return Futures.join(node.call(method, request, POLL_INTERVAL));
   }
 
   private void set(NodeHealth next) {

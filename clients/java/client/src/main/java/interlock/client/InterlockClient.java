@@ -101,8 +101,8 @@ public final class InterlockClient implements AutoCloseable {
    * Says which measure to enforce before you pay out more to a customer. It counts as no
    * application, and falls back as {@link #checkApplication} does.
    *
-   * @throws RefusedException if the node is too old for this call, or with the reason NO_SUCH_ENTRY
-   *     if the borrower has no such running, shared loan: check an application instead
+   * @throws RefusedException with the reason NO_SUCH_ENTRY if the borrower has no such running,
+   *     shared loan: check an application instead
    */
   public ApplicationAnswer checkDrawdown(Drawdown drawdown, LookupOptions options) {
     return Futures.join(activities.check(drawdown, options));

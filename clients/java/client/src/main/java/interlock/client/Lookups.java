@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Looks up over the shared stream, or by single calls at a node that has none. */
+/** Looks up over the shared stream, or by single calls if the node or a proxy refuses it. */
 final class Lookups {
-  /** After which time to try the stream again: the node may have been upgraded. */
+  /** After which time to try a refused stream again. */
   private static final long STREAM_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** A question too large for the node would end the stream for all others. */

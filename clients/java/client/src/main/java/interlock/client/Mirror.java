@@ -89,7 +89,7 @@ public final class Mirror {
   }
 
   private MirrorAnswer stored(String reference) throws SQLException {
-    // An older follower advances without updating the status row, which invalidates it.
+    // A status row whose as_of differs from that of the follower's row is outdated.
     String query =
         "SELECT f.as_of, m.measure, m.customer_group, m.since, s.node_cursor FROM "
             + tables.follower

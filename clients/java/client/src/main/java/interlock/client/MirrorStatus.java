@@ -69,7 +69,7 @@ public final class MirrorStatus {
     return new MirrorStatus((text + " stopped").trim());
   }
 
-  /** The node's verdict; empty if unknown, as with an older follower. */
+  /** The node's verdict; empty if unknown. */
   public Optional<Readiness> readiness() {
     boolean isDerived = words.contains("derived");
     return words.contains("ready")

@@ -33,14 +33,12 @@ public final class Notice {
     return message.getWarning();
   }
 
-  /** The node's verdict; empty for an older node. Do not send a degraded node's notice. */
+  /** The node's verdict, which is always present. Do not send a degraded node's notice. */
   public Optional<Readiness> readiness() {
-    return message.hasReadiness()
-        ? Optional.of(Readiness.of(message.getReadiness()))
-        : Optional.empty();
+    return Optional.of(Readiness.of(message.getReadiness()));
   }
 
-  /** The ids of the flags that can be disputed now. Older nodes list none. */
+  /** The ids of the flags that can be disputed now. */
   public List<String> disputableFlags() {
     return message.getBorrower().getDisputableFlagsList().stream()
         .map(Wire::hex)

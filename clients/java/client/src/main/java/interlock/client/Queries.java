@@ -61,10 +61,6 @@ final class Queries {
     List<KnownFlag> flags = new ArrayList<>();
     do {
       GetFlagsResponse page = call(PlatformGrpc.getGetFlagsMethod(), request.build());
-      if (request.hasBorrower() && !page.getFilteredByBorrower()) {
-        throw new RefusedException(
-            "UNIMPLEMENTED", "the node can search by only one identifier: upgrade it");
-      }
       page.getFlagsList().forEach(flag -> flags.add(new KnownFlag(flag)));
       request.setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());

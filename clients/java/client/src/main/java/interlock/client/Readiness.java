@@ -1,8 +1,6 @@
 package interlock.client;
 
 import interlock.v1.DecisionOuterClass;
-import interlock.v1.OperatorOuterClass.GetStatusResponse;
-import interlock.v1.OperatorOuterClass.Peer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,9 +11,6 @@ import java.util.Set;
  * has ended.
  */
 public final class Readiness {
-  /** One unavailable member must not degrade a node. */
-  private static final int MIN_UNHEARD = 2;
-
   /** The reasons as stored in the status row. */
   final List<String> names;
 
@@ -33,42 +28,10 @@ public final class Readiness {
           DecisionOuterClass.DegradedReason.forNumber(number);
       names.add(reason == null ? "UNKNOWN_" + number : Wire.name(reason, "DEGRADED_REASON_"));
     }
+    if (names.isEmpty() && !message.getReady()) {
+      names.add("UNSPECIFIED");
+    }
     return new Readiness(names, false);
-  }
-
-  static Readiness of(DecisionOuterClass.Freshness freshness) {
-    if (freshness.hasReadiness()) {
-      return of(freshness.getReadiness());
-    }
-    return new Readiness(new ArrayList<>(), true)
-        .add(DegradedReason.ISOLATED, freshness.getMembersUnheardCount() >= MIN_UNHEARD)
-        .add(DegradedReason.CLOCK, isWrong(freshness.getClock()))
-        .add(DegradedReason.MISSING_CONTENT, freshness.getMissingStatements() != 0)
-        .add(DegradedReason.UNREADABLE_CHARTER, freshness.hasUnreadableCharter());
-  }
-
-  /** Derives the verdict of an older node, whose heartbeats carry none. */
-  static Readiness of(GetStatusResponse status, List<Peer> peers) {
-    return new Readiness(new ArrayList<>(), true)
-        .add(
-            DegradedReason.ISOLATED,
-            peers.size() >= MIN_UNHEARD && peers.stream().noneMatch(Peer::getHeard))
-        .add(DegradedReason.CLOCK, isWrong(status.getClock()))
-        .add(DegradedReason.DISK, status.getDisk().getState().equals("FULL"))
-        .add(DegradedReason.MISSING_PEPPER, status.getMissingPepper() != 0)
-        .add(DegradedReason.MISSING_CONTENT, status.getMissingStatements() != 0)
-        .add(DegradedReason.UNREADABLE_CHARTER, status.hasUnreadableCharter());
-  }
-
-  private Readiness add(DegradedReason reason, boolean applies) {
-    if (applies) {
-      names.add(reason.name());
-    }
-    return this;
-  }
-
-  private static boolean isWrong(DecisionOuterClass.ClockStatus clock) {
-    return clock.getState() == DecisionOuterClass.ClockState.CLOCK_STATE_WRONG;
   }
 
   /** Whether there are no {@link #reasons}. */
@@ -85,10 +48,7 @@ public final class Readiness {
     return reasons;
   }
 
-  /**
-   * Whether the client derived the verdict for an older node. It then misses some reasons, such as
-   * BEHIND.
-   */
+  /** Whether a follower inferred the verdict: a rebuilt node sends none while it catches up. */
   public boolean isDerived() {
     return isDerived;
   }

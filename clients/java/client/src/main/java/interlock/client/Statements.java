@@ -63,13 +63,7 @@ final class Statements {
         PlatformGrpc.getOpenDisputeMethod(),
         options,
         key -> request.setIdempotencyKey(key).build(),
-        (response, key) -> {
-          Written written = Writes.written(response, key, options);
-          int echoed =
-              response.getOutcomesCount() == 0 ? 0 : response.getOutcomes(0).getGroundValue();
-          Writes.checkGround(options, echoed);
-          return written;
-        });
+        (response, key) -> Writes.written(response, key, options));
   }
 
   CompletableFuture<Written> resolution(String flag, DisputeOutcome outcome, WriteOptions options) {

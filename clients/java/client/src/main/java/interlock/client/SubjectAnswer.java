@@ -62,7 +62,7 @@ public final class SubjectAnswer {
 
   /**
    * The scorecard attributes. Empty without {@link LookupOptions#attributes}, without an identity
-   * document, or if the node is older or gave no answer.
+   * document, or if the node gave no answer.
    */
   public Optional<Attributes> attributes() {
     return decision.hasAttributes()

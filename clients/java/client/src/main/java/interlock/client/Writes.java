@@ -74,13 +74,4 @@ final class Writes {
     }
     return written;
   }
-
-  /** Throws if the node ignored the ground of a dispute, as older nodes do. */
-  static void checkGround(WriteOptions options, int echoed) {
-    if (options.ground != DisputeGround.UNSPECIFIED && echoed == 0) {
-      throw new InterlockException(
-          "GROUND_IGNORED",
-          "the dispute was filed without its ground, which the node does not support: upgrade it");
-    }
-  }
 }

@@ -19,6 +19,7 @@ public final class Written {
     this.response = response;
     this.idempotencyKey = idempotencyKey;
     for (int i = 0; i < response.getStatementsCount(); i++) {
+      // A repeated request has no outcomes if the node stored it without them.
       StatementOutcome outcome =
           i < response.getOutcomesCount()
               ? response.getOutcomes(i)

@@ -9,8 +9,6 @@ import com.google.protobuf.ByteString;
 import interlock.v1.ActivitiesGrpc.ActivitiesImplBase;
 import interlock.v1.Activity.CheckApplicationRequest;
 import interlock.v1.Activity.CheckApplicationResponse;
-import interlock.v1.Activity.DisputeActivityRequest;
-import interlock.v1.Activity.DisputeActivityResponse;
 import interlock.v1.DecisionOuterClass;
 import interlock.v1.Terms;
 import io.grpc.Status;
@@ -58,6 +56,9 @@ class ActivityTest {
               .setCounts(counts)
               .setActivity(ByteString.copyFrom(new byte[32]))
               .setKnown(true)
+              .setFreshness(
+                  DecisionOuterClass.Freshness.newBuilder()
+                      .setReadiness(FakeNode.READY.getReadiness()))
               .build());
       reply.onCompleted();
     }
@@ -89,26 +90,6 @@ class ActivityTest {
         String.join(" ", asked.getCaseRef(), asked.getJourney(), asked.getConsent()));
     assertEquals(Terms.IdType.ID_TYPE_ID_NUMBER, asked.getIdType());
     assertEquals(time, Wire.instant(asked.getObservedAt()));
-  }
-
-  @Test
-  void anIgnoredGroundIsAnError() throws Exception {
-    ActivitiesImplBase older =
-        new ActivitiesImplBase() {
-          @Override
-          public void disputeActivity(
-              DisputeActivityRequest request, StreamObserver<DisputeActivityResponse> reply) {
-            reply.onNext(DisputeActivityResponse.newBuilder().setDisputed(1).build());
-            reply.onCompleted();
-          }
-        };
-    try (FakeNode node = new FakeNode(older);
-        InterlockClient client = node.client(FakeNode.builder())) {
-      WriteOptions options = WriteOptions.defaults().ground(DisputeGround.NOT_MINE);
-      InterlockException error =
-          assertThrows(InterlockException.class, () -> client.disputeActivity(TAG, options));
-      assertEquals("GROUND_IGNORED", error.reason());
-    }
   }
 
   @Test

@@ -116,8 +116,9 @@ public final class Consortium implements AutoCloseable {
     output(
         new ProcessBuilder(
             program,
+            "store",
             "restore",
-            "--from",
+            "--backup",
             backup.toString(),
             "--data",
             home(number).resolve("data").toString()));

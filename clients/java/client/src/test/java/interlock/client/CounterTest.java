@@ -8,50 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import interlock.v1.PlatformOuterClass.ExplainResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** This client and the released ones, at a sandbox with a counter. */
+/** The client at a sandbox with a counter. */
 @Timeout(120)
 class CounterTest {
   private static final LookupOptions OPTIONS = LookupOptions.defaults().attributes();
-
-  private static final String RELEASED_BACKEND =
-      """
-      import interlock.client.*;
-      import java.time.Duration;
-      import java.util.List;
-
-      class Main {
-        public static void main(String[] arguments) {
-          var builder = InterlockClient.builder().target(arguments[0]);
-          try (var client = builder.onUnavailable(Measure.REVIEW).build()) {
-            check(client, "dev-owes", 60);
-            check(client, "dev-outage", 1);
-          }
-        }
-
-        static void check(InterlockClient client, String device, int seconds) {
-          var answer = client.checkApplication(
-              Application.of("A-1", List.of(Subject.device(device))),
-              LookupOptions.defaults().deadline(Duration.ofSeconds(seconds)));
-          System.out.println(answer.apply() + " " + answer.isComplete() + " " + answer.counts());
-        }
-      }
-      """;
 
   private static Process sandbox;
   private static String target;
@@ -180,31 +150,5 @@ class CounterTest {
     Explanation explanation = new Explanation(response.build());
     assertTrue(explanation.areCountsPartial());
     assertTrue(explanation.lastCheck().orElseThrow().areCountsPartial());
-  }
-
-  /**
-   * Generated messages are not in the history. Today's only add fields, which that code never uses.
-   */
-  @ParameterizedTest
-  @ValueSource(strings = {"c1959f6", "2d1d4d7f"})
-  void releasedClientsGetCountsOrNone(String commit, @TempDir Path directory) throws Exception {
-    String archive = directory.resolve("sources.tar").toString();
-    String tree = commit + ":clients/java/client/src/main/java";
-    ProcessBuilder git = new ProcessBuilder("git", "archive", "-o", archive, tree);
-    assumeTrue(
-        git.directory(Consortium.root().toFile()).start().waitFor() == 0,
-        "this checkout's history lacks " + commit);
-    Consortium.output(new ProcessBuilder("tar", "-xf", archive).directory(directory.toFile()));
-    Path main = Files.writeString(directory.resolve("Main.java"), RELEASED_BACKEND);
-    String classes = directory + ":" + System.getProperty("java.class.path");
-    String[] options = {"-cp", classes, "-Xprefer:source", main.toString()};
-    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
-    assertTrue(Files.exists(directory.resolve("interlock/client/ApplicationAnswer.class")));
-
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String printed = Consortium.output(new ProcessBuilder(java, "-cp", classes, "Main", target));
-    assertTrue(
-        printed.contains("true Optional[asked 1 lender within 7 days, 3 running loans]"), printed);
-    assertTrue(printed.contains("REVIEW false Optional.empty"), printed);
   }
 }

@@ -7,15 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.FollowerStatus.State;
 import interlock.v1.DecisionOuterClass;
-import interlock.v1.OperatorGrpc;
-import interlock.v1.OperatorOuterClass;
-import interlock.v1.OperatorOuterClass.GetStatusRequest;
-import interlock.v1.OperatorOuterClass.GetStatusResponse;
-import interlock.v1.OperatorOuterClass.ListPeersRequest;
-import interlock.v1.OperatorOuterClass.ListPeersResponse;
-import interlock.v1.OperatorOuterClass.Peer;
 import interlock.v1.PlatformOuterClass.StateEnd;
-import io.grpc.stub.StreamObserver;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -23,7 +15,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +38,8 @@ class FailoverTest {
   private DataSource source;
   private Mirror mirror;
 
-  private void use(Database database, OperatorGrpc.OperatorImplBase... operator) throws Exception {
-    node = new FakeNode(operator);
+  private void use(Database database) throws Exception {
+    node = new FakeNode();
     client = node.client(FakeNode.builder());
     source = database.newSchema();
     Tables.DEFAULT.create(source);
@@ -241,42 +232,12 @@ class FailoverTest {
       Eventually.holds(
           "it is ready", () -> mirror.lookup("A-2").readiness().orElseThrow().isReady());
     }
-    // What an older follower writes.
+    // A status row that was not written with the follower's row is ignored.
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE interlock_follower SET as_of = as_of + 1 WHERE name = 'default'");
     }
     assertTrue(mirror.status().readiness().isEmpty());
-  }
-
-  @Test
-  void theVerdictOfAnOlderNodeIsDerived() throws Exception {
-    use(
-        Database.POSTGRES,
-        new OperatorGrpc.OperatorImplBase() {
-          @Override
-          public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> reply) {
-            reply.onNext(
-                GetStatusResponse.newBuilder()
-                    .setMissingPepper(2)
-                    .setLoss(OperatorOuterClass.Loss.getDefaultInstance())
-                    .build());
-            reply.onCompleted();
-          }
-
-          @Override
-          public void listPeers(ListPeersRequest request, StreamObserver<ListPeersResponse> reply) {
-            reply.onNext(
-                ListPeersResponse.newBuilder()
-                    .addAllPeers(Collections.nCopies(2, Peer.getDefaultInstance()))
-                    .build());
-            reply.onCompleted();
-          }
-        });
-    follow(IGNORE, 15).close();
-    assertEquals(
-        "degraded=ISOLATED,MISSING_PEPPER derived lost_commits stopped",
-        mirror.status().toString());
   }
 
   @ParameterizedTest

@@ -16,8 +16,8 @@ import interlock.v1.DecisionOuterClass.DecisionChange;
 import interlock.v1.DecisionOuterClass.DecisionEvent;
 import interlock.v1.DecisionOuterClass.EndedBecause;
 import interlock.v1.DecisionOuterClass.Ending;
+import interlock.v1.DecisionOuterClass.Readiness;
 import interlock.v1.DecisionOuterClass.SubjectDecision;
-import interlock.v1.OperatorGrpc;
 import interlock.v1.PlatformGrpc.PlatformImplBase;
 import interlock.v1.PlatformOuterClass.StateEnd;
 import interlock.v1.PlatformOuterClass.WatchDecisionsRequest;
@@ -34,7 +34,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,6 +44,10 @@ import java.util.concurrent.Executors;
  * decisions, and nothing else.
  */
 final class FakeNode implements AutoCloseable {
+  /** The heartbeat of a node that is ready. */
+  static final StateEnd READY =
+      StateEnd.newBuilder().setReadiness(Readiness.newBuilder().setReady(true)).build();
+
   private static int count;
 
   /** The references that it does not register. */
@@ -60,14 +63,14 @@ final class FakeNode implements AutoCloseable {
   private final List<DecisionEvent> journal = new ArrayList<>();
   private final List<StreamObserver<WatchDecisionsResponse>> watchers = new ArrayList<>();
   private int store = 1;
-  private StateEnd heartbeat = StateEnd.getDefaultInstance();
+  private StateEnd heartbeat = READY;
 
   FakeNode(BindableService... others) throws Exception {
     InProcessServerBuilder builder = InProcessServerBuilder.forName(name);
     for (BindableService service : others) {
       builder.addService(service);
     }
-    if (Arrays.stream(others).allMatch(OperatorGrpc.OperatorImplBase.class::isInstance)) {
+    if (others.length == 0) {
       builder.addService(new Decisions()).addService(new Known());
     }
     server = builder.build().start();

@@ -8,9 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import interlock.v1.ActivitiesGrpc.ActivitiesImplBase;
 import interlock.v1.Activity.CheckApplicationRequest;
 import interlock.v1.Activity.CheckApplicationResponse;
+import interlock.v1.DecisionOuterClass;
 import interlock.v1.PlatformGrpc.PlatformImplBase;
-import interlock.v1.PlatformOuterClass.GetFlagsRequest;
-import interlock.v1.PlatformOuterClass.GetFlagsResponse;
 import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.PlatformOuterClass.LookupResponse;
 import interlock.v1.PlatformOuterClass.StreamLookupRequest;
@@ -33,25 +32,22 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls to an older node that can look up but not write. */
+/** Calls to a node that can look up but not write. */
 @Timeout(60)
 class FallbackTest {
   private static final Subject DEVICE = Subject.device("dev-1");
   private static final Application APPLICATION = Application.of("A-1", List.of(DEVICE));
 
-  private static class Older extends PlatformImplBase {
+  private static class LookupsOnly extends PlatformImplBase {
     @Override
     public void lookup(LookupRequest request, StreamObserver<LookupResponse> reply) {
       LookupResponse.Builder response = LookupResponse.newBuilder();
       response.addApplicantsBuilder().setApply(Terms.Measure.MEASURE_FREEZE).setComplete(true);
-      response.getFreshnessBuilder().addMembersUnheard("lender-2").setMissingStatements(1);
+      response
+          .getFreshnessBuilder()
+          .getReadinessBuilder()
+          .addReasons(DecisionOuterClass.DegradedReason.DEGRADED_REASON_MISSING_CONTENT);
       reply.onNext(response.build());
-      reply.onCompleted();
-    }
-
-    @Override
-    public void getFlags(GetFlagsRequest request, StreamObserver<GetFlagsResponse> reply) {
-      reply.onNext(GetFlagsResponse.getDefaultInstance());
       reply.onCompleted();
     }
   }
@@ -59,7 +55,7 @@ class FallbackTest {
   /** With DEADLINE_EXCEEDED, checks hang. */
   private static FakeNode failingChecks(Status.Code code, String reason) throws Exception {
     return new FakeNode(
-        new Older(),
+        new LookupsOnly(),
         new ActivitiesImplBase() {
           @Override
           public void checkApplication(
@@ -97,7 +93,14 @@ class FallbackTest {
   }
 
   @Test
-  void refusalsAndIgnoredFiltersThrow() throws Exception {
+  void aMissingVerdictIsNotReady() {
+    Readiness readiness =
+        new Freshness(DecisionOuterClass.Freshness.getDefaultInstance()).readiness();
+    assertEquals(Set.of(DegradedReason.UNKNOWN), readiness.reasons());
+  }
+
+  @Test
+  void refusalsThrow() throws Exception {
     try (FakeNode node = failingChecks(Status.Code.PERMISSION_DENIED, "MISSING_ROLE");
         InterlockClient client =
             node.client(
@@ -111,15 +114,13 @@ class FallbackTest {
       assertThrows(
           RefusedException.class,
           () -> client.checkDrawdown(unsupported, LookupOptions.defaults()));
-      FlagQuery query = FlagQuery.of(Borrower.customer("C-1")).caseRef("L-1");
-      assertThrows(RefusedException.class, () -> client.findFlags(query));
     }
   }
 
   @Test
   void aLookupOutlivesTheTokenOfItsStream() throws Exception {
-    Older revoking =
-        new Older() {
+    LookupsOnly revoking =
+        new LookupsOnly() {
           @Override
           public StreamObserver<StreamLookupRequest> streamLookup(
               StreamObserver<StreamLookupResponse> answers) {
@@ -153,7 +154,8 @@ class FallbackTest {
   @Test
   void loopbackBypassesTheProxy() throws Exception {
     InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
-    Server server = NettyServerBuilder.forAddress(any).addService(new Older()).build().start();
+    Server server =
+        NettyServerBuilder.forAddress(any).addService(new LookupsOnly()).build().start();
     ProxySelector before = ProxySelector.getDefault();
     try (ServerSocket silentProxy = new ServerSocket(0, 1, any.getAddress())) {
       ProxySelector.setDefault(

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.FollowerStatus.State;
-import interlock.v1.DecisionOuterClass.SubjectDecision;
-import interlock.v1.PlatformOuterClass.StateEnd;
-import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -280,26 +277,6 @@ class FollowerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("interlock.client.Database#dialects")
-  void opensNobodyAtANodeThatKnowsNoCustomers(Database database) throws Exception {
-    use(database);
-    node.decide("A-1", Measure.LOCK);
-    try (Follower follower = follow((connection, change) -> {})) {
-      awaitMirror();
-      node.send(
-          WatchDecisionsResponse.newBuilder()
-              .setCursor("1.2")
-              .setEvent(interlock.v1.DecisionOuterClass.DecisionEvent.getDefaultInstance())
-              .build());
-      Eventually.holds("it fails", () -> fails(follower, "UNIMPLEMENTED"));
-    }
-    Changes.Snapshot snapshot = new Changes.Snapshot();
-    assertThrows(
-        InterlockException.class, () -> snapshot.add(SubjectDecision.getDefaultInstance()));
-    assertEquals(Map.of("A-1", Measure.LOCK), mirror().measures());
-  }
-
   /**
    * Two at a time, with streams and connections that break: what each change wrote is there once.
    */
@@ -369,10 +346,10 @@ class FollowerTest {
       assertFalse(mirror().lookup("A-2").isStale());
       Instant first = mirror().asOf();
       assertTrue(first.isAfter(before.minusSeconds(1)));
-      node.setHeartbeat(StateEnd.newBuilder().setEarly(true).setOutdatedCustomers(1).build());
+      node.setHeartbeat(FakeNode.READY.toBuilder().setEarly(true).setOutdatedCustomers(1).build());
       Eventually.holds("the warning is stored", () -> mirror().status().outdatedCustomers() == 1);
       assertEquals(first, mirror().asOf());
-      node.setHeartbeat(StateEnd.getDefaultInstance());
+      node.setHeartbeat(FakeNode.READY);
       Eventually.holds("it is renewed", () -> mirror().asOf().isAfter(first));
     }
     Mirror old = mirror().maxAge(Duration.ZERO).onStale(Measure.REVIEW);

@@ -78,7 +78,7 @@ class LoansTest {
   }
 
   @Test
-  void anOlderNodeIsNamedAsTheCause() throws Exception {
+  void anUnsupportedCallIsNamed() throws Exception {
     try (FakeNode node = new FakeNode();
         InterlockClient client = node.client(FakeNode.builder())) {
       RefusedException error =

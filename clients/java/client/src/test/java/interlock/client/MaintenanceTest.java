@@ -162,7 +162,7 @@ class MaintenanceTest {
     try (InterlockClient two = builder().target(consortium.target(2)).build();
         Follower follower = Follower.builder(two, source, (connection, change) -> {}).start()) {
       two.addCustomers(List.of(Customer.of("C-1", List.of(Subject.device("other")))));
-      consortium.run(2, "backup", "--out", backup.toString());
+      consortium.run(2, "store", "backup", "--out", backup.toString());
       two.addCustomers(lost);
       Eventually.holds("it is locked", () -> mirror.lookup("C-2").apply() == Measure.LOCK);
       consortium.kill(2);
@@ -179,7 +179,7 @@ class MaintenanceTest {
       two.addCustomers(List.of(Customer.of("C-3", List.of(LOCKED))));
       Eventually.holds("a later lock does not wait", () -> mirror.measures().containsKey("C-3"));
       assertEquals(Measure.LOCK, mirror.lookup("C-2").apply());
-      consortium.run(2, "store", "acknowledge", "--reason", "customers added again");
+      consortium.run(2, "store", "acknowledge", "--why", "customers added again");
       Eventually.holds("the removal is applied", () -> !mirror.measures().containsKey("C-2"));
     }
   }

@@ -2,9 +2,9 @@
 //!
 //! Both kinds are 64 hexadecimal digits, and one in 16 random secrets is also a valid public key.
 //! [`crate::secret::new_secret`] generates no such secret. One from elsewhere is recognised by its
-//! file's name or mode, or by its own public key, in the charter or in a `.pub` file nearby.
+//! file's name or mode, or by its own public key, in the charter or in a `.pub` file beside it.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
@@ -15,12 +15,6 @@ use interlock_rules::charter::{Charter, Member};
 use crate::exit::Failure;
 use crate::file::{directory_of, read_text};
 
-/// How many levels of subdirectories are searched for `.pub` files.
-const MAX_DEPTH: usize = 2;
-/// How many directory entries one search visits.
-const MAX_ENTRIES: usize = 2_000;
-/// The size of a `.pub` file with a CRLF line ending.
-const MAX_PUBLIC_FILE_BYTES: u64 = 66;
 /// The permissions of the group and of others.
 const SHARED_MODE: u32 = 0o077;
 
@@ -55,9 +49,7 @@ pub(crate) fn read(file: &Path) -> anyhow::Result<PublicKey> {
         return Err(refuse(&why).into());
     }
 
-    let mut known = keys_below(directory_of(&target));
-    known.extend(keys_below(Path::new(".")));
-    if known.contains(&public_half(key)) {
+    if keys_in(directory_of(&target)).contains(&public_half(key)) {
         return Err(refuse(&format!("{EXPECTED}, got a private key")).into());
     }
     Ok(key)
@@ -67,39 +59,25 @@ pub(crate) fn read(file: &Path) -> anyhow::Result<PublicKey> {
 /// has already are accepted, so that a version can replace them.
 pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Result<(), Failure> {
     let published: BTreeSet<PublicKey> = previous.into_iter().flat_map(keys_of).collect();
-    let new_keys = next.members.iter().flat_map(|(id, member)| {
-        keys_of_member(member)
-            .filter(|key| !published.contains(key))
-            .map(move |key| (format!("a key of {id}"), key))
-    });
-    let charters: Vec<&Charter> = previous.into_iter().chain([next]).collect();
-    check_keys(&new_keys.collect::<Vec<_>>(), &charters)
+    for (id, member) in &next.members {
+        for key in keys_of_member(member).filter(|key| !published.contains(key)) {
+            for charter in previous.into_iter().chain([next]) {
+                check_key(key, charter)
+                    .map_err(|why| Failure::bad_input(format!("a key of {id}: {why}")))?;
+            }
+        }
+    }
+    Ok(())
 }
 
-/// Refuses each named key that is a secret of one of these charters, or the private half of a `.pub`
-/// file below the working directory.
-pub(crate) fn check_keys(
-    keys: &[(String, PublicKey)],
-    charters: &[&Charter],
-) -> Result<(), Failure> {
-    if keys.is_empty() {
-        return Ok(());
+/// Refuses the private half of one of a charter's keys, and its pepper.
+pub(crate) fn check_key(key: PublicKey, charter: &Charter) -> Result<(), String> {
+    let public = public_half(key);
+    if keys_of(charter).any(|it| it == public) {
+        return Err(format!("{EXPECTED}, got a private key"));
     }
-    let mut known = keys_below(Path::new("."));
-    known.extend(charters.iter().copied().flat_map(keys_of));
-
-    for (name, key) in keys {
-        let pepper_check = Pepper::from_bytes(*key.as_bytes()).check();
-        let secret = if known.contains(&public_half(*key)) {
-            "a private key"
-        } else if charters.iter().any(|it| it.pepper_check == pepper_check) {
-            "the pepper"
-        } else {
-            continue;
-        };
-        return Err(Failure::bad_input(format!(
-            "{name}: {EXPECTED}, got {secret}"
-        )));
+    if Pepper::from_bytes(*key.as_bytes()).check() == charter.pepper_check {
+        return Err(format!("{EXPECTED}, got the pepper"));
     }
     Ok(())
 }
@@ -120,38 +98,14 @@ fn keys_of_member(member: &Member) -> impl Iterator<Item = PublicKey> {
         .chain(member.recovery_key)
 }
 
-/// The keys in the `.pub` files of a directory and its subdirectories, nearest first. Skips links,
-/// hidden directories and whatever cannot be read.
-fn keys_below(directory: &Path) -> BTreeSet<PublicKey> {
-    let mut keys = BTreeSet::new();
-    let mut pending = VecDeque::from([(directory.to_owned(), 0)]);
-    let mut entries_left = MAX_ENTRIES;
-    while entries_left > 0
-        && let Some((directory, depth)) = pending.pop_front()
-    {
-        let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-        for entry in entries.take(entries_left) {
-            entries_left -= 1;
-            let Ok(kind) = entry.file_type() else {
-                continue;
-            };
-            let path = entry.path();
-            let is_hidden = entry.file_name().as_encoded_bytes().starts_with(b".");
-            if kind.is_dir() && !is_hidden && depth < MAX_DEPTH {
-                pending.push_back((path, depth + 1));
-            } else if kind.is_file() && has_extension(&path, "pub") {
-                keys.extend(key_in(&path));
-            }
-        }
-    }
-    keys
-}
-
-fn key_in(file: &Path) -> Option<PublicKey> {
-    if fs::metadata(file).ok()?.len() > MAX_PUBLIC_FILE_BYTES {
-        return None;
-    }
-    read_text(file).ok()?.trim().parse().ok()
+/// The keys in a directory's `.pub` files. Skips whatever cannot be read.
+fn keys_in(directory: &Path) -> BTreeSet<PublicKey> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    entries
+        .map(|entry| entry.path())
+        .filter(|path| has_extension(path, "pub") && path.is_file())
+        .filter_map(|path| read_text(&path).ok()?.trim().parse().ok())
+        .collect()
 }
 
 fn has_extension(file: &Path, extension: &str) -> bool {

@@ -47,11 +47,11 @@ fn init_and_join_refuse_a_private_key_file_under_any_name() {
     let dir = directory_with_key();
     let at = dir.path();
     let (private, _) = ambiguous_key();
-    write(&at.join("copy.pub"), &private, 0o644);
+    write(&at.join("safe/copy.pub"), &private, 0o644);
     symlink("safe/governance.key", at.join("link.pub")).expect("a new link");
 
     for option in ["--governance-key", "--recovery-key"] {
-        for file in ["safe/governance.key", "copy.pub", "link.pub"] {
+        for file in ["safe/governance.key", "safe/copy.pub", "link.pub"] {
             run_in(at, &format!("{INIT} {option} {file}")).failed(3, REFUSAL);
             assert!(!at.join("acme").exists(), "{option} {file}");
         }
@@ -59,7 +59,7 @@ fn init_and_join_refuse_a_private_key_file_under_any_name() {
 
     run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned("too few lenders");
     let join = "join acme/charter.json --member bolt --address 127.0.0.31:7112";
-    run_in(at, &format!("{join} --governance-key copy.pub")).failed(3, REFUSAL);
+    run_in(at, &format!("{join} --governance-key safe/copy.pub")).failed(3, REFUSAL);
     assert!(!at.join("bolt").exists());
 }
 
@@ -71,17 +71,17 @@ fn a_private_key_without_its_public_key_is_recognised_by_its_mode() {
 }
 
 #[test]
-fn charter_commands_refuse_a_pasted_private_key() {
+fn charter_commands_refuse_the_private_half_of_a_key_in_the_charter() {
     let dir = directory_with_key();
     let at = dir.path();
     let (private, public) = ambiguous_key();
-    run_in(at, INIT).warned("too few lenders");
+    run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned("too few lenders");
     fs::write(at.join("policy.toml"), "version = 3\n").expect("a new file");
 
     let found = "charter init --name north --policy policy.toml --pepper acme/pepper.key --out out";
     let propose = "charter propose --base acme/charter.json --out out";
     for line in [
-        format!("{found} --member bolt=h:1={private}"),
+        format!("{found} --member bolt=h:1={public},governance={private}"),
         format!("{propose} --add-member bolt=h:1={private}"),
         format!("{propose} --add-feed acme/2={private}"),
         format!("{propose} --governance-key acme={private}"),
@@ -90,11 +90,6 @@ fn charter_commands_refuse_a_pasted_private_key() {
         run_in(at, &line).failed(3, REFUSAL);
         assert!(!at.join("out").exists(), "{line}");
     }
-
-    // The charter itself names the key's public half.
-    fs::remove_dir_all(at.join("safe")).expect("the directory exists");
-    let line = format!("{found} --member bolt=h:1={public},governance={private}");
-    run_in(at, &line).failed(3, "a key of bolt: expected a public key");
 }
 
 #[test]

@@ -156,7 +156,8 @@ impl Rotation {
                 return refuse("--public-key: expected a new key, got one that has been used");
             }
             Some(key) => {
-                public_key::check_keys(&[("--public-key".to_owned(), key)], &[self.charter()])?;
+                public_key::check_key(key, self.charter())
+                    .map_err(|why| Failure::bad_input(format!("--public-key: {why}")))?;
                 (key, None)
             }
             None => self.files.generate_key(self.unused_number())?,

@@ -21,9 +21,7 @@ const VARIED: [Assumption; 8] = [
 /// What is simulated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SimulationScope {
-    /// Only the scenario as it is written.
-    SharingOnly,
-    /// Also lenders that act alone.
+    /// The scenario as it is written, and with lenders that act alone.
     Comparison,
     /// Both again under other assumptions.
     Sensitivity,
@@ -50,7 +48,6 @@ impl SimulationScope {
     /// How often the scenario is run with each seed.
     pub fn runs_per_seed(self, scenario: &Scenario) -> u64 {
         match self {
-            Self::SharingOnly => 1,
             Self::Comparison => 2,
             Self::Sensitivity => {
                 2 + 2 * VARIED
@@ -104,9 +101,7 @@ impl Outcome {
             ..runs
         };
         let simulate = |scenario: &Scenario| FigureSamples::simulate(scenario, &runs, after_run);
-        if scope != SimulationScope::SharingOnly {
-            self.stated.alone = simulate(&self.scenario.alone())?;
-        }
+        self.stated.alone = simulate(&self.scenario.alone())?;
         if scope == SimulationScope::Sensitivity {
             for assumption in VARIED {
                 let paired = self.scenario.assuming(assumption).map(|it| {

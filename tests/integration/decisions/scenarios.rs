@@ -41,11 +41,16 @@ fn members_that_count_each_others_receipts() {
 }
 
 #[test]
-fn arrears_that_become_graver_for_a_year() {
-    let report = played("overdue-forgotten", "3", &["borrowers.count=120"]);
+fn arrears_that_become_graver_for_months() {
+    let settings = [
+        "borrowers.count=60",
+        "cause.default-everywhere.share_ppm=100000",
+        "policy.measure.REDUCE_LIMIT.confirm=manual",
+    ];
+    let report = played("missed-payments", "3", &settings);
     assert!(count(&report, "statements") > 20, "{report}");
     assert!(count(&report, "announced") > 20, "{report}");
-    // An account is closed only after somebody has looked at it.
+    // A limit is reduced only after somebody has looked at it.
     assert!(count(&report, "answers") > 0, "{report}");
 }
 
@@ -93,6 +98,14 @@ fn a_policy_that_changes_on_the_way() {
         count(&before, "announced"),
         "it changes nothing"
     );
+}
+
+#[test]
+fn policies_of_versions_1_and_2() {
+    for version in ["policy.version=1", "policy.version=2"] {
+        let report = played("frozen-account", "3", &["borrowers.count=100", version]);
+        assert!(count(&report, "announced") > 0, "{report}");
+    }
 }
 
 #[test]

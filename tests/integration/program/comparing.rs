@@ -115,7 +115,7 @@ fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
         all.contains("wrongful_share_p95") && !all.contains("objections"),
         "{all}"
     );
-    assert!(run(&FEW).ended(0).contains("objections"));
+    assert!(!run(&FEW).ended(0).contains("objections"));
     let no_losses = [
         "sim",
         "run",
@@ -129,7 +129,8 @@ fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
         row.expect("it has the row").contains("not modelled")
     };
     assert!(tried(typing(terminal(&no_losses), "").ended(0)));
-    assert!(!tried(&all) && !tried(run(&no_losses).ended(0)));
+    assert!(tried(run(&no_losses).ended(0)));
+    assert!(!tried(&all));
 }
 
 #[test]
@@ -142,9 +143,11 @@ fn the_answer_names_settings_perfect_staff_and_milder_or_rare_mistakes() {
             .collect::<Vec<_>>()
             .join(" ")
     };
-    let closing = shown("overdue-forgotten");
+    let closing = shown(
+        "missed-payments --reps 1 --set watch=CLOSE --set cause.wrong-account.together_ppm=1000000",
+    );
     assert!(
-        closing.contains("wrongly apply FREEZE or LOCK to 19 people"),
+        closing.contains("wrongly apply REDUCE_LIMIT or LOCK to 7 people"),
         "{closing}"
     );
     let reviewed = shown("frozen-account --policy reviewed --set borrowers.count=100");
@@ -205,7 +208,9 @@ fn the_report_states_the_assumptions_that_decide_the_result_and_no_others() {
         );
         assert!(!page.contains("credit scoring"));
     }
-    assert!(page("collective-lock-loans", &[]).contains("credit scoring is not modelled"));
+    assert!(
+        page("borrowing-everywhere", &["--reps", "1"]).contains("credit scoring is not modelled")
+    );
 }
 
 #[test]
@@ -238,5 +243,5 @@ fn a_play_under_a_sample_policy_tells_what_the_nodes_answer() {
     let taken = taken.local_addr().expect("it is bound");
     let port = taken.port().to_string();
     run(&[&play[..], &["--nodes", "1", "--port", &port]].concat()).failed(8, &taken.to_string());
-    run(&["sim", "play", "collective-lock-loans"]).failed(3, "`applies`");
+    run(&["sim", "play", "borrowing-everywhere"]).failed(3, "`applies`");
 }

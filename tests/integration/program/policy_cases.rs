@@ -5,7 +5,6 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::program::run;
-use crate::program::terminal::{terminal, typing};
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
 const SAMPLES: [&str; 3] = ["policy.toml", "policy-reviewed.toml", "policy-fast.toml"];
@@ -133,7 +132,7 @@ fn a_policy_that_does_harm_fails_and_says_where() {
 }
 
 #[test]
-fn a_terminal_gets_the_words_of_the_glossary_and_a_pipe_the_released_ones() {
+fn a_line_without_effect_and_a_retracted_flag_are_named() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let path = |name: &str| dir.path().join(name).display().to_string();
     let withdrawal = |issuer: &str| {
@@ -158,28 +157,16 @@ fn a_terminal_gets_the_words_of_the_glossary_and_a_pipe_the_released_ones() {
     .expect("it is writable");
     let eval = ["eval", "--evidence", &path("evidence")];
     let test = ["test", &path("cases")];
-    for (command, shown, piped) in [
-        (
-            &eval[..],
-            "this line has no effect",
-            "this line means nothing",
-        ),
-        (&test, "this has no effect", "this means nothing"),
-        (&test, "no points, retracted", "no points, taken back"),
+    for (command, expected) in [
+        (&eval[..], "this line has no effect"),
+        (&test, "this has no effect"),
+        (&test, "no points, retracted"),
     ] {
         let policy = config(SAMPLES[0]);
         let words = [&["policy"], command, &["--policy", &policy]].concat();
-        let seen = typing(terminal(&words), "").stdout;
-        assert!(
-            seen.split_whitespace()
-                .collect::<Vec<_>>()
-                .join(" ")
-                .contains(shown),
-            "{seen}"
-        );
         let read = run(&words);
         assert!(
-            read.stdout.contains(piped) || read.stderr.contains(piped),
+            read.stdout.contains(expected) || read.stderr.contains(expected),
             "{read:?}"
         );
     }

@@ -13,7 +13,6 @@ async fn replay(nodes: &[(&str, &FakeNode)], csv: &str, more: &[&str]) -> Progra
     fs::write(&path, with_content(csv)).expect("written");
     let mut words = vec![
         "events".to_owned(),
-        "events",
         "replay".to_owned(),
         path.display().to_string(),
     ];

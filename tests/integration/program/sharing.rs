@@ -30,6 +30,19 @@ stages = [{ severity = "HIGH", applied = "FREEZE", deserves = "FREEZE" }]
 draws = { at = "lenders", count = 1, within = "2d", amount = 100 }
 "#;
 
+/// Only the honest applicants ask several lenders, and they can all provide proof.
+const APPLICANTS: &str = r#"version = 1
+name = "applicants"
+horizon = "14d"
+policy = "policy.toml"
+platforms = { count = 10 }
+review = { confirms_false_ppm = 0 }
+applicants = [
+    { name = "ring", count = 9, onset = "0s", lenders = 1, amount = 100, repays = "never" },
+    { name = "honest", count = 40, onset = "0s", within = "1h", lenders = 8, takes = 1, amount = 100, repays = "30d" },
+]
+"#;
+
 const POLICY: &str = r#"version = 1
 [reason.OTHER]
 points = { LOW = 10, MEDIUM = 20, HIGH = 30, CRITICAL = 40 }
@@ -39,10 +52,14 @@ ceiling = "LOCK"
 points = 10
 "#;
 
-/// Two policies, of which the first refuses 41 honest applicants and the second 3.
-const REFUSALS: &str = "sweep collective-lock-loans --frontier --out sweep \
+/// Two policies in a scenario without `[effects]`. The first refuses more honest applicants.
+const REFUSALS: &str = "sweep collective-lock --frontier --out sweep \
     --set policy.measure.REDUCE_LIMIT.rule.0.points=1,500 \
-    --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1";
+    --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1 \
+    --set review.confirms_true_ppm=500000 \
+    --set cause.stacking.applies={lenders=[5,8],within='5d',amount=100,repays='never'} \
+    --set cause.refinancing.applies={lenders=[2,6],within='7d',amount=100,takes=1,repays='30d'} \
+    --set cause.refinancing.seers=lenders";
 
 /// A working directory with `small.toml`.
 struct Workspace(TempDir);
@@ -186,28 +203,30 @@ fn the_defaults_that_measures_cause_stand_beside_the_money_saved() {
 }
 
 #[test]
-fn a_scenario_without_effects_states_its_simplifications_only_on_a_terminal() {
+fn a_scenario_without_effects_states_its_simplifications_and_its_gain() {
     let workspace = Workspace::new();
-    let frozen = "run frozen-account --set borrowers.count=50";
+    let frozen = "run frozen-account --lang en --set borrowers.count=50";
     let expected = [
         "Acting alone",
         "Only FREEZE or more stops a draw",
         "has no account",
     ];
     assert_contains(&workspace.on_terminal(frozen), &expected);
-    let arrears = workspace.on_terminal("run overdue-forgotten --set borrowers.count=50");
-    assert_contains(&arrears, &["reported once", "Nobody causes a loss"]);
+    let piped = one_line(workspace.sim(frozen).ended(0));
+    assert_contains(&piped, &expected);
+    assert_contains(&piped, &["frozen-account: 1 run"]);
+
+    let report = workspace.json(frozen).remove(0);
+    assert_eq!(report["columns"]["flags"]["few_events"], true);
     assert!(
-        workspace
-            .sim(frozen)
-            .ended(0)
-            .starts_with("frozen-account: 1 run")
+        report["gain"]["good_questioned"]["alone"].is_object(),
+        "{report}"
     );
-    let json = workspace.json(frozen)[0].to_string();
-    assert!(
-        !json.contains("few_events") && !json.contains("loss_prevented"),
-        "{json}"
-    );
+
+    let arrears = workspace.on_terminal("run industry --set borrowers.count=50");
+    assert_contains(&arrears, &["reported once"]);
+    let no_losses = workspace.on_terminal("run collective-lock --set borrowers.count=50");
+    assert_contains(&no_losses, &["Nobody causes a loss"]);
 }
 
 #[test]
@@ -218,7 +237,7 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
         .iter()
         .map(|it| json!([it["wrongful"], it["best"]]))
         .collect();
-    assert_eq!(costs, [json!([41.0, true]), json!([3.0, true])]);
+    assert_eq!(costs, [json!([32.0, true]), json!([7.0, true])]);
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["honest_refused"]);
     assert_contains(&workspace.read("sweep/phase.svg"), &["honest_refused"]);
@@ -236,7 +255,7 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
         &["wrongful_lock_days"],
     );
     assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_share_mean"]);
-    // Programs that read these two files find what version 0.3.0 wrote.
+    // Without `[effects]`, the rows have only the basic columns.
     assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
     assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
 }
@@ -244,10 +263,13 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
 #[test]
 fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
     let workspace = Workspace::new();
-    let sweep = "sweep loan-stacking --frontier --out sweep \
-        --set policy.activity.2.measure=REVIEW,REDUCE_LIMIT --set review.confirms_false_ppm=0 \
-        --set applicants=[{name='ring',count=9,onset='0s',lenders=1,amount=100,repays='never'},\
-        {name='honest',count=40,onset='0s',within='1h',lenders=8,takes=1,amount=100,repays='30d'}]";
+    workspace.write("applicants.toml", APPLICANTS);
+    workspace.write(
+        "policy.toml",
+        "version = 2\nactivity = [{ kind = 'APPLIED', within = '6h', lenders = 6, measure = 'REVIEW' }]",
+    );
+    let sweep = "sweep applicants.toml --frontier --out sweep \
+        --set policy.activity.0.measure=REVIEW,REDUCE_LIMIT";
     let points = workspace.json(sweep);
     let costs: Vec<_> = points
         .iter()
@@ -262,7 +284,10 @@ fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
     );
     assert_eq!(gain["ring_prevented"]["sharing"], mean(0.0, true));
     let piped = one_line(workspace.sim(sweep).ended(0));
-    assert!(piped.starts_with("point runs contained wrongful best") && !piped.contains('†'));
+    assert!(
+        piped.starts_with("point runs contained alone wrongful alone best"),
+        "{piped}"
+    );
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/phase.svg"), &["honest_refused"]);
 }
@@ -278,21 +303,14 @@ fn a_sweep_completes_each_file_and_discards_those_of_another_sweep() {
     let texts = || names.each_ref().map(|name| workspace.read(name));
     let whole = texts();
     let manifest = workspace.read("manifest.json");
-    let set_version = |version: &str| {
-        workspace.write(
-            "manifest.json",
-            &manifest.replacen(env!("CARGO_PKG_VERSION"), version, 1),
-        );
-    };
-    set_version("0.2.0");
+    let other_release = manifest.replacen(env!("CARGO_PKG_VERSION"), "0.4.0", 1);
+    workspace.write("manifest.json", &other_release);
     workspace.sim(sweep).failed(3, "another release");
-    // Version 0.3.0 wrote only the first file.
-    set_version("0.3.0");
+    workspace.write("manifest.json", &manifest);
     for name in &names[1..] {
         remove(name);
     }
     assert_eq!(workspace.json(sweep), points);
-    set_version("0.4.0");
     workspace.write(&names[3], &whole[3][..whole[3].len() - 9]);
     assert_eq!(workspace.json(sweep), points);
     assert_eq!(texts(), whole);

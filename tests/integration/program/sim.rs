@@ -35,7 +35,7 @@ fn replay(events: &str, more: &[&str]) -> ProgramExit {
     fs::write(&file, with_content(events)).expect("written");
     fs::write(&policy, POLICY).expect("written");
     let (file, policy) = (file.display().to_string(), policy.display().to_string());
-    run(&[&["sim", "replay", &file, "--policy", &policy], more].concat())
+    run(&[&["events", "evaluate", &file, "--policy", &policy], more].concat())
 }
 
 fn outcomes(more: &[&str]) -> serde_json::Value {
@@ -196,7 +196,7 @@ fn what_a_file_leaves_open_is_told() {
     fs::write(&file, EVENTS.replace("T00:00:00Z", "")).expect("written");
     fs::write(&policy, POLICY).expect("written");
     let (file, policy) = (file.display().to_string(), policy.display().to_string());
-    let ended = run(&["sim", "replay", &file, "--policy", &policy]);
+    let ended = run(&["events", "evaluate", &file, "--policy", &policy]);
     let told: Vec<&str> = ended.stderr.lines().collect();
     assert_eq!((ended.code, told.len()), (Some(0), 2), "{ended:?}");
     assert!(told[0].contains("7 flags do not say everything: taken as reason FRAUD_SUSPECTED"));

@@ -4,9 +4,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{Statement, Time};
-use interlock_rules::evidence::{Evidence, Hold, assemble};
+use interlock_rules::evidence::{Evidence, Hold, PositionedStatement, assemble};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 

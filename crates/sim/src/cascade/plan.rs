@@ -6,11 +6,11 @@
 mod cause;
 mod loans;
 
-use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{
     ActivityKind, FeedId, FeedNumber, Measure, MemberId, Position, Release, Statement, StatementId,
     SubjectTag, Time,
 };
+use interlock_rules::evidence::PositionedStatement;
 
 use super::applications::Applicant;
 use super::draw::{Stream, dice, happens};

@@ -10,9 +10,8 @@ mod answers;
 mod layout;
 mod overlays;
 
-use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{Measure, Receipt, Span, Statement, StatementId, Time};
-use interlock_rules::evidence::assemble;
+use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::{Confirm, Policy};
 use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 

@@ -43,15 +43,10 @@ macro_rules! shipped {
 /// All of them.
 pub const SHIPPED: &[Shipped] = &[
     shipped!("collective-lock"),
-    shipped!("limit-zeroed-after-settlement"),
-    shipped!("overdue-forgotten"),
     shipped!("frozen-account"),
-    shipped!("limit-cut-after-repayment"),
     shipped!("one-platform-fault"),
     shipped!("herding"),
-    shipped!("loan-stacking"),
     shipped!("industry"),
-    shipped!("collective-lock-loans"),
     shipped!("account-takeover", SAMPLE_POLICY),
     shipped!("borrowing-everywhere", SAMPLE_POLICY),
     shipped!("missed-payments", SAMPLE_POLICY),

@@ -6,7 +6,9 @@ use interlock_sim::cascade::{SHIPPED, Scenario, Shipped, Tally, Trace};
 use crate::cascade::{runs, settings};
 
 const AUTOMATIC: &str = include_str!("../../../../node-config/policy.toml");
-const LOANS: &str = "collective-lock-loans";
+/// A policy that counts flags on loan stacking, and no activity.
+const FLAGS_ONLY: &str = include_str!("../../scenarios/collective-lock/policy.toml");
+const LOANS: &str = "borrowing-everywhere";
 
 /// A shipped scenario with `more` at the end of its file.
 fn read(name: &str, more: &str, policy: Option<&str>, set: &[&str]) -> Scenario {
@@ -57,7 +59,7 @@ fn another_policy_replaces_the_later_ones_too_and_takes_the_settings() {
 
 #[test]
 fn every_policy_meets_the_same_people_and_stays_within_its_reach() {
-    let skipped = ["industry", "loan-stacking", "stacking-ring", "credit-lines"];
+    let skipped = ["industry", "stacking-ring", "credit-lines"];
     for shipped in SHIPPED.iter().filter(|it| !skipped.contains(&it.name)) {
         let [own, other] = [None, Some(AUTOMATIC)].map(|policy| {
             let scenario = read(shipped.name, "", policy, &["borrowers.count=800"]);
@@ -106,24 +108,24 @@ fn the_fast_sample_changes_only_activity_rules_so_no_lender_can_freeze_alone() {
 #[test]
 fn flags_and_activity_rules_each_prevent_losses_and_nothing_else_does() {
     let prevented = |policy, set: &[&str]| {
-        let tally = tally(&read(LOANS, "", policy, set));
+        let tally = tally(&read(LOANS, "", Some(policy), set));
         assert!(tally.amount_tried > 0);
         (tally.amount_contained > 0, tally.loans.honest_asked > 0)
     };
-    let unflagged = ["cause.stacking.seen_ppm=0", "cause.comparing.seen_ppm=0"];
-    assert!(prevented(None, &[]).0);
-    assert_eq!(prevented(None, &unflagged), (false, false));
-    assert_eq!(prevented(Some(AUTOMATIC), &unflagged), (true, true));
+    let unflagged = [
+        "cause.stacking.seen_ppm=0",
+        "cause.stacking-high.seen_ppm=0",
+        "cause.comparing.seen_ppm=0",
+        "cause.comparing-critical.seen_ppm=0",
+    ];
+    assert!(prevented(FLAGS_ONLY, &[]).0);
+    assert_eq!(prevented(FLAGS_ONLY, &unflagged), (false, false));
+    assert_eq!(prevented(AUTOMATIC, &unflagged), (true, true));
 }
 
 #[test]
 fn only_asked_lenders_flag_and_only_paid_loans_are_recorded() {
-    let scenario = read(
-        LOANS,
-        "",
-        Some(AUTOMATIC),
-        &["cause.stacking.share_ppm=1000000"],
-    );
+    let scenario = read(LOANS, "", None, &["cause.stacking.share_ppm=1000000"]);
     let (mut applications, mut loans) = (0, 0);
     for borrower in 0..20 {
         let mut asked = Vec::new();
@@ -234,8 +236,12 @@ fn nobody_is_an_example_without_being_restricted() {
     let scenario = read(
         LOANS,
         "",
-        None,
-        &["cause.stacking.share_ppm=0", "borrowers.count=500"],
+        Some(FLAGS_ONLY),
+        &[
+            "cause.stacking.share_ppm=0",
+            "cause.stacking-high.share_ppm=0",
+            "borrowers.count=500",
+        ],
     );
     assert_eq!(tally(&scenario).harm.examples[0], None);
 }
@@ -245,7 +251,7 @@ fn a_wrongful_measure_that_applications_trigger_has_a_time_to_spread() {
     let tally = tally(&read(
         LOANS,
         "",
-        Some(AUTOMATIC),
+        None,
         &["borrowers.count=500", "watch=REVIEW"],
     ));
     assert!(tally.persons_locked_elsewhere > 0);
@@ -257,7 +263,12 @@ fn a_wrongful_measure_that_applications_trigger_has_a_time_to_spread() {
 
 #[test]
 fn activity_that_the_policy_ignores_does_not_shorten_the_time_to_spread() {
-    let tally = tally(&read(LOANS, "", None, &["watch=REVIEW", "delays.react=2d"]));
+    let tally = tally(&read(
+        LOANS,
+        "",
+        Some(FLAGS_ONLY),
+        &["watch=REVIEW", "delays.react=2d"],
+    ));
     let mut times = tally.harm.spread_after;
     times.sort_unstable();
     assert!(times[times.len() / 2] >= 48 * 3_600_000_000, "{times:?}");

@@ -195,14 +195,23 @@ fn check(scenario: &Scenario) -> usize {
 fn a_play_as_an_evidence_file_is_decided_alike() {
     for name in [
         "collective-lock",
-        "limit-zeroed-after-settlement",
-        "overdue-forgotten",
+        "zeroed-after-settlement",
+        "missed-payments",
         "frozen-account",
-        "limit-cut-after-repayment",
+        "cut-after-repayment",
         "one-platform-fault",
     ] {
         let scenario = shipped(name, &["borrowers.count=1500"]);
         assert!(check(&scenario) > 20, "{name}");
+    }
+    let reviewed = [
+        "borrowers.count=1500",
+        "policy.measure.FREEZE.confirm=manual",
+    ];
+    assert!(check(&shipped("shared-vendor", &reviewed)) > 20);
+    for version in ["policy.version=1", "policy.version=2"] {
+        let scenario = shipped("frozen-account", &["borrowers.count=1500", version]);
+        assert!(check(&scenario) > 20, "{version}");
     }
     let released = [
         "borrowers.count=1500",
@@ -223,11 +232,15 @@ fn a_play_as_an_evidence_file_is_decided_alike() {
 fn a_platform_says_one_thing_at_a_time() {
     // A fault that flags all at one instant, a recall of all, and platforms that open at one instant.
     let scenario = shipped(
-        "limit-zeroed-after-settlement",
+        "zeroed-after-settlement",
         &[
             "borrowers.count=800",
             "policy.peer_receipts=count",
             "delays.react=5s",
+            "cause.settlement-fault.onset=40d",
+            "cause.settlement-fault.noticed=0s",
+            "cause.default-at-one.seers=p1",
+            "cause.default-at-one.recalled={at='100d',cause='OTHER'}",
         ],
     );
     let play = Play::of(&scenario, 3).expect("a world");

@@ -271,11 +271,7 @@ fn the_other_groups_change_nothing_for_a_ring() {
 
 #[test]
 fn one_thread_and_many_lend_the_same() {
-    let fewer = [
-        "applicants.one-evening.count=3000",
-        "applicants.marketplace.count=1000",
-    ];
-    let scenario = shipped("loan-stacking", &fewer);
+    let scenario = shipped("stacking-ring", &[]);
     let bytes = |jobs: usize| {
         let mut bytes = Vec::new();
         for run in runs(&scenario, 3, 2, jobs) {
@@ -346,23 +342,22 @@ fn real_nodes_do_not_play_applicants() {
 }
 
 #[test]
-fn the_shipped_policy_keeps_most_of_the_money_and_asks_few() {
-    // A tenth of the honest people.
-    let fewer = [
-        "applicants.one-evening.count=6500",
-        "applicants.several-days.count=1000",
-        "applicants.marketplace.count=1500",
-        "applicants.instalments.count=800",
-        "applicants.in-need.count=200",
-    ];
-    let few = |sets: &[&str]| row(&shipped("loan-stacking", &[&fewer, sets].concat()));
-    let plain = few(&[]);
-    assert!(value(&plain, "ring_prevented") > 600.0);
-    assert!(value(&plain, "honest_asked_share") < 5.0);
-    assert!(value(&plain, "honest_refused_share") < 1.0);
+fn the_sample_policy_prevents_much_of_the_loss_and_asks_few() {
+    let plain = row(&shipped("stacking-ring", &[]));
+    assert!(value(&plain, "ring_prevented") > 400.0);
+    assert!(value(&plain, "honest_asked_share") < 30.0);
+    assert!(value(&plain, "honest_refused_share") < 2.0);
     assert_eq!(value(&plain, "honest_without_loan"), 0.0);
-    let nameless = few(&["applicants.marketplace.marketplace_ppm=0"]);
-    assert!(value(&nameless, "honest_asked") > 10.0 * value(&plain, "honest_asked"));
-    let slow = few(&["applicants.ring.within=7d"]);
-    assert!(value(&slow, "ring_prevented") < value(&plain, "ring_prevented"));
+
+    let without_journeys = ["applicants.marketplace.marketplace_ppm=0"];
+    let nameless = row(&shipped("stacking-ring", &without_journeys));
+    assert!(value(&nameless, "honest_asked") > 4.0 * value(&plain, "honest_asked"));
+}
+
+#[test]
+fn a_ring_that_takes_its_time_evades_a_short_window() {
+    let rules = rule("GRANTED", "6h", 2, "REDUCE_LIMIT");
+    let prevented = |sets: &[&str]| value(&row(&evening(&rules, sets)), "ring_prevented");
+    let slow = ["horizon=9d", "applicants.ring.within=7d"];
+    assert!(prevented(&slow) < prevented(&[]));
 }

@@ -41,7 +41,7 @@ fn one_thread_and_many_write_the_same() {
     for (name, sets) in [
         ("one-platform-fault", &["borrowers.count=6000"][..]),
         ("herding", &["borrowers.count=300"]),
-        ("overdue-forgotten", &[]),
+        ("missed-payments", &["policy.measure.FREEZE.confirm=manual"]),
     ] {
         let one = bytes(name, sets, 1, 3);
         assert_eq!(one.len(), 5, "the first run is logged");

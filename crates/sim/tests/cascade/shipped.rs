@@ -61,30 +61,15 @@ fn collective_locks_open_by_themselves_and_a_mistake_stays_with_its_lender() {
 }
 
 #[test]
-fn a_limit_zeroed_by_mistake_comes_back_with_the_recall() {
-    let row = row(&shipped("limit-zeroed-after-settlement", &[]));
-    assert!(value(&row, "locks_wrongful_own") > 100.0);
-    let elsewhere = value(&row, "persons_locked_elsewhere");
-    assert!(
-        elsewhere < 0.05 * value(&row, "persons_locked_wrongful"),
-        "{elsewhere}"
-    );
-    assert_eq!(value(&row, "persons_still_locked"), 0.0);
-    assert!(
-        value(&row, "reopened_max") <= 2.0,
-        "hours: no longer than platforms take to act"
-    );
-}
-
-#[test]
-fn what_was_forgotten_is_graded_and_only_people_close() {
-    let row = row(&shipped("overdue-forgotten", &[]));
-    assert!(value(&row, "gravest_review") > value(&row, "gravest_reduce_limit"));
-    assert!(value(&row, "gravest_reduce_limit") > value(&row, "gravest_close"));
-    assert!(value(&row, "gravest_close") > 0.0);
-    assert_eq!(value(&row, "persons_locked_wrongful"), 0.0);
-    let without = shipped("overdue-forgotten", &["review.confirms_false_ppm=1000000"]);
-    assert!(value(&crate::cascade::row(&without), "persons_locked_wrongful") >= 10.0);
+fn every_scenario_has_a_policy_of_the_newest_version() {
+    for scenario in SHIPPED {
+        let read = shipped(scenario.name, &[]);
+        assert!(
+            read.policies.all().all(|policy| policy.version == 3),
+            "{}",
+            scenario.name
+        );
+    }
 }
 
 #[test]
@@ -102,24 +87,6 @@ fn an_objection_opens_an_account_long_before_the_answer() {
     assert!(value(&open, "contained") > 500.0);
     let lost = value(&frozen, "contained") - value(&open, "contained");
     assert!(lost.abs() < 100.0, "thieves gain little: {lost}");
-}
-
-#[test]
-fn weak_signals_add_up_to_a_cut_and_proof_takes_it_back() {
-    let row_of = |settings: &[&str]| row(&shipped("limit-cut-after-repayment", settings));
-    let plain = row_of(&[]);
-    let persons = value(&plain, "persons_locked_wrongful");
-    assert!(persons >= 20.0, "{persons}");
-    for setting in [
-        "policy.measure.REDUCE_LIMIT.rule.0.issuers=3",
-        "policy.measure.REDUCE_LIMIT.rule.0.points=60",
-    ] {
-        let fewer = value(&row_of(&[setting]), "persons_locked_wrongful");
-        assert!(fewer < persons, "{setting}: {fewer} of {persons}");
-    }
-    let proven = row_of(&["cause.income.cured.share_ppm=1000000"]);
-    let days = |row| value(row, "wrongful_person_days");
-    assert!(days(&proven) < days(&plain));
 }
 
 #[test]

@@ -109,7 +109,7 @@ draws = { count = 4, within = "2d", amount = 100 }
 
 /// Under version 1 a later flag of the platform takes the place of the earlier one, whichever loan it is about.
 #[test]
-fn a_mild_case_leaves_a_grave_one_standing_under_version_2() {
+fn a_mild_case_leaves_a_grave_one_standing_from_version_2() {
     let two_loans = r#"
 stages = [{ severity = "HIGH", applied = "LOCK", deserves = "LOCK" }]
 draws = { count = 4, within = "20d", amount = 100 }
@@ -121,11 +121,31 @@ seers = "p01"
 reason = "OTHER"
 stages = [{ severity = "LOW", applied = "OBSERVE", deserves = "NONE" }]
 "#;
-    for (version, contained) in [("version = 1", 0.0), ("version = 2", 1_000.0)] {
+    for (version, contained) in [
+        ("version = 1", 0.0),
+        ("version = 2", 1_000.0),
+        ("version = 3", 1_000.0),
+    ] {
         let policy = POLICY.replace("version = 1", version);
         let row = row(&one_under(&policy, "", two_loans));
         assert_eq!(value(&row, "contained"), contained, "{version}");
     }
+}
+
+#[test]
+fn a_measure_that_waits_for_staff_applies_only_where_they_confirm_it() {
+    let policy = format!("{POLICY}[measure.LOCK]\nconfirm = \"manual\"\n");
+    let locks = |deserves: &str, confirms_false_ppm: u64| {
+        let more = format!(
+            "stages = [{{ severity = 'LOW', applied = 'LOCK', deserves = '{deserves}' }}]\n\
+             [review]\nconfirms_false_ppm = {confirms_false_ppm}"
+        );
+        let row = row(&one_under(&policy, "", &more));
+        value(&row, "locks_true") + value(&row, "locks_wrongful")
+    };
+    assert_eq!(locks("LOCK", 0), 10.0);
+    assert_eq!(locks("NONE", 0), 1.0, "only the issuer's own lock");
+    assert_eq!(locks("NONE", 1_000_000), 10.0);
 }
 
 #[test]

@@ -16,7 +16,6 @@ use crate::commands::simulation::replay::events::{SaidArgs, read_and_tell};
 use crate::commands::simulation::replay::log_evidence;
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
-use crate::screen::worded;
 use crate::table::Table;
 use crate::term::term;
 
@@ -233,9 +232,9 @@ impl fmt::Display for Report {
             counted(self.cures, "cure"),
         )?;
         let titles = [
-            worded("issuers required", "issuers asked for"),
+            "issuers required",
             "ever",
-            worded("lifted by withdrawals", "opened by take-backs"),
+            "lifted by withdrawals",
             "at the end",
         ];
         let mut table = Table::new(&titles).right(&titles);

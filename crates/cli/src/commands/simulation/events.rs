@@ -45,7 +45,7 @@ pub(crate) struct Generate {
     #[arg(long = "lender", value_name = "ID", required = true)]
     lenders: Vec<MemberId>,
     /// Start time, such as 180d (ago) or 2026-01-01; the events span about six months.
-    #[arg(long = "since", alias = "start", value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
+    #[arg(long = "since", value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
     start: Moment,
 }
 

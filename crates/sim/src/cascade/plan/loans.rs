@@ -1,7 +1,7 @@
 //! The applications of a cause. Who is asked is part of the plan; who lends depends on the policy.
 
-use interlock_engine::ledger::rows::PositionedStatement;
 use interlock_record::{Activity, Position, Statement, StatementId, Time, Withdraw, WithdrawCause};
+use interlock_rules::evidence::PositionedStatement;
 
 use super::{Act, Plan, Script, place, statement_id, tag};
 use crate::cascade::applications::Applicant;

@@ -25,7 +25,7 @@ macro_rules! gravest {
         Column::new(
             $name,
             "persons",
-            "borrowers of whom this was the gravest measure that any platform put in force",
+            "borrowers for whom this was the most severe measure that any platform put in force",
             |tally, _| Value::Count(tally.gravest[$number]),
         )
     };
@@ -57,9 +57,9 @@ pub(super) const COLUMNS: &[Column] = &[
         "flags_taken_back",
         flags_taken_back,
         "flags",
-        "mistaken flags that their platform took back"
+        "mistaken flags that their platform retracted"
     ),
-    count!("disputes", disputes, "statements", "objections"),
+    count!("disputes", disputes, "statements", "disputes"),
     count!(
         "persons_flagged",
         persons_flagged,
@@ -146,7 +146,7 @@ pub(super) const COLUMNS: &[Column] = &[
     Column::new(
         "wrongful_share_max",
         "per mille",
-        "the same, the greatest",
+        "the same, the maximum",
         |tally, _| scaled(&tally.shares_ppm, 1.0, 1_000.0),
     )
     .resting_on(|tally| tally.persons_flagged_mistaken),
@@ -178,12 +178,12 @@ pub(super) const COLUMNS: &[Column] = &[
         "locks_triggered",
         locks_triggered,
         "locks",
-        "where receipts count: locks that another's lock brought about through its receipt"
+        "where receipts count: locks that another's lock triggered through its receipt"
     ),
     Column::new(
         "branching_ratio",
         "locks per lock",
-        "how many further locks a lock brought about directly; none where no receipt counts",
+        "how many further locks a lock triggered directly; none where no receipt counts",
         |tally, _| ratio(tally.locks_triggered, tally.generations.iter().sum()),
     )
     .resting_on(|tally| tally.generations.iter().sum()),
@@ -200,7 +200,7 @@ pub(super) const COLUMNS: &[Column] = &[
     Column::new(
         "generations",
         "locks",
-        "the longest line of locks of which each brought about the next",
+        "the longest line of locks of which each triggered the next",
         |tally, _| match tally.generations.len() as u64 {
             0 => Value::Missing,
             longest => Value::Count(longest),
@@ -218,7 +218,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "reopened_p50",
         reopened,
         0.5,
-        "from when the last mistaken flag was taken back \
+        "from when the last mistaken flag was retracted \
          until no undeserved lock was left: median"
     ),
     lag!("reopened_p95", reopened, 0.95, "the same, 95 % quantile"),
@@ -227,7 +227,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "persons_still_locked",
         persons_still_locked,
         "persons",
-        "borrowers still locked at the end though every mistaken flag was taken back"
+        "borrowers still locked at the end though every mistaken flag was retracted"
     ),
     count!(
         "draws",
@@ -248,7 +248,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "amount_contained",
         amount_contained,
         "currency",
-        "what they could not draw, being frozen or locked"
+        "what they could not draw, because of a measure"
     )
     .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(has_losses),

@@ -206,8 +206,11 @@ fn a_lender_alone_gets_no_copies_receipts_or_flags_from_others() {
     assert_eq!(alone.gain.at_risk, sharing.gain.at_risk);
     let herds = alone_and_sharing(&shipped("herding", &["borrowers.count=300"]));
     assert_eq!(herds.map(|it| it.locks_triggered > 0), [false, true]);
-    let settings = ["borrowers.count=800", "cause.comparing.share_ppm=0"];
-    let loans = alone_and_sharing(&shipped("collective-lock-loans", &settings));
+    let applies = "cause.stacking.applies={lenders=[5,8],within='10d',amount=100,repays='never'}";
+    let loans = alone_and_sharing(&shipped(
+        "collective-lock",
+        &["borrowers.count=800", applies],
+    ));
     assert_eq!(loans.map(|it| it.gain.prevented > 0), [false, true]);
 }
 
@@ -271,7 +274,13 @@ fn an_assumption_is_changed_only_where_it_is_modelled() {
             .as_ref()
             .map(Scenario::proof_stops_ppm)
     };
-    assert_eq!(proof_of("loan-stacking", &[]), Some(7));
+    assert_eq!(
+        proof_of(
+            "collective-lock",
+            &[APPLIES, "cause.0.applies.repays=never"]
+        ),
+        Some(7)
+    );
     assert_eq!(proof_of("frozen-account", &[]), None);
     assert_eq!(
         proof_of("frozen-account", &[PROOF_WORKS, "effects.reduced_ppm=0"]),

@@ -14,7 +14,6 @@ use serde::Serialize;
 use super::eval::read_policy;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
-use crate::screen::worded;
 use crate::table::Table;
 
 /// Validate and summarise policy files, and warn about likely mistakes.
@@ -188,14 +187,13 @@ impl Summary {
         .right(&points);
         self.reasons.iter().for_each(|row| reasons.row(row.cells()));
 
-        let groups = worded("MIN GROUPS", "LEAST GROUPS");
         let titles = [
             "MEASURE",
             "POINTS",
             "KEPT AT",
             "WITNESSES",
             "PEERS/1000",
-            groups,
+            "MIN GROUPS",
             "CONFIRM",
         ];
         let mut rules = Table::new(&titles).right(&titles[1..6]);

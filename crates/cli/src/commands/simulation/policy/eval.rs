@@ -15,7 +15,6 @@ use crate::clock;
 use crate::exit::{Exit, Failure, say};
 use crate::file::{read_policy_text, read_text};
 use crate::output::{Format, Output, printable};
-use crate::screen::worded;
 use crate::table::Table;
 use crate::times::{self, Moment};
 
@@ -80,9 +79,8 @@ impl Eval {
         )?;
         let members = self.members(&file)?;
         for InertLine { number, why } in file.inert_lines(&members) {
-            let effect = worded("has no effect", "means nothing");
             say(&format!(
-                "{}:{number}: this line {effect}: {why}",
+                "{}:{number}: this line has no effect: {why}",
                 self.evidence.display()
             ));
         }

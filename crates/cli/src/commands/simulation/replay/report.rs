@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::observer::{LockKey, Locks};
 use super::player::Sent;
 use super::settle::Outcome;
-use crate::output::tallied;
+use crate::output::counted;
 
 /// What came of a replay.
 #[derive(Debug, Serialize)]
@@ -145,8 +145,8 @@ impl fmt::Display for Report {
             f,
             "events             {} of {} through {}",
             self.events,
-            tallied(self.issuers, "issuer"),
-            tallied(self.nodes, "node")
+            counted(self.issuers, "issuer"),
+            counted(self.nodes, "node")
         )?;
 
         let sent = &self.sent;
@@ -209,7 +209,7 @@ impl fmt::Display for Report {
         write!(
             f,
             "NODES DECIDED DIFFERENTLY on {}",
-            tallied(self.differing, "subject")
+            counted(self.differing, "subject")
         )?;
         for difference in &self.differences {
             write!(f, "\n  {difference}")?;

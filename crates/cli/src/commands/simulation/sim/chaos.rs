@@ -40,12 +40,7 @@ pub(crate) struct Chaos {
     #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
     /// The first seed.
-    #[arg(
-        long = "first-seed",
-        alias = "from",
-        default_value_t = 1,
-        value_name = "SEED"
-    )]
+    #[arg(long = "first-seed", default_value_t = 1, value_name = "SEED")]
     from: u64,
     /// Run only this seed, and report what goes wrong in it.
     #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "from", "out", "jobs"])]

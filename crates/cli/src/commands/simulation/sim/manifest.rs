@@ -14,9 +14,6 @@ use super::columns::TradeOff;
 use super::directory::MANIFEST;
 use super::source::cores;
 
-/// The earlier releases that compute the same `rows.csv` from the same inputs.
-const RESUMABLE_VERSIONS: [&str; 2] = ["0.3.0", "0.4.0"];
-
 /// What results were made of, and where.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Manifest {
@@ -93,16 +90,6 @@ impl Make {
             reps,
             seeds: (0..reps).map(|run| seed_of_run(seed, run)).collect(),
         }
-    }
-
-    /// Whether these runs give the same rows as the `earlier` ones.
-    pub(super) fn can_resume(&self, earlier: &Self) -> bool {
-        (earlier.version == self.version || RESUMABLE_VERSIONS.contains(&earlier.version.as_str()))
-            && *earlier
-                == Self {
-                    version: earlier.version.clone(),
-                    ..self.clone()
-                }
     }
 }
 

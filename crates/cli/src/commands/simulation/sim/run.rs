@@ -44,7 +44,7 @@ Example:
   interlock sim run account-takeover --policy automatic --policy reviewed --html report.html
   interlock sim run one-platform-fault --set policy.measure.LOCK.rule.0.issuers=1
   interlock sim run herding --set policy.peer_receipts=ignore --reps 100 --out herding-ignore
-  interlock sim run loan-stacking --out evening && interlock sim plot evening")]
+  interlock sim run stacking-ring --out evening && interlock sim plot evening")]
 pub(crate) struct SimRun {
     #[command(flatten)]
     args: RunArgs,
@@ -128,7 +128,7 @@ impl SimRun {
         }
 
         let shows_all = self.all || !screen::is_for_people();
-        if !output.is_json() && (screen::is_for_people() || has_effects || self.sensitivity) {
+        if !output.is_json() {
             let mut report = answer(&outcomes);
             if shows_all {
                 report.assumptions = all_assumptions(&outcomes);
@@ -166,10 +166,8 @@ impl SimRun {
         let has_effects = scenario.effects.is_some();
         if self.sensitivity || (has_effects && self.html.is_some()) {
             SimulationScope::Sensitivity
-        } else if has_effects || self.html.is_some() || screen::is_for_people() {
-            SimulationScope::Comparison
         } else {
-            SimulationScope::SharingOnly
+            SimulationScope::Comparison
         }
     }
 

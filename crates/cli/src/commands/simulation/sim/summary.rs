@@ -11,7 +11,6 @@ use interlock_sim_report::{COMPARED, FigureMean, Outcome, PairedRuns};
 use serde::Serialize;
 
 use crate::output::printable;
-use crate::screen;
 use crate::table::Table;
 
 /// What stands where no run has a value.
@@ -30,8 +29,7 @@ pub(super) struct Report {
     #[serde(skip)]
     order: Vec<&'static Column>,
     columns: BTreeMap<&'static str, ColumnReport>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    gain: Option<GainReport>,
+    gain: GainReport,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     sensitivity: Vec<VariationReport>,
 }
@@ -97,10 +95,6 @@ impl Report {
     /// What the rows of one scenario say.
     pub(super) fn of(scenario: &Scenario, runs: &Runs, rows: &[Row], outcome: &Outcome) -> Self {
         let Runs { seed, reps, .. } = *runs;
-        // Scripts that use neither `[effects]` nor `--sensitivity` get the output of 0.3.0.
-        let is_extended =
-            scenario.effects.is_some() || !outcome.varied.is_empty() || screen::is_for_people();
-
         let order = row_columns(scenario);
         let columns = order.iter().enumerate().map(|(index, column)| {
             let values: Vec<f64> = rows
@@ -111,11 +105,7 @@ impl Report {
             let quantiles = summary
                 .iter()
                 .flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
-            let few_events = if is_extended {
-                outcome.mean(column.name).map(|it| it.events < FEW_EVENTS)
-            } else {
-                None
-            };
+            let few_events = outcome.mean(column.name).map(|it| it.events < FEW_EVENTS);
 
             let report = ColumnReport {
                 unit: column.unit,
@@ -126,7 +116,7 @@ impl Report {
                     .collect(),
                 mean: summary.map(|summary| summary.mean.into()),
                 few_events,
-                is_shown_as_unmodelled: is_extended && !column.is_modelled(scenario),
+                is_shown_as_unmodelled: !column.is_modelled(scenario),
             };
             (column.name, report)
         });
@@ -138,7 +128,7 @@ impl Report {
             reps,
             columns: columns.collect(),
             order,
-            gain: is_extended.then(|| gain(&outcome.stated)),
+            gain: gain(&outcome.stated),
             sensitivity: outcome.varied.iter().map(variation).collect(),
         }
     }
@@ -222,7 +212,7 @@ impl fmt::Display for Report {
                     Some(mean) => report.marked(mean.value),
                     None => NO_VALUE.to_owned(),
                 };
-                let cells = [name, &value, report.unit, &description(report.about)];
+                let cells = [name, &value, report.unit, report.about];
                 table.row(cells.map(str::to_owned));
             }
             return write!(f, "{table}");
@@ -275,31 +265,6 @@ impl fmt::Display for Report {
         let note = "-o json has the intervals of the 5 % and 95 % quantiles, too; one run alone says what the columns mean";
         write!(f, "\n({note})")
     }
-}
-
-/// A column's description in the glossary's words for people, and as released for programs.
-fn description(about: &str) -> String {
-    const WORDS: [(&str, &str); 7] = [
-        ("being frozen or locked", "because of a measure"),
-        (
-            "of whom this was the gravest",
-            "for whom this was the most severe",
-        ),
-        ("objections", "disputes"),
-        ("brought about", "triggered"),
-        ("took back", "retracted"),
-        ("taken back", "retracted"),
-        ("the greatest", "the maximum"),
-    ];
-
-    if !screen::is_for_people() {
-        return about.to_owned();
-    }
-    WORDS
-        .iter()
-        .fold(about.to_owned(), |about, (released, word)| {
-            about.replace(released, word)
-        })
 }
 
 fn interval(estimate: &EstimateReport) -> String {

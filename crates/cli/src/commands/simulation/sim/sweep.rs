@@ -23,7 +23,6 @@ use super::run::{Stopped, progress};
 use super::source::{RunArgs, Source};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::screen;
 
 /// Run a scenario at every point of a grid of settings.
 ///
@@ -128,12 +127,7 @@ impl Sweep {
                 .iter()
                 .try_for_each(|point| output.json(point))?;
         } else {
-            let compares = screen::is_for_people() || first.effects.is_some();
-            let lines = if compares {
-                report.compared()
-            } else {
-                report.plain()
-            };
+            let lines = report.lines();
             lines.iter().try_for_each(|line| output.line(line))?;
         }
         Ok(Exit::Done)

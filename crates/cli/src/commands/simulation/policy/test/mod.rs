@@ -15,7 +15,6 @@ use super::eval::{distinct, schedule};
 use crate::exit::{Exit, say};
 use crate::file::read_text;
 use crate::output::Output;
-use crate::screen::worded;
 use outcome::outcome;
 use report::Report;
 
@@ -73,9 +72,8 @@ impl Test {
             let cases = file::read(&name, &read_text(path)?, members.as_ref())?;
             for case in &cases {
                 for (line, why) in &case.inert {
-                    let effect = worded("has no effect", "means nothing");
                     say(&format!(
-                        "{name}:{line}: case {:?}: this {effect}: {why}",
+                        "{name}:{line}: case {:?}: this has no effect: {why}",
                         case.name
                     ));
                 }

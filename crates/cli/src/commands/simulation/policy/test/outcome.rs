@@ -11,7 +11,6 @@ use serde::Serialize;
 
 use super::file::{Case, Expectation, Stage};
 use crate::output::counted;
-use crate::screen::worded;
 
 /// The most flags whose points are listed.
 const MAX_FLAGS: usize = 12;
@@ -243,7 +242,7 @@ fn weight(account: &FlagScore) -> Option<String> {
         FlagStatus::Counts => return Some(points(account)),
         FlagStatus::NotYet | FlagStatus::Replaced => return None,
         FlagStatus::Expired => "too old",
-        FlagStatus::TakenBack => worded("retracted", "taken back"),
+        FlagStatus::TakenBack => "retracted",
         FlagStatus::Settled => "settled by a dispute",
         FlagStatus::Echo => "derived from other flags",
         FlagStatus::Held => "held by the breaker",

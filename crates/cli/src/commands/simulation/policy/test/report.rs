@@ -6,7 +6,6 @@ use interlock_record::Measure;
 
 use super::outcome::{CaseOutcome, Finding};
 use crate::output::{counted, printable};
-use crate::screen::worded;
 use crate::table::Table;
 
 /// What is printed of a file.
@@ -17,7 +16,7 @@ pub(super) struct Report<'a> {
 
 impl fmt::Display for Report<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut table = Table::new(&["", "CASE", worded("RESULT", "WHAT CAME OUT")]);
+        let mut table = Table::new(&["", "CASE", "RESULT"]);
         for outcome in self.outcomes {
             let measures = outcome.expect.iter().map(|finding| finding.measure.name());
             let word = if outcome.passed { "ok" } else { "FAILED" };

@@ -150,7 +150,7 @@ fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
         }
         return manifest.write(out);
     };
-    if !manifest.make.can_resume(&earlier.make) {
+    if manifest.make != earlier.make {
         return Err(Failure::bad_input(format!(
             "{}: expected results of the same scenario, settings, seed and runs, in order to resume; \
              for another policy or other inputs, or results of another release, use a new --out",

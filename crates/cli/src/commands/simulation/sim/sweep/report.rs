@@ -96,54 +96,38 @@ impl<'a> SweepReport<'a> {
         }
     }
 
-    /// Only the means with sharing. Scripts rely on this layout.
-    pub(super) fn plain(&self) -> Vec<String> {
-        self.table(&["contained", "wrongful"], |point| {
-            [point.contained, point.wrongful]
-                .map(|it| it.map(number))
-                .into()
-        })
-    }
-
     /// Each figure beside acting alone, with intervals and notes.
-    pub(super) fn compared(&self) -> Vec<String> {
-        let mut lines = self.table(&["contained", "alone", "wrongful", "alone"], |point| {
-            let figures = [point.contained_column, point.wrongful_column].map(|it| &point.gain[it]);
-            let means = figures.into_iter().flat_map(|it| [&it.sharing, &it.alone]);
-            means.map(|it| it.as_ref().map(cell)).collect()
-        });
-        lines.extend([
-            "alone: the preceding figure if lenders do not share".to_owned(),
-            format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
-        ]);
-        lines.extend(self.other_costs());
-        lines
-    }
-
-    /// A table with these columns of figures, and its caption.
-    fn table(
-        &self,
-        figures: &[&str],
-        cells: impl Fn(&PointReport<'_>) -> Vec<Option<String>>,
-    ) -> Vec<String> {
-        let titles = [&["point", "runs"][..], figures, &["best"][..]].concat();
-        let mut table = Table::new(&titles).right(&["runs"]).right(figures);
-        for point in &self.points {
-            let mut row = vec![point.set.join(" "), point.runs.to_string()];
-            row.extend(
-                cells(point)
-                    .into_iter()
-                    .map(|it| it.unwrap_or_else(|| "-".to_owned())),
-            );
-            row.push(if point.best == Some(true) { "best" } else { "" }.to_owned());
-            table.row(row);
-        }
+    pub(super) fn lines(&self) -> Vec<String> {
         let TradeOff {
             contained,
             wrongful,
         } = self.weighed;
-        let caption = format!("(contained: {contained}, wrongful: {wrongful}; means over runs)");
-        vec![table.to_string(), caption]
+        let mut lines = vec![
+            self.table().to_string(),
+            format!("(contained: {contained}, wrongful: {wrongful}; means over runs)"),
+            "alone: the preceding figure if lenders do not share".to_owned(),
+            format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
+        ];
+        lines.extend(self.other_costs());
+        lines
+    }
+
+    fn table(&self) -> Table {
+        let figures = ["contained", "alone", "wrongful", "alone"];
+        let titles = [&["point", "runs"][..], &figures, &["best"]].concat();
+        let mut table = Table::new(&titles).right(&["runs"]).right(&figures);
+        for point in &self.points {
+            let mut row = vec![point.set.join(" "), point.runs.to_string()];
+            for column in [point.contained_column, point.wrongful_column] {
+                let figure = &point.gain[column];
+                for mean in [&figure.sharing, &figure.alone] {
+                    row.push(mean.as_ref().map_or_else(|| "-".to_owned(), cell));
+                }
+            }
+            row.push(if point.best == Some(true) { "best" } else { "" }.to_owned());
+            table.row(row);
+        }
+        table
     }
 
     /// Says if a point that is ruled out does less of another kind of harm than all the best ones.

@@ -15,6 +15,7 @@ mod local;
 mod materials;
 mod problems;
 mod retention;
+mod retired;
 pub(crate) mod sandbox;
 
 use std::collections::BTreeMap;
@@ -23,7 +24,6 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
-use interlock_engine::ledger::rows::Encoding;
 use interlock_record::{Country, MemberId, Span};
 use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
@@ -49,14 +49,11 @@ pub use local::{BrakeConfig, LocalConfig};
 pub use materials::{LoadedConfig, secret};
 pub use problems::{Problem, Requirement, find_program};
 pub use retention::RetentionConfig;
+pub use retired::{ConfigFile, RetiredKeys};
 
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent settings of the file"
-)]
 pub struct Config {
     /// The consortium's charter.
     pub charter: PathBuf,
@@ -90,12 +87,6 @@ pub struct Config {
     pub data: PathBuf,
     /// The size of the store's block cache, in MiB. Default: 256.
     pub cache_mib: Option<usize>,
-    /// Whether new rows are written in a smaller encoding, which programs before 0.2 cannot read.
-    #[serde(default)]
-    pub compact_rows: bool,
-    /// Whether the items of a batch also share rows, which programs before 0.3 cannot read.
-    #[serde(default)]
-    pub batched_rows: bool,
     /// How often it publishes which heads it has seen. Default: 60s to 1h, by the number of members.
     pub seen_every: Option<Span>,
     /// How often it looks for what is past its retention. Default: 1h.
@@ -150,6 +141,9 @@ pub struct Config {
     /// The names of the environment variables that were applied.
     #[serde(skip)]
     pub variables: Vec<String>,
+    /// The retired keys that the file or the variables set.
+    #[serde(skip)]
+    pub retired_keys: RetiredKeys,
 }
 
 /// Where the pepper is.
@@ -208,7 +202,8 @@ impl Config {
 
     fn load_with(path: &Path, environment: &Environment) -> anyhow::Result<Self> {
         let source = || environment.describe(path);
-        let mut config: Self = environment.load(path)?;
+        let (mut config, retired_keys) = environment.load::<Self>(ConfigFile::Node, path)?;
+        config.retired_keys = retired_keys;
         config.variables = environment.names().collect();
         config.resolve(path.parent().unwrap_or(Path::new(".")));
         config.check().with_context(source)?;
@@ -294,15 +289,6 @@ impl Config {
                 "time_zone: expected the name of a time zone such as Asia/Shanghai, got {name:?}"
             )
         })
-    }
-
-    /// How the node writes rows.
-    pub const fn encoding(&self) -> Encoding {
-        match (self.batched_rows, self.compact_rows) {
-            (true, _) => Encoding::Batched,
-            (false, true) => Encoding::Compact,
-            (false, false) => Encoding::Plain,
-        }
     }
 
     /// Opens the store, or creates it.

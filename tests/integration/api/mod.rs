@@ -14,6 +14,7 @@ mod path_authority;
 mod proxy_outages;
 mod reason_trailer;
 mod reflection;
+mod retired_keys;
 mod shared_stream;
 mod streaming_lookup;
 pub(crate) mod tls;

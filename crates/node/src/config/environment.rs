@@ -10,10 +10,13 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_text::check_toml_limits;
+use serde::Deserialize as _;
 use serde::de::DeserializeOwned;
+use toml::de::{DeTable, Deserializer};
 use toml::{Table, Value};
 
 use super::locate;
+use super::retired::{ConfigFile, RetiredKeys, remove_from_file, remove_from_settings};
 
 /// The default configuration file, and the only one that variables can replace entirely.
 pub const DEFAULT_PATH: &str = "/etc/interlock/node.toml";
@@ -43,7 +46,7 @@ impl Environment {
             let spellings = [rest.to_owned(), rest.replacen('_', SEPARATOR, 1)];
             let meant = spellings
                 .into_iter()
-                .find(|keys| parse::<T>(&keys.to_lowercase(), &text).is_ok())?;
+                .find(|keys| parse::<T>(&keys.to_lowercase(), &text, &[]).is_ok())?;
             Some((name, format!("{PREFIX}{meant}")))
         })
     }
@@ -73,35 +76,52 @@ impl Environment {
     ///
     /// # Errors
     /// As [`Self::settings`], or when a required setting is missing.
-    pub fn load<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<T> {
-        self.settings::<T>(path)?
-            .try_into()
-            .map_err(|error: toml::de::Error| {
-                anyhow::anyhow!(
-                    "{}: {}",
-                    self.describe(path),
-                    error.to_string().trim().replace('\n', " ")
-                )
-            })
+    pub fn load<T: DeserializeOwned>(
+        &self,
+        file: ConfigFile,
+        path: &Path,
+    ) -> anyhow::Result<(T, RetiredKeys)> {
+        let (settings, retired) = self.settings::<T>(file, path)?;
+        let config = settings.try_into().map_err(|error: toml::de::Error| {
+            anyhow::anyhow!(
+                "{}: {}",
+                self.describe(path),
+                error.to_string().trim().replace('\n', " ")
+            )
+        })?;
+        Ok((config, retired))
     }
 
-    /// The settings of a file with the variables applied.
+    /// The settings of a file with the variables applied, and the retired keys that are left out.
     ///
     /// # Errors
     /// When the file cannot be read, or a setting or variable is invalid.
-    pub fn settings<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<Table> {
-        let mut settings = if self.replaces(path) {
-            Table::new()
+    pub fn settings<T: DeserializeOwned>(
+        &self,
+        file: ConfigFile,
+        path: &Path,
+    ) -> anyhow::Result<(Table, RetiredKeys)> {
+        let retired = file.retired_keys();
+        let (mut settings, mut found) = if self.replaces(path) {
+            (Table::new(), RetiredKeys::default())
         } else {
-            self.read::<T>(path)?
+            self.read::<T>(path, retired)?
         };
+
         for (name, text) in &self.0 {
             let keys = name[PREFIX.len()..].to_lowercase();
-            parse::<T>(&keys, text)
+            if let Some(key) = retired.iter().find(|it| it.replace('.', SEPARATOR) == keys) {
+                found.extend([*key]);
+                continue;
+            }
+            parse::<T>(&keys, text, retired)
                 .and_then(|value| insert(&mut settings, &keys, value))
                 .with_context(|| name.clone())?;
         }
-        Ok(settings)
+
+        // A variable can hold a whole table.
+        found.extend(remove_from_settings(&mut settings, retired));
+        Ok((settings, found))
     }
 
     fn replaces(&self, path: &Path) -> bool {
@@ -112,23 +132,35 @@ impl Environment {
             && matches!(path.try_exists(), Ok(false))
     }
 
-    fn read<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<Table> {
+    fn read<T: DeserializeOwned>(
+        &self,
+        path: &Path,
+        retired: &[&'static str],
+    ) -> anyhow::Result<(Table, RetiredKeys)> {
         let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
             .with_context(|| format!("cannot read the configuration {}", path.display()))?;
         check_toml_limits(&path.display().to_string(), &text)?;
 
+        let mut file = DeTable::parse(&text).map_err(|error| locate(&error, path, &text))?;
+        let mut found = RetiredKeys::default();
+        found.extend(remove_from_file(file.get_mut(), retired));
+
         // Line numbers are lost once the variables are merged in.
-        match toml::from_str::<T>(&text) {
+        match T::deserialize(Deserializer::from(file.clone())) {
             Err(error) if self.is_empty() || !is_incomplete(&error) => {
                 Err(locate(&error, path, &text))
             }
-            _ => Ok(text.parse()?),
+            _ => Ok((Table::deserialize(Deserializer::from(file))?, found)),
         }
     }
 }
 
 /// A variable's value, in the type of its setting: `7` is a number for `feed` and text for `member`.
-fn parse<T: DeserializeOwned>(keys: &str, text: &OsStr) -> anyhow::Result<Value> {
+fn parse<T: DeserializeOwned>(
+    keys: &str,
+    text: &OsStr,
+    retired: &[&'static str],
+) -> anyhow::Result<Value> {
     let text = text.to_str().context("expected UTF-8")?;
     ensure!(!text.is_empty(), "expected a value, got an empty one");
     // A type error would quote the value.
@@ -136,7 +168,7 @@ fn parse<T: DeserializeOwned>(keys: &str, text: &OsStr) -> anyhow::Result<Value>
         keys != "passphrase",
         "expected {PREFIX}PASSPHRASE__FILE or {PREFIX}PASSPHRASE__ENV"
     );
-    let validate = validate::<T>;
+    let validate = |keys, value| validate::<T>(keys, value, retired);
     match text.parse::<Value>() {
         Ok(value @ (Value::Array(_) | Value::Table(_))) => validate(keys, value),
         Ok(value @ (Value::Integer(_) | Value::Boolean(_))) => {
@@ -147,9 +179,14 @@ fn parse<T: DeserializeOwned>(keys: &str, text: &OsStr) -> anyhow::Result<Value>
 }
 
 /// Tries a value as a configuration's only setting, so that no second list of settings is needed.
-fn validate<T: DeserializeOwned>(keys: &str, value: Value) -> anyhow::Result<Value> {
+fn validate<T: DeserializeOwned>(
+    keys: &str,
+    value: Value,
+    retired: &[&'static str],
+) -> anyhow::Result<Value> {
     let mut alone = Table::new();
     insert(&mut alone, keys, value.clone())?;
+    remove_from_settings(&mut alone, retired);
     match alone.try_into::<T>() {
         Err(error) if !is_incomplete(&error) => bail!("{}", error.message()),
         _ => Ok(value),
@@ -183,9 +220,14 @@ mod tests {
     use crate::Config;
 
     fn load(variables: &[(&str, &str)]) -> Result<Config, String> {
+        load_after("", variables)
+    }
+
+    /// Loads a file that begins with `first_lines`.
+    fn load_after(first_lines: &str, variables: &[(&str, &str)]) -> Result<Config, String> {
         let file = tempfile::NamedTempFile::new().expect("a temporary file");
         let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\n[api]\nsocket = 's'";
-        std::fs::write(&file, text).expect("file is writable");
+        std::fs::write(&file, format!("{first_lines}{text}")).expect("file is writable");
         let variables = variables
             .iter()
             .map(|(name, text)| (format!("{PREFIX}{name}"), text.into()));
@@ -216,6 +258,39 @@ mod tests {
             matches!(config.pepper, crate::config::PepperFiles::Epochs(files) if files.len() == 2)
         );
         assert_eq!(config.lookups.map(|lookups| lookups.require.len()), Some(1));
+    }
+
+    #[test]
+    fn retired_keys_load_with_any_value_and_one_warning() {
+        let warning = |config: Result<Config, String>| config.map(|it| it.retired_keys.warning());
+        let both = "retired settings are ignored, and can be removed: batched_rows, compact_rows";
+        let expected = Ok(Some(both.to_owned()));
+
+        for value in [
+            "true",
+            "false",
+            "'yes'",
+            "[1]",
+            "{ a = 1 }",
+            "99999999999999999999",
+        ] {
+            let lines = format!("compact_rows = {value}\nbatched_rows = {value}\n");
+            assert_eq!(warning(load_after(&lines, &[])), expected, "{value}");
+        }
+        for value in ["true", "false", "yes", ""] {
+            let variables = [("COMPACT_ROWS", value), ("BATCHED_ROWS", value)];
+            assert_eq!(warning(load(&variables)), expected, "{value}");
+            let with_file = load_after("batched_rows = true\n", &variables);
+            assert_eq!(warning(with_file), expected, "{value}");
+        }
+        assert_eq!(warning(load(&[])), Ok(None));
+    }
+
+    #[test]
+    fn a_retired_key_hides_no_error_and_belongs_to_one_file() {
+        let error = load_after("batched_rows = true\nhistory = true\n", &[]).expect_err("unknown");
+        assert!(error.contains(":2: unknown field `history`"), "{error}");
+        assert!(!error.contains("batched_rows"), "{error}");
     }
 
     #[test]

@@ -173,9 +173,7 @@ impl Node {
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
         replica = replica.with_limits(*self.sandbox.limits);
-        replica = replica
-            .with_last_run(last_run)
-            .with_encoding(self.config.encoding());
+        replica = replica.with_last_run(last_run);
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
         }
@@ -213,6 +211,7 @@ impl Node {
             clock,
             ..
         } = self;
+        config.retired_keys.log();
         warn_of_simulation(&self.settings, clock);
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
@@ -282,7 +281,7 @@ impl Node {
 
         let arrears = ArrearsMonitor::new(config.loans.report_interval);
         Ok(NodeHandles {
-            protection: ProtectionMonitor::new(&access, arrears),
+            protection: ProtectionMonitor::new(&access, arrears, clock.now()),
             read,
             writer: side.writer,
             cluster,

@@ -31,5 +31,5 @@ pub use listeners::{certificate_end, certificate_hosts};
 pub use runtime::handles::NodeHandles;
 pub use runtime::run::{FirstSignature, run};
 pub use runtime::start_fault::StartFailureKind;
-pub use runtime::store_files::{check_store, forget_checks, repair_store};
+pub use runtime::store_files::{check_store, repair_store};
 pub use storage::backup::{RestoreOptions, restore};

@@ -115,7 +115,6 @@ pub(crate) async fn run<N: Network>(
     let serve = async {
         settle(&cluster).await;
         let source = metrics::Source::of(&handles, &meters, &node.config.data);
-        tasks.spawn(handles.protection.last_backup.find(&handles.read));
         listeners::open_api(&node.config, &network, &handles, source, &mut listeners).await?;
         tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
         ready(&handles);
@@ -355,7 +354,7 @@ fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
         hash.update(u64::from(brake.customers).to_be_bytes());
         hash.update(brake.within.micros().to_be_bytes());
     }
-    // Older nodes know only China, and must have the same digest.
+    // The default adds nothing, because the digest must not change during a rolling upgrade.
     if config.country() != interlock_record::Country::CHINA {
         hash.update(format!("country={}", config.country()));
     }

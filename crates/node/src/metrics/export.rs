@@ -15,6 +15,7 @@ use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::readiness::{Verdict, probes, reason_name};
 use crate::runtime::handles::NodeHandles;
+use crate::services::last_backup_at;
 use crate::storage::lookup_log::LookupLogState;
 use crate::system::threads::run_blocking;
 use crate::writer::Report;
@@ -98,7 +99,7 @@ impl Endpoint for Source {
             anyhow::Ok((
                 bytes_in(&data)?,
                 protection.certificate_end(),
-                protection.last_backup.time(&store)?,
+                last_backup_at(&store)?,
             ))
         })
         .await??;

@@ -104,7 +104,6 @@ pub async fn run(
         handles.read.counter_context.clone(),
         handles.writer.clone(),
     ));
-    peers.spawn(handles.protection.last_backup.find(&handles.read));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
 

@@ -1,4 +1,4 @@
-//! Checks, repairs and cleans the files of a node's store, while no node uses it.
+//! Checks and repairs the files of a node's store, while no node uses it.
 
 use anyhow::Context as _;
 use interlock_store::{Checked, Repaired, StoreError};
@@ -13,19 +13,6 @@ use crate::system::clock::{Clock, random};
 /// [`StoreError`]; it names the damaged file.
 pub fn check_store(config: &Config) -> Result<Checked, StoreError> {
     interlock_store::check(&config.data)
-}
-
-/// Destroys the stored application checks and the copies of entries at the counter. Returns the number of rows.
-///
-/// # Errors
-/// When there is no store, or a node is using it.
-pub fn forget_checks(config: &Config) -> anyhow::Result<usize> {
-    anyhow::ensure!(
-        config.data.join("CURRENT").exists(),
-        "there is no store at {}",
-        config.data.display()
-    );
-    Ok(config.open_store()?.destroy_applicant_rows()?)
 }
 
 /// Repairs the store's damaged files, if there are any.

@@ -53,7 +53,7 @@ pub(crate) use loans::LoansService;
 pub(crate) use operator::OperatorService;
 pub(crate) use platform::PlatformService;
 pub(crate) use proof::ProofService;
-pub(crate) use protection::ProtectionMonitor;
+pub(crate) use protection::{ProtectionMonitor, last_backup_at};
 pub(crate) use read::{ReadContext, ReadState, deref_to_read_context};
 pub(crate) use reports::ReportsService;
 pub(crate) use review::ReviewService;

@@ -121,7 +121,11 @@ impl StoppedNode {
         };
         let access = Access::open(None).expect("no file to read");
         let handles = NodeHandles {
-            protection: super::ProtectionMonitor::new(&access, super::ArrearsMonitor::new(None)),
+            protection: super::ProtectionMonitor::new(
+                &access,
+                super::ArrearsMonitor::new(None),
+                clock.now(),
+            ),
             read: read.into(),
             writer,
             cluster: None,

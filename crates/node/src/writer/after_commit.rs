@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::{Changes, Column, Feature, MetaKey};
+use interlock_engine::ledger::Changes;
 use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, WriteResponse};
 use tokio::sync::{oneshot, watch};
@@ -56,8 +56,6 @@ pub(super) struct EffectRunner {
     pub(super) last_commit: watch::Sender<Arc<Changes>>,
     pub(super) peers: PeerEffects,
     pub(super) destructions: Option<PurgeHandle>,
-    /// Whether the format on disk has [`Feature::PackedLoans`].
-    pub(super) has_packed_loans: bool,
 }
 
 impl EffectRunner {
@@ -65,7 +63,6 @@ impl EffectRunner {
         if let Some(marker) = after.obsolete_marker {
             marker.remove();
         }
-        self.log_unpacking(&after.changes);
 
         // The previous step is freed after the replies.
         let _previous = self.last_commit.send_replace(after.changes);
@@ -99,19 +96,6 @@ impl EffectRunner {
                 reply(Some(caller), report.clone());
             }
         }
-    }
-
-    /// Tells the operator when packed loans no longer prevent a rollback.
-    fn log_unpacking(&mut self, changes: &Changes) {
-        let format = changes.get(Column::Meta, MetaKey::Format.bytes()).flatten();
-        let Some(format) = format.and_then(|bytes| bytes.try_into().ok()) else {
-            return;
-        };
-        let has_packed_loans = Feature::PackedLoans.is_in(u32::from_be_bytes(format));
-        if self.has_packed_loans && !has_packed_loans {
-            tracing::info!("all loan states are unpacked");
-        }
-        self.has_packed_loans = has_packed_loans;
     }
 }
 

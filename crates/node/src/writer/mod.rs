@@ -24,7 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::ledger::{Changes, Column, Feature, timer_due};
+use interlock_engine::ledger::{Changes, Column, timer_due};
 use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse};
 use interlock_record::{Span, Time};
@@ -171,9 +171,6 @@ pub fn spawn(
         sync,
     } = queue;
 
-    let has_packed_loans = Feature::PackedLoans
-        .is_used_by(&store)
-        .map_err(std::io::Error::other)?;
     let mut effects = EffectRunner {
         journal,
         freshness,
@@ -181,7 +178,6 @@ pub fn spawn(
         last_commit,
         peers,
         destructions,
-        has_packed_loans,
     };
     let (pipeline, commits) = commit::spawn(store, disk, move |after| effects.run(after))?;
 

@@ -15,7 +15,8 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tonic::Status;
 
-pub(crate) use self::last_backup::LastBackup;
+pub(crate) use self::last_backup::last_backup_at;
+use self::last_backup::unsaved_since;
 use super::{ArrearsMonitor, ReadContext, read_for_stream};
 use crate::access::Access;
 use crate::listeners::encrypted::ApiCertificate;
@@ -29,17 +30,18 @@ const SIBLING_TIMEOUT: Duration = Duration::from_millis(500);
 pub(crate) struct ProtectionMonitor {
     access: Access,
     pub arrears: Arc<ArrearsMonitor>,
-    pub last_backup: LastBackup,
+    /// When the node started.
+    started_at: Time,
     /// Set once the API listens, if it speaks TLS.
     pub certificate: OnceLock<Arc<ApiCertificate>>,
 }
 
 impl ProtectionMonitor {
-    pub(crate) fn new(access: &Access, arrears: ArrearsMonitor) -> Arc<Self> {
+    pub(crate) fn new(access: &Access, arrears: ArrearsMonitor, started_at: Time) -> Arc<Self> {
         Arc::new(Self {
             access: access.clone(),
             arrears: Arc::new(arrears),
-            last_backup: LastBackup::default(),
+            started_at,
             certificate: OnceLock::new(),
         })
     }
@@ -54,19 +56,19 @@ impl ProtectionMonitor {
             tokio::join!(self.arrears.update(context), sibling_facts(context));
         nodes.push(self.node_facts(context).await?);
 
-        let this = self.clone();
+        let started_at = self.started_at;
         let store = context.store.clone();
         let now = context.now();
         let (refusals, last_backup, unsaved_since) = read_for_stream(move || {
             Ok((
                 RefusalsRow::read(&store, now)?,
-                this.last_backup.time(&store)?,
-                this.last_backup.unsaved_since(&store)?,
+                last_backup_at(&store)?,
+                unsaved_since(&store, started_at)?,
             ))
         })
         .await?;
 
-        let incomplete = reporting.is_none() || !self.last_backup.is_known();
+        let incomplete = reporting.is_none();
         let facts = Facts {
             counter: context.counter_context.counter_status(),
             reporting: reporting.unwrap_or_default(),
@@ -78,7 +80,7 @@ impl ProtectionMonitor {
             tokens: self.tokens(),
             customers: report.customers.total(),
             refusals,
-            unsaved_since,
+            unsaved_since: Some(unsaved_since),
             nodes,
         };
         Ok(v1::GetProtectionResponse {
@@ -127,7 +129,7 @@ impl ProtectionMonitor {
     }
 }
 
-/// The facts of the cluster's other nodes, without those that are down or too old to have any.
+/// The facts of the cluster's other nodes, without those that are down.
 async fn sibling_facts(context: &ReadContext) -> Vec<NodeFacts> {
     let siblings = context.cluster.iter().flat_map(|it| it.siblings());
     let calls: JoinSet<_> = siblings

@@ -15,7 +15,6 @@ use tonic_types::StatusExt as _;
 
 use super::answer::json;
 use super::descriptors::DESCRIPTORS;
-use super::diagnostic_codes;
 
 /// An error with its HTTP status.
 #[derive(Debug)]
@@ -114,8 +113,7 @@ impl<'a> ErrorBody<'a> {
         let details = tonic_types::pb::Status::decode(status.details())
             .unwrap_or_default()
             .details;
-        let detail = |mut detail: prost_types::Any| {
-            diagnostic_codes::replace_in_error_detail(&mut detail);
+        let detail = |detail: prost_types::Any| {
             let name = detail
                 .type_url
                 .rsplit('/')

@@ -96,7 +96,6 @@ impl JsonGateway {
 
         let mut response =
             answered.unwrap_or_else(|status| HttpError::from(status).into_response());
-        diagnostic_codes::replace_in_headers(&mut warnings);
         response.headers_mut().extend(warnings);
         Ok(response)
     }

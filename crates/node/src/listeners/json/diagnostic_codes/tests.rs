@@ -5,10 +5,11 @@ use base64::prelude::BASE64_STANDARD_NO_PAD;
 use http_body_util::{BodyExt as _, Full};
 use hyper::StatusCode;
 use hyper::body::Bytes;
-use interlock_wire::v1;
-use prost_reflect::DescriptorPool;
+use interlock_wire::{CODE_KEY, v1};
+use prost::Message as _;
 use serde_json::json;
 use tonic::{Code, Status, Streaming};
+use tonic_types::pb::ErrorInfo;
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use super::*;
@@ -17,50 +18,31 @@ use crate::listeners::json::codec::AnswerDecoder;
 use crate::listeners::json::descriptors::DESCRIPTORS;
 use crate::listeners::json::error::error_line;
 
-/// The API of 0.4.0, whatever the newest release is.
-const RELEASED: &[u8] = include_bytes!(concat!(
-    env!("CARGO_MANIFEST_DIR"),
-    "/../../tests/released/42095e34/api.binpb"
-));
 const PREFIX: &str = "DIAGNOSTIC_CODE_";
 
 struct Case {
     number: i32,
-    name: &'static str,
     expected: &'static str,
 }
 
-/// Each of today's codes, and the unused numbers between and after them.
+/// Each code, and the unused numbers between and after them.
 fn cases() -> Vec<Case> {
-    let codes = |pool: &DescriptorPool| {
-        pool.all_enums()
-            .find(is_diagnostic_code)
-            .expect("it exists")
-    };
-    let released = codes(&DescriptorPool::decode(RELEASED).expect("valid descriptors"));
-    let last = codes(&DESCRIPTORS)
+    let codes = DESCRIPTORS.all_enums().find(is_diagnostic_code);
+    let last = codes
+        .expect("it exists")
         .values()
         .map(|it| it.number())
         .max()
         .expect("there are codes");
-    let case = |number: i32| {
-        let name = DiagnosticCode::try_from(number).map_or("FUTURE", DiagnosticCode::name);
-        let expected = if released.get_value(number).is_some() {
-            name
-        } else {
-            "UNSPECIFIED"
-        };
-        Case {
-            number,
-            name,
-            expected,
-        }
+    let case = |number: i32| Case {
+        number,
+        expected: DiagnosticCode::try_from(number).map_or("UNSPECIFIED", DiagnosticCode::name),
     };
     (0..last + 10).map(case).collect()
 }
 
 #[tokio::test]
-async fn messages_have_only_released_codes_and_keep_their_text() {
+async fn messages_have_every_known_code_and_never_a_number() {
     let cases = cases();
     let mut frames = vec![];
     for case in &cases {
@@ -97,10 +79,7 @@ async fn messages_have_only_released_codes_and_keep_their_text() {
         .to_bytes();
 
     let mut lines = serde_json::Deserializer::from_slice(&lines).into_iter::<serde_json::Value>();
-    for Case {
-        number, expected, ..
-    } in cases
-    {
+    for Case { number, expected } in cases {
         let line = lines
             .next()
             .expect("a line for each message")
@@ -115,9 +94,9 @@ async fn messages_have_only_released_codes_and_keep_their_text() {
 }
 
 #[test]
-fn errors_have_only_released_codes_in_both_forms_of_a_detail() {
-    for Case { name, expected, .. } in cases() {
-        let metadata = HashMap::from([(CODE_KEY.to_owned(), name.to_owned())]);
+fn errors_have_every_code_in_both_forms_of_a_detail() {
+    for Case { expected, .. } in cases() {
+        let metadata = HashMap::from([(CODE_KEY.to_owned(), expected.to_owned())]);
         let details = ErrorDetails::with_error_info("BAD_REQUEST", "interlock", metadata);
         let status = Status::with_error_details(Code::InvalidArgument, "the text", details);
         let line: serde_json::Value = serde_json::from_slice(&error_line(&status)).expect("JSON");
@@ -128,18 +107,5 @@ fn errors_have_only_released_codes_in_both_forms_of_a_detail() {
         let value = BASE64_STANDARD_NO_PAD.decode(detail["value"].as_str().expect("text"));
         let info = ErrorInfo::decode(value.expect("base64").as_slice()).expect("protobuf");
         assert_eq!(info.metadata[CODE_KEY], expected);
-    }
-}
-
-#[test]
-fn warning_headers_have_only_released_codes() {
-    for Case { name, expected, .. } in cases() {
-        let mut headers = HeaderMap::new();
-        headers.insert(
-            WARNING_CODE_HEADER,
-            format!("{PREFIX}{name}").parse().expect("ASCII"),
-        );
-        replace_in_headers(&mut headers);
-        assert_eq!(headers[WARNING_CODE_HEADER], format!("{PREFIX}{expected}"));
     }
 }

@@ -6,7 +6,7 @@ use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Messa
 use serde_json::{Map, Value, json};
 
 use super::comments::Comments;
-use crate::listeners::json::diagnostic_codes::{is_diagnostic_code, is_sent_in_json};
+use crate::listeners::json::diagnostic_codes::is_diagnostic_code;
 
 /// The schemas that others refer to, by their names.
 #[derive(Default)]
@@ -120,16 +120,13 @@ impl Schemas {
         if !self.made.contains_key(name) {
             let file = values.parent_file();
             let mut about = vec![self.comment(&file, values.path()), String::new()];
-            let is_open = is_diagnostic_code(values);
-            let sent = values
-                .values()
-                .filter(|value| !is_open || is_sent_in_json(value.number()));
-            about.extend(sent.map(|value| {
+            about.extend(values.values().map(|value| {
                 let comment = self.comment(&file, value.path()).replace('\n', " ");
                 format!("- `{}`: {comment}", value.name())
             }));
             let mut schema = json!({ "type": "string", "description": about.join("\n").trim() });
-            if !is_open {
+            // Each release adds codes, and a generated client rejects a value that is not in the list.
+            if !is_diagnostic_code(values) {
                 schema["enum"] = values
                     .values()
                     .map(|value| value.name().to_owned())

@@ -68,6 +68,10 @@ fn values_are_described_as_the_api_has_them() {
         .as_array()
         .expect("names");
     assert!(measures.contains(&json!("MEASURE_FREEZE")));
+    let codes = at("/components/schemas/DiagnosticCode");
+    assert!(codes.get("enum").is_none(), "later releases add codes");
+    let listed = codes["description"].as_str().expect("a text");
+    assert!(listed.contains("DIAGNOSTIC_CODE_LOAN_FIELD_IGNORED"));
 
     let lookup = at("/paths/~1interlock.v1.Platform~1Lookup/post");
     assert_eq!(

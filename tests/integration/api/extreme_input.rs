@@ -35,11 +35,14 @@ async fn claims_of_endless_feeds_harm_nobody() {
         ..peer::Head::default()
     };
     let stream = consortium.meet(acme).await;
+    let hello = consortium.hello();
     let heads = vec![claim("bolt"), claim("mallory")];
     stream
         .send(Some(Kind::Frontier(peer::Frontier {
             heads,
             complete: true,
+            charter_version: hello.charter_version,
+            charters: hello.charters,
             ..peer::Frontier::default()
         })))
         .await;

@@ -36,7 +36,7 @@ pub(crate) async fn besieged() -> (Consortium, String) {
 /// What `interlock node peers -o json` says of a member.
 fn shown(node: &Node, member: &str) -> Value {
     let socket = format!("unix:{}", node.path("interlock.sock").display());
-    let text = run(&["peers", "-o", "json", "--node", &socket]);
+    let text = run(&["node", "peers", "-o", "json", "--node", &socket]);
     let peers: Value = serde_json::from_str(&text).expect("one document");
     let peers = peers["peers"].as_array().expect("a list").iter();
     peers

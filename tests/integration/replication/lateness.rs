@@ -42,9 +42,12 @@ impl RawSigner<'_> {
             ..peer::Head::default()
         });
         let heads = head.into_iter().collect();
+        let hello = self.consortium.hello();
         let frontier = peer::Frontier {
             heads,
             complete: true,
+            charter_version: hello.charter_version,
+            charters: hello.charters,
             ..Default::default()
         };
         stream
@@ -112,10 +115,10 @@ async fn records_of_long_ago_are_late_and_a_burst_of_them_is_an_alarm() {
     stream.send(Some(records(&[fair.signed().encode()]))).await;
     knows(acme, LATE_BURST_FLAGS).await;
     assert_eq!(kinds(acme, "LATE_BURST").await.len(), 1);
-    let status = said(&["status", "--node", &acme.api()]);
+    let status = said(&["node", "status", "--node", &acme.api()]);
     assert_eq!(status["late_records"], LATE_BURST_FLAGS);
     assert_eq!(status["late_feeds"], serde_json::json!(["mallory/1"]));
-    let text = run(&["status", "--node", &acme.api()]);
+    let text = run(&["node", "status", "--node", &acme.api()]);
     assert!(text.contains("mallory/1"), "{text}");
     for (name, value) in [("late_alarms", "1"), ("late_bursts_total", "1")] {
         let shown = metric(&metrics, &format!("interlock_{name}")).await;

@@ -8,4 +8,5 @@ mod own_head;
 pub(crate) mod reinstallation;
 mod rejected_peers;
 pub(crate) mod undialable;
+mod unsupported_peers;
 mod withholding;

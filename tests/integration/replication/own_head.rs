@@ -28,7 +28,8 @@ fn signed_before(consortium: &Consortium, node: &Node) -> Vec<VerifiedRecord> {
 }
 
 /// A complete list of heads with this one, and its signed header.
-fn shown(record: &VerifiedRecord) -> peer::Frontier {
+fn shown(consortium: &Consortium, record: &VerifiedRecord) -> peer::Frontier {
+    let hello = consortium.hello();
     let (header, signed) = (record.header(), record.signed());
     let head = peer::Head {
         member: header.feed.member.to_string(),
@@ -41,6 +42,8 @@ fn shown(record: &VerifiedRecord) -> peer::Frontier {
     peer::Frontier {
         heads: vec![head],
         complete: true,
+        charter_version: hello.charter_version,
+        charters: hello.charters,
         ..peer::Frontier::default()
     }
 }
@@ -55,18 +58,18 @@ async fn a_node_that_lost_everything_does_not_sign_below_what_a_member_shows() {
 
     // What the node's key did not sign shows nothing.
     let mut stream = consortium.meet(acme).await;
-    let mut forged = shown(last);
+    let mut forged = shown(&consortium, last);
     forged.heads[0].signature[0] ^= 1;
     stream.send(Some(push_frame::Kind::Frontier(forged))).await;
     assert_eq!(stream.refusal().await, Ok("BAD_SIGNATURE".to_owned()));
-    let mut other = shown(&records[1]);
+    let mut other = shown(&consortium, &records[1]);
     (other.heads[0].sequence, other.heads[0].id) = (3, last.id().0.to_vec());
     stream.send(Some(push_frame::Kind::Frontier(other))).await;
     assert_eq!(stream.refusal().await, Ok("BAD_FRAME".to_owned()));
     assert_eq!(acme.status().await.missing_head, None);
 
     stream
-        .send(Some(push_frame::Kind::Frontier(shown(last))))
+        .send(Some(push_frame::Kind::Frontier(shown(&consortium, last))))
         .await;
     let says = format!("record 3 is {:.12}: bolt has shown it", last.id());
     let waits = async |node: &Node| {
@@ -180,6 +183,7 @@ fn second_signer(consortium: &Consortium, node: &Node, key: &str) -> Output {
     let (feed, id) = (format!("{}/1", node.name), consortium.id().to_string());
     program()
         .args([
+            "key",
             "signer",
             "--stdio",
             "--feed",
@@ -232,7 +236,15 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     let (feed, id) = ("acme/1", consortium.id().to_string());
     let mut first = program();
     first
-        .args(["signer", "--feed", feed, "--consortium", &id, "--key"])
+        .args([
+            "key",
+            "signer",
+            "--feed",
+            feed,
+            "--consortium",
+            &id,
+            "--key",
+        ])
         .arg(acme.path("held.key"));
     first.arg("--socket").arg(acme.path("signer.sock"));
     let first = Process::spawn(&mut first, acme.path("signer.log"));

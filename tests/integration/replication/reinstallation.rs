@@ -37,7 +37,7 @@ async fn waits_for(node: &Node, code: DiagnosticCode, members: &[&str]) {
             .ok_or(status.not_signing)
     })
     .await;
-    let status = ["status", "--node", &node.api()];
+    let status = ["node", "status", "--node", &node.api()];
     assert_eq!(said(&status)["awaited_members"], serde_json::json!(members));
     let text = run(&status);
     assert!(

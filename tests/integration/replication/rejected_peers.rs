@@ -335,9 +335,12 @@ fn wrong_frames(consortium: &Consortium) -> Vec<(&'static str, Option<Kind>)> {
         ..peer::Head::default()
     };
     let frontier = |head| {
+        let hello = consortium.hello();
         Kind::Frontier(peer::Frontier {
             heads: vec![head],
             complete: true,
+            charter_version: hello.charter_version,
+            charters: hello.charters,
             ..peer::Frontier::default()
         })
     };
@@ -377,6 +380,7 @@ fn wrong_frames(consortium: &Consortium) -> Vec<(&'static str, Option<Kind>)> {
         ("BAD_FRAME", Some(frontier(head_claim(1, 31)))),
         ("BAD_FRAME", Some(frontier(head_claim(0, 32)))),
         ("BAD_FRAME", Some(Kind::Hello(consortium.hello()))),
+        ("BAD_FRAME", Some(Kind::Frontier(peer::Frontier::default()))),
         ("BAD_FRAME", None),
     ]
 }

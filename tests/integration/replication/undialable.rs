@@ -74,14 +74,14 @@ async fn a_callback_is_reported_and_ends_when_the_firewall_opens() {
     let [acme, bolt] = &consortium.nodes[..] else {
         unreachable!("two members")
     };
-    let peer = &said(&["peers", "--node", &acme.api()])["peers"][0];
+    let peer = &said(&["node", "peers", "--node", &acme.api()])["peers"][0];
     assert_eq!(peer["callback_feeds"], serde_json::json!([1]));
     assert_eq!(peer["last_error_diagnostic"]["code"], "PEER_UNREACHABLE");
     for (node, remark) in [
         (acme, "bolt: the node of feed 1 cannot be dialled"),
         (bolt, "acme: cannot dial this node"),
     ] {
-        let text = run(&["peers", "--node", &node.api()]);
+        let text = run(&["node", "peers", "--node", &node.api()]);
         assert!(text.contains(remark), "{text}");
     }
     assert_eq!(found(&doctor(bolt).1, "REACHABLE")["state"], "WARNING");

@@ -75,7 +75,7 @@ impl Gossip for Miser {
 }
 
 /// The last member's node as long as this lives, and how often it was asked for records.
-struct Lair {
+pub(super) struct Lair {
     pulls: Arc<AtomicU64>,
     serving: JoinHandle<()>,
 }
@@ -88,6 +88,11 @@ impl Drop for Lair {
 
 impl Lair {
     async fn open(consortium: &Consortium) -> Self {
+        Self::saying(consortium, consortium.hello()).await
+    }
+
+    /// The node answers every stream with this hello.
+    pub(super) async fn saying(consortium: &Consortium, hello: peer::Hello) -> Self {
         let node = consortium.nodes.last().expect("it has members");
         let (refused, _) = mpsc::channel(1);
         let (_, incoming) = consortium
@@ -101,7 +106,7 @@ impl Lair {
             .expect("the address is ours");
         let pulls = Arc::new(AtomicU64::new(0));
         let miser = Miser {
-            hello: consortium.hello(),
+            hello,
             pulls: pulls.clone(),
         };
         let service = GossipServer::new(miser);
@@ -127,10 +132,13 @@ fn head(member: &str, sequence: u64, id: Vec<u8>) -> peer::Head {
     }
 }
 
-async fn tell(stream: &Stream, heads: Vec<peer::Head>) {
+async fn tell(consortium: &Consortium, stream: &Stream, heads: Vec<peer::Head>) {
+    let hello = consortium.hello();
     let frontier = peer::Frontier {
         heads,
         complete: true,
+        charter_version: hello.charter_version,
+        charters: hello.charters,
         ..Default::default()
     };
     stream
@@ -148,7 +156,7 @@ async fn heads_but(node: &Node, hidden: &str) -> Vec<peer::Head> {
 
 /// What `interlock node peers` says of every member that withholds, by name.
 fn withholding(node: &Node) -> Vec<(String, Value)> {
-    let shown = said(&["peers", "--node", &node.api()]);
+    let shown = said(&["node", "peers", "--node", &node.api()]);
     let peers = shown["peers"].as_array().expect("a list").iter();
     let named = peers.filter(|peer| peer["withholds"] != serde_json::json!([]));
     named
@@ -200,7 +208,7 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
     let told = heads_but(acme, "cato").await;
     assert_eq!(told.len(), 2, "{told:?}");
     for stream in [&to_acme, &to_bolt] {
-        tell(stream, told.clone()).await;
+        tell(&consortium, stream, told.clone()).await;
     }
     for node in [acme, bolt] {
         let shown = names_mallory(node, "HIDDEN_FEED").await;
@@ -211,7 +219,7 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
             node.name
         );
         assert_eq!(shown["lag_records"], 1, "{shown}");
-        let text = crate::support::consortium::run(&["peers", "--node", &node.api()]);
+        let text = crate::support::consortium::run(&["node", "peers", "--node", &node.api()]);
         assert!(
             text.contains("cato/1") && text.contains("HIDDEN_FEED"),
             "{text}"
@@ -219,7 +227,7 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
     }
     // What it hid it tells of now, and from then on of nothing any more.
     for stream in [&to_acme, &to_bolt] {
-        tell(stream, heads_but(acme, "nobody").await).await;
+        tell(&consortium, stream, heads_but(acme, "nobody").await).await;
     }
     for node in [acme, bolt] {
         eventually("nothing is hidden any more", async || {
@@ -270,7 +278,7 @@ async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     acme.answers().await;
     let acme = &consortium.nodes[0];
     let stream = consortium.meet(acme).await;
-    tell(&stream, known).await;
+    tell(&consortium, &stream, known).await;
     let shown = names_mallory(acme, "UNDELIVERED").await;
     assert!(
         shown["undelivered_pulls"]
@@ -305,7 +313,7 @@ async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     decides(bolt, 2, Measure::Review).await;
     let asked = lair.pulls.load(Ordering::Relaxed);
     assert!(asked >= 3, "asked {asked} times");
-    tell(&stream, heads_but(acme, "nobody").await).await;
+    tell(&consortium, &stream, heads_but(acme, "nobody").await).await;
     names_mallory(acme, "UNDELIVERED").await;
     assert_eq!(lair.pulls.load(Ordering::Relaxed), asked);
     acme.ready().await;

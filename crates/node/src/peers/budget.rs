@@ -9,6 +9,8 @@
 
 use std::time::Duration;
 
+use super::hello::PROGRAM_TOO_OLD;
+
 /// Bytes that a member may push at once.
 pub const BYTES_BURST: u64 = 64 << 20;
 /// Bytes that it may push per second.
@@ -67,10 +69,9 @@ pub(super) enum Cost {
 /// node may send by mistake, or because it knows more than this one, costs little or nothing.
 pub(super) fn refusal_cost(code: &str) -> Cost {
     match code {
-        // The sender knows a newer charter or protocol than this node, or another member's fork.
-        "UNKNOWN_CHARTER" | "UNKNOWN_PREVIOUS" | "UNREADABLE_CHARTER" | "WRONG_PROTOCOL" => {
-            Cost::Nothing
-        }
+        // The sender has another charter, protocol or release than this node, or knows another member's fork.
+        PROGRAM_TOO_OLD | "UNKNOWN_CHARTER" | "UNKNOWN_PREVIOUS" | "UNREADABLE_CHARTER"
+        | "WRONG_PROTOCOL" => Cost::Nothing,
         // An honest member's push may overtake the repair of an earlier loss, and its clock may be
         // wrong. Only the number of such frames shows a hostile member.
         "GAP" | "TOO_MANY_WAITING" | "UNKNOWN_VERSION" => Cost::Stale(1),

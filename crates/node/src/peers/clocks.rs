@@ -52,10 +52,7 @@ impl FrameClock {
 
     /// Compares the clocks by the times in a frame that a peer has just sent.
     pub(super) fn compare(&self, with: FeedId, times: Option<&peer::FrameTimes>) -> Option<Input> {
-        let Some(times) = times else {
-            return Some(Input::ClockUntimed(with.member));
-        };
-        let times = interlock_wire::frame_times(times)?;
+        let times = interlock_wire::frame_times(times?)?;
         let sample: ClockSample = self.last().entry(with.number).or_default().note(
             with.member,
             times,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use interlock_engine::replica::Input;
-use interlock_record::{Digest, FeedId, MemberId};
+use interlock_record::{FeedId, MemberId};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use prost::Message as _;
@@ -251,7 +251,10 @@ async fn push_until_closed(
             Err(why) => return not_opened(why),
         };
 
-    context.links.greeted(member, &hello);
+    let named = match charter_named(context, member, &hello) {
+        Ok(named) => named,
+        Err(why) => return not_opened(why),
+    };
     if let Some(compared) = context.clock.compare(node, hello.times.as_ref()) {
         let _ = context.writer.submit(compared).await;
     }
@@ -264,19 +267,14 @@ async fn push_until_closed(
     {
         return not_opened(LinkError::Closed);
     }
-    for input in [Input::Dialled(member), charter_named(member, &hello)] {
+    for input in [Input::Dialled(member), named] {
         if context.writer.submit(input).await.is_err() {
             return not_opened(LinkError::ShuttingDown);
         }
     }
     drop(changing);
 
-    let _offering = AbortOnDrop(tokio::spawn(keep_offering(
-        context.clone(),
-        channel,
-        node,
-        hello,
-    )));
+    let _offering = AbortOnDrop(tokio::spawn(keep_offering(context.clone(), channel, node)));
     tracing::info!(peer = %member, address = address.unwrap_or("callback"), "reached a peer");
 
     let mut next_log = Instant::now();
@@ -302,8 +300,10 @@ async fn push_until_closed(
 
                 match frame.kind {
                     Some(reply_frame::Kind::Hello(hello)) => {
-                        context.links.greeted(member, &hello);
-                        let _ = context.writer.submit(charter_named(member, &hello)).await;
+                        match charter_named(context, member, &hello) {
+                            Ok(named) => _ = context.writer.submit(named).await,
+                            Err(why) => return closed(why),
+                        }
                     }
                     Some(reply_frame::Kind::Refused(peer::Refused { reason, detail }))
                         if Instant::now() >= next_log =>
@@ -337,14 +337,18 @@ async fn answers_elsewhere(context: &PeerContext, member: MemberId, address: &st
     }
 }
 
-/// Which charter versions a peer's hello names.
-fn charter_named(from: MemberId, hello: &peer::Hello) -> Input {
-    let known = Digest::from_slice(&hello.charters);
-    Input::CharterNamed {
+/// Checks a peer's hello, and returns the input that says which charter versions it names.
+fn charter_named(
+    context: &PeerContext,
+    from: MemberId,
+    hello: &peer::Hello,
+) -> Result<Input, LinkError> {
+    let claim = context.links.greeted(from, hello)?;
+    Ok(Input::CharterNamed {
         from,
-        version: hello.charter_version,
-        known,
-    }
+        version: claim.version,
+        known: claim.known,
+    })
 }
 
 /// Opens a stream over a connection and exchanges hellos; returns the peer's. Frames that are sent

@@ -9,7 +9,6 @@ use interlock_rules::charter::{Charters, SignedCharter};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
-use tonic::Code;
 
 use crate::counter::keys::CounterKey;
 use crate::custody::TransportKeys;
@@ -26,8 +25,8 @@ pub struct JoinResponse {
     pub from: MemberId,
     /// The charter versions after the first that it knows, with their signatures.
     pub charters: Vec<SignedCharter>,
-    /// The peppers by epoch, a discarded one before the other of its epoch; none: its program is too old to give them.
-    pub peppers: Option<Vec<(u32, Pepper)>>,
+    /// The peppers by epoch, a discarded one before the other of its epoch.
+    pub peppers: Vec<(u32, Pepper)>,
     /// The lenders' counter key, if it sent one. It has not been checked against the charter.
     pub counter_key: Option<CounterKey>,
 }
@@ -144,25 +143,16 @@ async fn welcome(
     }
 
     let mut client = PeppersClient::new(dialled.channel.clone());
-    let (peppers, counter_key) = match client
-        .fetch_peppers(FetchPeppersRequest { consortium })
-        .await
-    {
-        Ok(answer) => {
-            let answer = answer.into_inner();
-            let counter_key = <&[u8; 32]>::try_from(answer.counter_key.as_slice())
-                .ok()
-                .map(CounterKey::new);
-            let peppers = answer.peppers.into_iter().map(|sent| {
-                let secret = <[u8; 32]>::try_from(sent.pepper.as_slice()).map_err(bad_answer)?;
-                Ok((sent.epoch, Pepper::from_bytes(secret)))
-            });
-            let peppers = peppers.collect::<Result<_, tonic::Status>>()?;
-            (Some(peppers), counter_key)
-        }
-        Err(status) if status.code() == Code::Unimplemented => (None, None),
-        Err(status) => return Err(status),
-    };
+    let request = FetchPeppersRequest { consortium };
+    let answer = client.fetch_peppers(request).await?.into_inner();
+    let counter_key = <&[u8; 32]>::try_from(answer.counter_key.as_slice())
+        .ok()
+        .map(CounterKey::new);
+    let peppers = answer.peppers.into_iter().map(|sent| {
+        let secret = <[u8; 32]>::try_from(sent.pepper.as_slice()).map_err(bad_answer)?;
+        Ok((sent.epoch, Pepper::from_bytes(secret)))
+    });
+    let peppers = peppers.collect::<Result<_, tonic::Status>>()?;
 
     Ok(JoinResponse {
         from,

@@ -3,6 +3,7 @@
 use interlock_wire::Diagnose;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 
+use super::verify_frames::FrameRefused;
 use crate::transport::DialError;
 
 /// Why there is no stream to a peer.
@@ -40,6 +41,15 @@ impl From<DialError> for LinkError {
                 reason: reason.to_owned(),
                 error,
             },
+        }
+    }
+}
+
+impl From<FrameRefused> for LinkError {
+    fn from(refused: FrameRefused) -> Self {
+        Self::Failed {
+            reason: refused.code.to_owned(),
+            error: refused.detail,
         }
     }
 }

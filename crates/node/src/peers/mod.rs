@@ -10,6 +10,7 @@ pub mod budget;
 mod callback;
 mod clocks;
 mod dial;
+mod hello;
 mod inbound;
 pub mod joining;
 pub(crate) mod link_error;
@@ -61,7 +62,7 @@ pub const PROTOCOL: u32 = 1;
 pub(crate) struct PeerCapabilities {
     /// The newest charter rules that all its nodes can read.
     pub newest_rules: u32,
-    /// Whether it shares activity through a counter; `None` if it does not say.
+    /// Whether it shares activity through a counter; `None` in simulated mode.
     pub uses_counter: Option<bool>,
     /// Whether it has left the feeds, but the counter does not have all its activity yet.
     pub has_uncounted_activity: bool,

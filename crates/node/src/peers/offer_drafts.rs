@@ -12,7 +12,7 @@ use interlock_rules::charter::MAX_CHARTER_BYTES;
 use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE};
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::peer::draft_offers_server::{DraftOffers, DraftOffersServer};
-use interlock_wire::peer::{Hello, OfferDraftsRequest, OfferDraftsResponse};
+use interlock_wire::peer::{OfferDraftsRequest, OfferDraftsResponse};
 use prost::Message as _;
 use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
@@ -31,22 +31,7 @@ const OFFER_INTERVAL: Duration = Duration::from_millis(300);
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// Sends `node` this node's offer, and again whenever it changes, until this future is dropped.
-pub(super) async fn keep_offering(
-    context: PeerContext,
-    channel: Channel,
-    node: FeedId,
-    hello: Hello,
-) {
-    if !hello.takes_drafts {
-        let _ = context
-            .writer
-            .submit(Input::Drafts {
-                from: node,
-                offer: None,
-            })
-            .await;
-        return;
-    }
+pub(super) async fn keep_offering(context: PeerContext, channel: Channel, node: FeedId) {
     let offer_of = |mailbox: &Mailbox| mailbox.offer_for(node, &context.charters.now());
     deliver_changes(&context.links, node, offer_of, |offer| {
         send(channel.clone(), offer)
@@ -126,7 +111,7 @@ impl DraftOffers for PeerService {
         let offer = run_blocking(move || DraftOffer::try_from(offer))
             .await
             .map_err(|_| shutting_down())?;
-        let offer = Some(offer.map_err(|error| self.refuse(member, "BAD_FRAME", error))?);
+        let offer = offer.map_err(|error| self.refuse(member, "BAD_FRAME", error))?;
         self.context
             .writer
             .commit(Input::Drafts { from, offer })

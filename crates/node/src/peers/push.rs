@@ -234,18 +234,13 @@ impl Links {
             .find_map(|(_, queue)| queue.address.clone())
     }
 
-    /// A peer has said hello, on a stream in either direction.
-    pub(super) fn greeted(&self, peer: MemberId, hello: &peer::Hello) {
-        // An older program does not say it, and knows the first rules only.
-        let newest_rules = hello.newest_rules.max(1);
-        let theirs = PeerCapabilities {
-            newest_rules,
-            uses_counter: hello.uses_counter,
-            has_uncounted_activity: hello.has_uncounted_activity,
-        };
-        if self.state().capabilities.insert(peer, theirs) != Some(theirs) {
+    /// Sets [`Self::capabilities`]. Returns whether they have changed.
+    pub(super) fn set_capabilities(&self, peer: MemberId, theirs: PeerCapabilities) -> bool {
+        let has_changed = self.state().capabilities.insert(peer, theirs) != Some(theirs);
+        if has_changed {
             self.greeting.notify_one();
         }
+        has_changed
     }
 
     /// Sets what this member's hellos say.

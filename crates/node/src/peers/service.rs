@@ -70,7 +70,10 @@ impl Gossip for PeerService {
             _ => return Err(self.refuse(member, "NO_HELLO", "expected a hello first")),
         };
         self.check_hello(member, &hello)?;
-        self.context.links.greeted(member, &hello);
+        self.context
+            .links
+            .greeted(member, &hello)
+            .map_err(|FrameRefused { code, detail }| self.refuse(member, code, detail))?;
 
         let (replies, outgoing) = mpsc::channel(MAX_WAITING_REPLIES);
         if let Some(compared) = self

@@ -40,7 +40,8 @@ impl GovernanceService {
         let mailbox = self.links.mailbox();
         let charters = self.charters.now();
         let open = mailbox.open_drafts(self.me, &charters, self.now());
-        let gaps = mailbox.gaps(self.me, &charters, |node| self.links.exchanges_drafts(node));
+        let unreachable = mailbox
+            .unreachable_members(self.me, &charters, |node| self.links.exchanges_drafts(node));
         let ids = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
         let overtaken = mailbox.overtaken_drafts(&charters, self.now());
         let overtaken = overtaken.into_iter().map(|draft| v1::CharterDraft {
@@ -54,10 +55,10 @@ impl GovernanceService {
         Ok(v1::ListDraftsResponse {
             overtaken_drafts: overtaken.collect(),
             drafts: open.into_iter().map(|it| listed(it, &caller)).collect(),
-            members_needing_files: ids(&gaps.needing_files),
-            unreachable_members: ids(&gaps.unreachable),
+            unreachable_members: ids(&unreachable),
             members_with_unreadable_drafts: ids(&mailbox.members_with_unreadable_drafts(&charters)),
             member: self.me.to_string(),
+            ..Default::default()
         })
     }
 }

@@ -53,7 +53,7 @@ pub struct Node {
     /// Its program's version.
     pub version: String,
     /// What it says about its configuration. They are stored as the build metadata of `version`, so a
-    /// label has no dot. A node of release 0.2.0 has none, and clears them when it registers.
+    /// label has no dot. A stored row may have none.
     pub labels: BTreeSet<String>,
     /// The last step that it has applied.
     pub step: u64,

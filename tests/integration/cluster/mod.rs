@@ -1,7 +1,6 @@
 //! Several nodes for one member, on a real PostgreSQL and behind a real HAProxy.
 
 pub(crate) mod fixture;
-mod older_releases;
 mod safeguards;
 
 mod ci {

@@ -1,13 +1,11 @@
 //! What keeps a cluster from forking its feed or losing a write, in situations that are slow to set up.
 
 use interlock_wire::v1::{Measure, Severity};
-use serde_json::json;
 
-use super::ci::membership::with_rules;
 use super::ci::outages::refuses_writes;
 use super::fixture::{Cluster, DATABASE};
 use crate::eventually;
-use crate::released::releases::RELEASE_2D1D4D7F;
+use crate::released::releases::NEWEST_RELEASE;
 use crate::replication::reinstallation::{roll_back, take_snapshot};
 use crate::support::calls::{flag, tag};
 use crate::support::consortium::Consortium;
@@ -145,7 +143,7 @@ async fn a_former_leader_that_is_restored_alone_does_not_trust_its_last_signed()
         cluster.nodes[leader].cluster_status().await.term,
     );
     cluster.nodes[leader]
-        .online(&["backup", "--out", word(&backup)])
+        .online(&["store", "backup", "--out", word(&backup)])
         .success();
     // Only bolt gets the record that the next leader signs. The two others are a quorum without it.
     consortium.nodes[1..].iter_mut().for_each(Node::kill);
@@ -164,8 +162,9 @@ async fn a_former_leader_that_is_restored_alone_does_not_trust_its_last_signed()
 
     std::fs::remove_dir_all(node.path("data")).expect("the store exists");
     said(&[
+        "store",
         "restore",
-        "--from",
+        "--backup",
         word(&backup),
         "--data",
         word(&node.path("data")),
@@ -218,7 +217,7 @@ async fn a_node_that_returns_after_the_log_has_passed_its_lost_writes_raises_the
     cluster.nodes[1].kill();
     let dump = cluster.dump();
     let a = &mut cluster.nodes[0];
-    a.ask("override --device dev-1 --measure LOCK --until 1d --by li --why fraud")
+    a.ask("review override --device dev-1 --measure LOCK --until 1d --by li --why fraud")
         .success();
     let step = a.cluster_status().await.applied_step;
     a.kill();
@@ -276,30 +275,26 @@ async fn a_standby_that_cannot_reach_the_leader_leaves_the_balancer() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
-async fn the_feed_of_a_released_node_is_known_while_it_runs() {
-    let Some(released) = RELEASE_2D1D4D7F.program() else {
+async fn retired_keys_do_not_set_a_node_apart_from_a_released_sibling() {
+    let Some(released) = NEWEST_RELEASE.program() else {
         return;
     };
-    let mut consortium = with_rules(2);
+    let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::start(&mut consortium).await;
-    cluster.nodes[2].terminate().await;
-    cluster.nodes[2].start_program(&released);
+    for (index, is_set) in [(1, false), (2, true)] {
+        cluster.nodes[index].terminate().await;
+        cluster.nodes[index].reconfigure(|config| {
+            config["compact_rows"] = toml_edit::value(is_set);
+            config["batched_rows"] = toml_edit::value(is_set);
+        });
+    }
+    cluster.nodes[1].start_program(&released);
+    cluster.nodes[2].start();
     cluster.roles().await;
-    assert_eq!(
-        cluster.sql("SELECT name FROM interlock_nodes WHERE version NOT LIKE '%feed%'"),
-        "c"
-    );
-    cluster.nodes[0]
-        .reports("every feed", |it| {
-            it.nodes.iter().all(|node| node.feed == Some(1))
-        })
-        .await;
-    cluster.nodes[2].kill();
-    cluster.nodes[0]
-        .reports("an unknown feed", |it| it.nodes[2].feed.is_none())
-        .await;
-    assert_eq!(
-        cluster.nodes[0].ask("cluster status").success()["nodes"][1]["feed"],
-        json!(1)
-    );
+
+    cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    for node in &cluster.nodes {
+        decides(node, 1, Measure::Review).await;
+        assert!(!node.cluster_status().await.settings_differ);
+    }
 }

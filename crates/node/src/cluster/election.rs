@@ -141,7 +141,7 @@ impl<N: Network> Candidate<N> {
                 continue;
             }
 
-            // A leader of release 0.2.0 logs no step until there is a write.
+            // An idle leader logs no step that would show that the database takes writes again.
             let is_led = matches!(*self.cluster.leader.borrow(), Leader::Remote { .. });
             if is_led && self.back_off.is_over() {
                 self.retry_refused_write().await;

@@ -17,9 +17,6 @@ use super::{Cluster, Leader};
 use crate::custody::peppers::Peppers;
 use crate::runtime::handles::NodeHandles;
 
-/// The newest charter rules of releases 0.2.0 and 0.3.0, which do not register them.
-const UNLABELLED_RULES: u32 = 3;
-
 /// The result of the comparison.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Fitness {
@@ -63,15 +60,15 @@ pub(super) fn labels(feed: FeedId, peppers: &Peppers, zone: &TimeZone) -> BTreeS
         .collect()
 }
 
-/// The newest charter rules that both this program and all these nodes can read.
+/// The newest charter rules that both this program and all these nodes can read. A row without that label
+/// is ignored: the roster keeps the row of a stopped node for 30 days.
 pub(super) fn lowest_rules<'a>(nodes: impl Iterator<Item = &'a Node>) -> u32 {
     nodes
-        .map(|node| {
+        .filter_map(|node| {
             node.labels
                 .iter()
                 .find_map(|it| it.strip_prefix("rules-")?.parse::<u32>().ok())
         })
-        .map(|rules| rules.unwrap_or(UNLABELLED_RULES))
         .fold(NEWEST_CHARTER_RULES, u32::min)
 }
 
@@ -82,7 +79,7 @@ pub(super) fn feed_of(labels: &BTreeSet<String>) -> Option<u32> {
         .find_map(|label| label.strip_prefix("feed-")?.parse().ok())
 }
 
-/// The offsets of a node's time zone. Nodes up to release 0.3.0 do not register them.
+/// The offsets of a node's time zone, if its row has them.
 pub(super) fn utc_offsets_of(labels: &BTreeSet<String>) -> Option<&str> {
     labels.iter().find_map(|label| label.strip_prefix("zone-"))
 }
@@ -212,13 +209,7 @@ impl Facts<'_> {
 
         let mut lacking = Vec::new();
         for node in &self.siblings {
-            // A node of release 0.2.0 has no labels, but is eligible only with the newest pepper.
-            let implied = if node.labels.is_empty() && node.eligible {
-                self.named_peppers.last()
-            } else {
-                None
-            };
-            for label in node.labels.iter().chain(implied.map(|(_, label)| label)) {
+            for label in &node.labels {
                 if let Some(epoch) = pepper_epoch(label)
                     && !is_wrong(epoch, label)
                     && !self.labels.contains(label)
@@ -316,7 +307,7 @@ mod tests {
                 2,
                 warned,
             ),
-            ("beside release 0.2.0", first, node("", true), 2, out),
+            ("a row without labels", first, node("", true), 2, fine),
             ("another key", both, node("feed-2", true), 2, out),
             (
                 "another key, while the leader stops",
@@ -332,9 +323,13 @@ mod tests {
 
     #[test]
     fn a_cluster_reads_only_the_rules_of_its_oldest_node() {
-        let nodes = [node("feed-1 rules-99", true), node("feed-1", false)];
-        assert_eq!(lowest_rules(nodes[..1].iter()), NEWEST_CHARTER_RULES);
-        assert_eq!(lowest_rules(nodes.iter()), 3);
+        let nodes = [
+            node("feed-1 rules-99", true),
+            node("", false),
+            node("feed-1 rules-2", false),
+        ];
+        assert_eq!(lowest_rules(nodes[..2].iter()), NEWEST_CHARTER_RULES);
+        assert_eq!(lowest_rules(nodes.iter()), 2);
     }
 
     #[test]

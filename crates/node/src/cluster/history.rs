@@ -27,7 +27,7 @@ use crate::system::threads::run_blocking;
 
 /// How many of the latest entries of the journal, of the audit log and of the loans are looked at.
 const MAX_TAIL: usize = 50_000;
-/// How the reason of a halt for lost commits begins, in every release.
+/// How the reason of a halt for lost commits begins. The database stores it, so it must not change.
 const LOST_COMMITS: &str = "the database has lost commits";
 /// What precedes the time at the end of that reason.
 const PARTED_AFTER: &str = ", and their histories parted after ";
@@ -289,8 +289,8 @@ mod tests {
         for parting in [Parting::Unknown, Parting::After(time)] {
             assert_eq!(Parting::of_reason(&parting.reason("a")), Some(parting));
         }
-        let released = "the database has lost commits: it is at step 1, and node a has applied step 4 of another history";
-        assert_eq!(Parting::of_reason(released), Some(Parting::Unknown));
+        let without_time = "the database has lost commits: it is at step 1, and node a has applied step 4 of another history";
+        assert_eq!(Parting::of_reason(without_time), Some(Parting::Unknown));
         assert_eq!(Parting::of_reason("node a was detached with --force"), None);
     }
 

@@ -1,7 +1,6 @@
 //! A node's periodic work beside the log: it registers itself, forgets old keys, prunes the log if it
 //! leads, compares itself with the other nodes, and investigates a halted log.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -19,7 +18,7 @@ use super::history::{History, holdings};
 use super::router::own_request;
 use super::siblings::Siblings;
 use super::step::Applied;
-use super::view::{MAX_IDLE, MAX_LAG};
+use super::view::MAX_LAG;
 use super::witnesses::{UNCONFIRMED, record_registration};
 use super::{Cluster, Leader};
 use crate::config::ClusterConfig;
@@ -207,7 +206,7 @@ impl Membership {
         }
     }
 
-    /// Probes the leader, and the nodes of release 0.2.0, which do not register their feed.
+    /// Probes the leader.
     async fn keep_probing(&self) {
         loop {
             let leader = match &*self.cluster.leader.borrow() {
@@ -215,36 +214,34 @@ impl Membership {
                 Leader::Local(_) | Leader::None => None,
             };
 
-            let mut probes = JoinSet::new();
             let began_at = Instant::now();
-            for node in self.cluster.view().nodes() {
-                let is_leader = leader.as_ref().is_some_and(|(name, _)| *name == node.name);
-                if is_leader || (node.labels.is_empty() && node.idle < MAX_IDLE) {
-                    let mut client =
-                        SiblingClient::new(self.cluster.siblings.channel(&node.address));
-                    probes.spawn(async move {
-                        let status = client.get_status(v1::GetClusterStatusRequest {});
-                        let response = timeout(PROBE_TIMEOUT, status).await.ok()?.ok()?;
-                        Some(response.into_inner().node)
-                    });
-                }
-            }
-            let reached: BTreeSet<_> = probes.join_all().await.into_iter().flatten().collect();
+            let silent_term = match leader {
+                Some((name, term)) if !self.answers(&name).await => Some(term),
+                _ => None,
+            };
 
             {
                 let mut view = self.cluster.view_mut();
-                view.unreachable =
-                    leader
-                        .filter(|(name, _)| !reached.contains(name))
-                        .map(|(_, term)| {
-                            view.unreachable
-                                .filter(|(earlier_term, _)| *earlier_term == term)
-                                .unwrap_or((term, began_at))
-                        });
-                view.reached = reached;
+                view.unreachable = silent_term.map(|term| {
+                    view.unreachable
+                        .filter(|(earlier_term, _)| *earlier_term == term)
+                        .unwrap_or((term, began_at))
+                });
             }
             sleep(PROBE_EVERY).await;
         }
+    }
+
+    /// Whether a node answers at its registered address.
+    async fn answers(&self, name: &str) -> bool {
+        let address = self.cluster.view().node(name).map(|it| it.address.clone());
+        let Some(address) = address else {
+            return false;
+        };
+        let mut client = SiblingClient::new(self.cluster.siblings.channel(&address));
+        let status = client.get_status(v1::GetClusterStatusRequest {});
+        let response = timeout(PROBE_TIMEOUT, status).await;
+        matches!(response, Ok(Ok(status)) if status.get_ref().node == name)
     }
 
     /// A node may have chosen a stale server while it could not reach the primary.

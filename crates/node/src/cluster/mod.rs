@@ -400,14 +400,6 @@ impl ClusterNode for Cluster {
         if let Some(own) = status.nodes.iter_mut().find(|it| it.name == self.name) {
             own.applied_step = view.applied_step;
         }
-        // Only a node with the same feed key can be reached.
-        for node in status
-            .nodes
-            .iter_mut()
-            .filter(|node| view.reached.contains(&node.name))
-        {
-            node.feed = node.feed.or(fitness::feed_of(&self.labels));
-        }
         status
     }
 }

@@ -153,7 +153,7 @@ pub(super) fn freshness(
         is_empty: false,
         lacks_own_records: false,
         has_future_record: false,
-        // A leader of release 0.2.0 does not judge this.
+        // The store has this, so it needs no leader's verdict.
         has_lost_commits: loss.is_some_and(|loss| loss.degrades),
     }
 }
@@ -197,27 +197,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_standby_gets_the_counts_of_customers_from_any_leader() {
+    fn a_standby_gets_the_counts_of_customers() {
         use interlock_engine::ledger::rows::{CustomerRow, PepperId};
         let mut counts = CustomerCountsRow::default();
         counts.add(&CustomerRow {
             peppers: vec![PepperId::default()],
             ..CustomerRow::default()
         });
-        let older = LeaderState {
+        let totals = LeaderState {
             customers: counts.by_epoch.clone(),
             ..LeaderState::default()
         };
-        let newer = LeaderState {
+        let with_cohorts = LeaderState {
             customer_cohorts: counts.encode_to_vec(),
-            ..older.clone()
+            ..totals.clone()
         };
-        assert_eq!(
-            customers(&older).map(|it| (it.total(), it.cohorts.len())),
-            Ok((1, 0))
-        );
-        assert_eq!(customers(&newer), Ok(counts));
-        assert!(is_news(&newer, &older));
+        assert_eq!(customers(&with_cohorts), Ok(counts));
+        assert!(is_news(&with_cohorts, &totals));
     }
 
     #[test]

@@ -2,7 +2,6 @@
 //!
 //! All times are the node's monotonic clock.
 
-use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use interlock_cluster::{LEASE, Node, Roster};
@@ -53,8 +52,6 @@ pub(super) struct View {
     /// Lost writes for which this node has yet to raise the alarm.
     pub discarded: Option<Discarded>,
     pub fitness: Fitness,
-    /// The nodes that answered when they were last probed.
-    pub reached: BTreeSet<String>,
     /// The term whose leader does not answer probes, and since when.
     pub unreachable: Option<(u64, Instant)>,
     pub past: Witnesses,
@@ -86,7 +83,6 @@ impl View {
             holdings: None,
             discarded: None,
             fitness: Fitness::default(),
-            reached: BTreeSet::new(),
             unreachable: None,
             past: Witnesses::default(),
             has_current_sibling: false,
@@ -368,7 +364,7 @@ mod tests {
             name: "b".to_owned(),
             address: String::new(),
             version: String::new(),
-            labels: BTreeSet::new(),
+            labels: [].into(),
             step: 0,
             eligible: true,
             idle: Duration::ZERO,

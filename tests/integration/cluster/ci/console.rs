@@ -12,7 +12,7 @@ async fn staff_look_up_and_explain_while_the_database_is_down() {
     let mut cluster = Cluster::start(&mut consortium).await;
     let token = create(&cluster.nodes[0], "li", &["--role", "review"]);
     let overriding =
-        "override --phone 13912345678 --measure LOCK --until 1d --by li --why stolen-phone";
+        "review override --phone 13912345678 --measure LOCK --until 1d --by li --why stolen-phone";
     cluster.nodes[0].ask(overriding).success();
     for node in &cluster.nodes {
         assert_eq!(

@@ -82,7 +82,7 @@ async fn a_failed_primary_that_returns_is_not_used() {
     standby.promote().expect("it is promoted");
     eventually("writes resume", async || {
         let output = cluster.nodes[1]
-            .ask("override --device dev-1 --measure LOCK --until 1d --by li --why test");
+            .ask("review override --device dev-1 --measure LOCK --until 1d --by li --why test");
         (output.code == Some(0)).then_some(()).ok_or(output.stderr)
     })
     .await;
@@ -143,7 +143,7 @@ async fn a_full_database_can_be_moved_with_a_dump_while_the_nodes_run() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_refusal_ends_beside_a_leader_that_logs_no_step() {
-    // What an idle leader of release 0.2.0 does.
+    // What an idle leader does.
     const RENEW: &str = "UPDATE interlock_head SET leader = 'old', version = version + 1";
     let mut consortium = Consortium::found(&["acme"]);
     let cluster = with_full_disk(&mut consortium).await;

@@ -48,6 +48,7 @@ async fn listed(node: &Node) -> (String, Vec<String>) {
 /// The exit code of `lookup-log`, the number of look-ups that it printed, and its stderr.
 fn exported(node: &Node) -> (Option<i32>, usize, String) {
     let words = [
+        "audit",
         "lookup-log",
         "--tag",
         &tag(2).to_string(),

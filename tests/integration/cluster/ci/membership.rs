@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use interlock_rules::charter::DEFAULT_CHARTER_RULES;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::Value;
 
@@ -54,7 +53,7 @@ impl Backend {
         let customers = node.path("customers.csv");
         std::fs::write(&customers, "customer,device\nC-1,dev-1\n").expect("file is writable");
         run(&format!("customers import {}", word(&customers)));
-        run("override --device dev-1 --measure REVIEW --until 30d --by li --why test");
+        run("review override --device dev-1 --measure REVIEW --until 30d --by li --why test");
         let cursor = node.status().await.cursor;
         node.platform()
             .await
@@ -111,16 +110,9 @@ async fn exchange(node: &Node, peer: &Node, subject: u8) {
     }
 }
 
-/// Two members whose charter has rules that a released program knows.
-pub(in crate::cluster) fn with_rules(rules: u32) -> Consortium {
-    let newest = format!("rules = {DEFAULT_CHARTER_RULES}");
-    Consortium::found(&["acme", "bolt"])
-        .rewrite_charter(|text| text.replace(&newest, &format!("rules = {rules}")))
-}
-
 /// Both members start with this program, and bolt keeps it.
-pub(in crate::cluster) async fn into_a_cluster_and_out_again(program: &Path) {
-    let mut consortium = with_rules(2);
+async fn into_a_cluster_and_out_again(program: &Path) {
+    let mut consortium = Consortium::found(&["acme", "bolt"]);
     consortium.nodes[0].reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
     for node in &mut consortium.nodes {
         node.start_program(program);
@@ -283,7 +275,7 @@ async fn a_wrong_database_password_is_bad_input_and_an_outage_is_not() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn without_the_database_only_a_forced_detach_frees_the_store() {
-    let mut consortium = with_rules(1);
+    let mut consortium = Consortium::found(&["acme", "bolt"]).with_rules(1);
     let mut cluster = Cluster::start(&mut consortium).await;
     let bolt = &consortium.nodes[0];
     exchange(&cluster.nodes[0], bolt, 1).await;

@@ -135,7 +135,9 @@ async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
             code == Some(1) && wrong == ["CLUSTER_DATABASE"],
             "{findings:?}"
         );
-        assert!(node.online(&["status"]).success()["cluster"]["database_error"].is_string());
+        assert!(
+            node.online(&["node", "status"]).success()["cluster"]["database_error"].is_string()
+        );
         eventually("the node stays in the balancer", async || {
             let answer = at_socket(node, "/readyz", &[]);
             (answer.status == 200).then_some(()).ok_or(answer.body)
@@ -222,7 +224,7 @@ async fn lost_commits_stop_the_cluster_until_it_is_recovered_as_documented() {
     let standby = &cluster.nodes[(leader + 1) % 3];
     assert!(standby.status().await.loss.is_some());
     standby
-        .online(&["store", "acknowledge", "--reason", "nothing is missing"])
+        .online(&["store", "acknowledge", "--why", "nothing is missing"])
         .success();
     cluster.roles().await;
     standby.raise(flag(tag(2), Severity::High)).await;

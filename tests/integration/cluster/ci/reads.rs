@@ -15,7 +15,6 @@ async fn the_leader_does_not_deny_a_commit_that_only_a_standby_has_seen() -> any
         peers: None,
         other_members: 0,
         reads: [Reads::Linearizable; NODES],
-        batched_rows: true,
         network: Network::Faulty,
         dir: dir.path().to_owned(),
     })

@@ -19,7 +19,7 @@ use crate::support::node::Node;
 const REPORT_LOAN: &str =
     "loan report L-1 --id-number 999999199001010016 --as-of 1d --status CURRENT";
 const WRITES: [&str; 3] = [
-    "override --device dev-1 --measure LOCK --until 1d --by li --why fraud",
+    "review override --device dev-1 --measure LOCK --until 1d --by li --why fraud",
     "token revoke leaked",
     REPORT_LOAN,
 ];
@@ -207,7 +207,7 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
         instant(loss.since) <= before && loss.kinds.contains(&"TOKENS".to_owned()),
         "{loss:?}"
     );
-    b.ask("store acknowledge --reason hasty").success();
+    b.ask("store acknowledge --why hasty").success();
 
     let joined = a.offline(&["cluster", "join", "--replace"]).success();
     let audit = joined["discarded"]["audit"].as_array().expect("a list");
@@ -224,8 +224,9 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
         a.path("content-keys"),
     );
     said(&[
+        "store",
         "restore",
-        "--from",
+        "--backup",
         kept,
         "--data",
         word(&data),

@@ -104,7 +104,7 @@ async fn a_node_without_the_next_pepper_is_reported_hands_over_and_leaves_the_ba
     let mut cluster = Cluster::start(&mut consortium).await;
     let (lacking, others) = cluster.roles().await;
     let pepper = consortium.path("pepper-2.key");
-    run(&["keygen", "--pepper", word(&pepper)]);
+    run(&["key", "generate", "--pepper", word(&pepper)]);
     for index in others {
         let node = &mut cluster.nodes[index];
         node.terminate().await;
@@ -129,7 +129,7 @@ async fn a_node_without_the_next_pepper_is_reported_hands_over_and_leaves_the_ba
     node.probes_as(503).await;
     other.probes_as(200).await;
     other
-        .ask("override --device dev-1 --measure REVIEW --until 1d --by li --why test")
+        .ask("review override --device dev-1 --measure REVIEW --until 1d --by li --why test")
         .success();
 }
 
@@ -140,7 +140,7 @@ async fn a_pending_pepper_that_no_node_has_leaves_them_eligible() {
     let mut cluster = Cluster::start(&mut consortium).await;
     let standby = cluster.roles().await.1[0];
     let (node, pepper) = (&mut cluster.nodes[standby], consortium.path("pepper.2"));
-    run(&["keygen", "--pepper", word(&pepper)]);
+    run(&["key", "generate", "--pepper", word(&pepper)]);
     consortium.amend(node, &["--pepper", word(&pepper)], &["acme"]);
     node.terminate().await;
     node.start();

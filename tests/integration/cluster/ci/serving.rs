@@ -66,7 +66,8 @@ async fn a_forwarded_call_keeps_its_caller() {
     let overriding = |token: &str| {
         let mut command = crate::support::node::program();
         command.args(
-            "override --device dev-1 --measure REVIEW --until 1d --by li --why test".split(' '),
+            "review override --device dev-1 --measure REVIEW --until 1d --by li --why test"
+                .split(' '),
         );
         command
             .args(["--node", &format!("http://{api}")])
@@ -87,7 +88,7 @@ async fn a_forwarded_call_keeps_its_caller() {
     let refused = refused.expect_err("the leader finds no flag in it");
     assert_eq!(reason_trailer(&refused), "BAD_REQUEST");
 
-    let exempt = "exempt --device dev-2 --greatest NONE --until 1d --by wang --why test";
+    let exempt = "review exempt --device dev-2 --greatest NONE --until 1d --by wang --why test";
     cluster.nodes[standby]
         .online(&exempt.split(' ').collect::<Vec<_>>())
         .success();
@@ -180,7 +181,7 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
     );
     let mut command = crate::support::node::program();
     command
-        .args(["doctor", "-o", "json", "--config"])
+        .args(["node", "doctor", "-o", "json", "--config"])
         .arg(asked.path("node.toml"));
     let output = command
         .env("INTERLOCK__CLUSTER__DATABASE", elsewhere)

@@ -28,7 +28,8 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [standby, other]) = cluster.roles().await;
-    let overriding = "override --device dev-1 --measure REVIEW --until 1d --by li --why test";
+    let overriding =
+        "review override --device dev-1 --measure REVIEW --until 1d --by li --why test";
     cluster.nodes[leader]
         .online(&overriding.split(' ').collect::<Vec<_>>())
         .success();
@@ -37,7 +38,7 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
         .await;
     let backup = consortium.path("standby.backup");
     cluster.nodes[standby]
-        .online(&["backup", "--out", word(&backup)])
+        .online(&["store", "backup", "--out", word(&backup)])
         .success();
     eventually("the backup is journaled", async || {
         let journal = cluster.nodes[other].journal_after("").await;
@@ -55,7 +56,7 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
 
     cluster.restore(standby, &backup).await;
     cluster.nodes[other]
-        .ask("store acknowledge --reason restored")
+        .ask("store acknowledge --why restored")
         .success();
     cluster.roles().await;
     cluster.nodes[other]
@@ -91,7 +92,7 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
     let step = cluster.nodes[leader].cluster_status().await.applied_step;
     let backup = |node: &Node| node.path("old.backup");
     for node in &cluster.nodes {
-        node.online(&["backup", "--out", word(&backup(node))])
+        node.online(&["store", "backup", "--out", word(&backup(node))])
             .success();
         assert!(
             !holders(&node.path("data")).is_empty(),
@@ -113,7 +114,7 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
     // One node misses the erasure, and must make up for it.
     cluster.nodes[absent].kill();
     cluster.nodes[leader]
-        .online(&["erase", &statement.to_string(), "--ground", "ERROR"])
+        .online(&["flag", "erase", &statement.to_string(), "--ground", "ERROR"])
         .success();
     decides(&cluster.nodes[leader], 1, Measure::None).await;
     cluster.nodes[absent].start();
@@ -122,7 +123,14 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
         eventually(&format!("nothing is left at {}", node.name), async || {
             let _ = std::fs::remove_dir_all(&again);
             let from = backup(node);
-            let restore = ["restore", "--from", word(&from), "--data", word(&again)];
+            let restore = [
+                "store",
+                "restore",
+                "--backup",
+                word(&from),
+                "--data",
+                word(&again),
+            ];
             let restored = said(&[&restore[..], &["--content-keys", word(&keys)]].concat());
             let held = holders(&node.home);
             (restored["erased_since"] == 1 && held.is_empty())

@@ -58,12 +58,12 @@ async fn frozen_and_stopped_nodes_are_passed_over() {
     }
     assert!(matches!(next, Ok(Followed::Disconnected)));
     let other = consortium.nodes[1 - first].name.clone();
-    assert_eq!(said(&["status", "--node", &list])["member"], other);
+    assert_eq!(said(&["node", "status", "--node", &list])["member"], other);
 
     consortium.nodes[first].kill();
-    assert_eq!(said(&["--node", &list, "status"])["member"], other);
+    assert_eq!(said(&["--node", &list, "node", "status"])["member"], other);
     consortium.nodes[1 - first].kill();
-    let failed = say(&["status", "--node", &list]);
+    let failed = say(&["node", "status", "--node", &list]);
     assert!(
         failed.code == Some(4) && failed.stderr.contains(&list),
         "{failed:?}"

@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use interlock_node::system::clock::now;
+use interlock_record::Span;
 use interlock_test_support::ports::HOST;
 use interlock_wire::v1::{self, Severity};
 use serde_json::{Value, json};
@@ -146,6 +148,43 @@ async fn applications_and_loans_go_in_json_as_the_document_says() {
     let refused = at_socket(acme, path, &["-H", JSON, "-d", &unnumbered]);
     assert_eq!(refused.refusal().0, 400);
     assert!(refused.body.contains("case_ref"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn an_invalid_grant_date_of_an_unshared_loan_gets_a_warning_with_its_code() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let identifier = json!({ "idType": "ID_TYPE_ID_NUMBER", "value": "11010519491231002X" });
+    let as_of = now().minus(Span::from_days(1));
+    let report = |loan: &str, granted_at: String| {
+        json!({
+            "loan": loan,
+            "borrower": { "identifiers": [identifier] },
+            "status": "LOAN_STATUS_OVERDUE",
+            "daysOverdue": 40,
+            "appliedMeasure": "MEASURE_FREEZE",
+            "asOf": as_of.to_string(),
+            "grantedAt": granted_at,
+        })
+    };
+    let loans = [
+        report("L-0", as_of.minus(Span::from_days(90)).to_string()),
+        report("L-1", "1970-01-01T00:00:00Z".to_owned()),
+        report("L-2", now().to_string()),
+    ];
+    let request = json!({ "loans": loans }).to_string();
+    let path = "/interlock.v1.Loans/ReportLoans";
+    let answer = at_socket(&consortium.nodes[0], path, &["-H", JSON, "-d", &request]).json();
+
+    let outcomes = &answer["outcomes"];
+    assert_eq!(outcomes[0]["why"], "", "{answer}");
+    for index in [1, 2] {
+        let expected = json!({
+            "code": "DIAGNOSTIC_CODE_LOAN_FIELD_IGNORED",
+            "args": { "field": format!("loans[{index}].granted_at") },
+        });
+        assert_eq!(outcomes[index]["whyDiagnostic"], expected, "{answer}");
+        assert_eq!(outcomes[index]["result"], outcomes[0]["result"], "{answer}");
+    }
 }
 
 #[tokio::test]

@@ -79,7 +79,7 @@ mod ci {
         acme.kill();
 
         let commands = [
-            "status",
+            "node status",
             "watch",
             "node journal",
             "lookup --device d-1",

@@ -8,7 +8,7 @@ use interlock_wire::v1::{self, Measure, Severity};
 use tonic::Code;
 
 use crate::eventually;
-use crate::released::releases::RELEASE_2D1D4D7F;
+use crate::released::releases::NEWEST_RELEASE;
 use crate::support::approvals::owner;
 use crate::support::calls::{flag, subject, tag};
 use crate::support::consortium::Consortium;
@@ -121,10 +121,7 @@ async fn the_stream_keeps_errors_and_tokens_apart_and_survives_a_crash() {
 
 #[tokio::test]
 async fn a_token_with_limited_streams_keeps_them_for_its_followers() {
-    for program in [PROGRAM.into()]
-        .into_iter()
-        .chain(RELEASE_2D1D4D7F.program())
-    {
+    for program in [PROGRAM.into()].into_iter().chain(NEWEST_RELEASE.program()) {
         let (consortium, metrics) = start(&program).await;
         let node = &consortium.nodes[0];
         let token = create(node, "backend", &["--role=lookup,watch", "--streams=1"]);

@@ -243,7 +243,7 @@ async fn each_role_may_call_its_own_methods_only() {
         call(&socket, method, None).await.expect(method);
     }
     assert_eq!(
-        said(&["status", "--node", &acme.api()])["api_is_open"],
+        said(&["node", "status", "--node", &acme.api()])["api_is_open"],
         false
     );
 }

@@ -273,7 +273,11 @@ async fn the_journal_command_shows_what_happened_since_then() {
     let status = acme.status().await;
     let journal = |words: &[&str]| {
         let url = acme.api();
-        let words = [&["journal", "--node", &url, "-o", "json"][..], words].concat();
+        let words = [
+            &["node", "journal", "--node", &url, "-o", "json"][..],
+            words,
+        ]
+        .concat();
         let lines = run(&words);
         let read = |line: &str| serde_json::from_str::<serde_json::Value>(line).expect("JSON");
         lines.lines().map(read).collect::<Vec<_>>()

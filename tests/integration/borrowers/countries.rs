@@ -56,9 +56,9 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
     );
     cli(
         acme,
-        &["override --device d --measure REVIEW --until 1d --by li --why KSh:15000000000"],
+        &["review override --device d --measure REVIEW --until 1d --by li --why KSh:15000000000"],
     );
-    let lift = "override --until 1d --by li --measure NONE --why id:20261130";
+    let lift = "review override --until 1d --by li --measure NONE --why id:20261130";
     let record = "activity record --kind GRANTED";
     for (node, command, expected) in [
         (
@@ -88,7 +88,7 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
         ),
         (
             &*acme,
-            ["cure --kind REPAID", LOCAL, "--id-number 99000002"],
+            ["flag cure --kind REPAID", LOCAL, "--id-number 99000002"],
             "got several",
         ),
         (

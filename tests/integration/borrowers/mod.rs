@@ -5,7 +5,6 @@ mod countries;
 mod other_people;
 mod people;
 mod registering;
-mod released;
 mod requests;
 mod rotation;
 mod scorecard;
@@ -102,7 +101,7 @@ fn set_override(node: &Node, who: &str, measure: &str) {
     let done = cli(
         node,
         &[
-            "override --until 1d --by li --why test",
+            "review override --until 1d --by li --why test",
             who,
             "--measure",
             measure,
@@ -113,10 +112,10 @@ fn set_override(node: &Node, who: &str, measure: &str) {
 
 #[track_caller]
 fn lift(node: &Node, who: &str) {
-    cli(node, &["lift override --by li --why test", who]);
+    cli(node, &["review lift override --by li --why test", who]);
 }
 
-/// The option that names the tag which a look-up returns, as released programs use it.
+/// The option that names the tag which a look-up returns.
 fn by_tag(node: &Node, who: &str) -> String {
     format!(
         "--tag {}",

@@ -54,21 +54,21 @@ async fn a_cure_without_a_case_spares_another_customer_on_the_same_phone() {
     };
     register(acme, CUSTOMER);
     raise(acme, PHONE, "L-0");
-    cli(acme, &["cure --kind REPAID", ID]);
+    cli(acme, &["flag cure --kind REPAID", ID]);
     assert!(!counts("L-0"), "nobody else has the phone yet");
 
     register(acme, "C-2,,932682198501010017,13912345678");
     for (who, case) in [(ID, "L-1"), (PHONE, "L-1"), (PHONE, "L-2")] {
         raise(acme, who, case);
     }
-    let done = attempt(acme, &["cure --kind REPAID", ID]);
+    let done = attempt(acme, &["flag cure --kind REPAID", ID]);
     assert_eq!(["L-1", "L-2"].map(counts), [false, true]);
     assert!(
         done.code == Some(0) && done.stderr.contains("someone else also uses"),
         "{done:?}"
     );
     assert_eq!(done.json["outcomes"][0]["open_cases"], json!(["L-2"]));
-    cli(acme, &["cure --kind REPAID", PHONE]);
+    cli(acme, &["flag cure --kind REPAID", PHONE]);
     assert!(!counts("L-2"));
 }
 
@@ -77,7 +77,7 @@ async fn a_cure_without_a_case_names_the_flags_that_may_be_another_persons() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
     let why = |who: &[&str]| {
-        let cured = cli(acme, &[&["cure --kind REPAID"], who].concat());
+        let cured = cli(acme, &[&["flag cure --kind REPAID"], who].concat());
         cured["outcomes"][0]["why"]
             .as_str()
             .unwrap_or_default()

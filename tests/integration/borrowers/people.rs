@@ -29,7 +29,7 @@ async fn a_document_finds_the_customers_other_identifiers() {
     assert_applies(acme, &document, "NONE");
     let proof = cli(
         acme,
-        &["decision export", ID, "--out", word(&acme.path("proof"))],
+        &["proof export", ID, "--out", word(&acme.path("proof"))],
     );
     assert_eq!(proof["effective"], "LOCK");
     assert_eq!(
@@ -145,7 +145,7 @@ async fn an_override_of_several_identifiers_is_replaced_and_lifted_as_one() {
     set_override(acme, ID, "REVIEW");
     assert_applies(acme, PHONE, "REVIEW");
     assert_eq!(
-        cli(acme, &["lift override --by li --why test", ID])["decision"]["apply"],
+        cli(acme, &["review lift override --by li --why test", ID])["decision"]["apply"],
         "LOCK"
     );
     assert_applies(acme, &both, "LOCK");
@@ -188,10 +188,13 @@ async fn a_phone_does_not_lift_the_exemption_of_a_person() {
     lock(&consortium, ID).await;
     cli(
         acme,
-        &["exempt --greatest NONE --until 1d --by li --why test", ID],
+        &[
+            "review exempt --greatest NONE --until 1d --by li --why test",
+            ID,
+        ],
     );
     for who in [PHONE, &by_tag(acme, PHONE)] {
-        let refused = attempt(acme, &["lift exemption --by li --why test", who]);
+        let refused = attempt(acme, &["review lift exemption --by li --why test", who]);
         assert!(
             format!("{refused:?}").contains("name their identity document"),
             "{refused:?}"

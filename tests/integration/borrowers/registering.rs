@@ -112,7 +112,10 @@ async fn an_easing_action_follows_only_while_a_document_is_kept() {
         .await;
     let acme = &consortium.nodes[0];
     lock(&consortium, ID).await;
-    for action in ["exempt --greatest OBSERVE", "override --measure OBSERVE"] {
+    for action in [
+        "review exempt --greatest OBSERVE",
+        "review override --measure OBSERVE",
+    ] {
         import(acme, "C-1,,USA910239248,13912345678", "");
         cli(acme, &[action, C1, "--until 1d --by li --why test"]);
         let done = import(acme, "C-1,11010519491231002X,,13912345678", "");
@@ -132,7 +135,7 @@ async fn an_easing_action_follows_only_while_a_document_is_kept() {
 async fn an_override_on_a_bare_tag_follows_its_customer() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
-    // As c1959f6 stored every action: without a holder.
+    // An action on a tag is stored without a holder.
     set_override(acme, &super::by_tag(acme, OLD), "LOCK");
     import(acme, "C-1,,USA910239248,", "");
     import(acme, "C-1,,USA910239249,", "");
@@ -337,7 +340,12 @@ async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
     ] {
         cli(
             acme,
-            &["override --by li --why test", who, "--measure", terms],
+            &[
+                "review override --by li --why test",
+                who,
+                "--measure",
+                terms,
+            ],
         );
     }
     import(acme, "C-1,,USA910239249,", "--correction");

@@ -6,7 +6,6 @@ use interlock_wire::v1;
 use super::{
     CUSTOMER, FLAG, ID, NUMBER, OTHER_ID, PHONE, attempt, by_tag, cli, id_number, policy, register,
 };
-use crate::released::releases::RELEASE_C1959F6;
 use crate::support::consortium::Consortium;
 use crate::support::governed::CommandOutput;
 use crate::support::node::Node;
@@ -78,7 +77,7 @@ async fn invalid_input_costs_no_more_than_it_must() {
         (&["lookup --customer C-9"], "no customer is registered"),
         (&["explain --customer C-9"], "no customer is registered"),
         (&["explain --customer C-1", ID], "cannot be used with"),
-        (&["cure --kind REPAID", ID, OTHER_ID], "got several"),
+        (&["flag cure --kind REPAID", ID, OTHER_ID], "got several"),
         (
             &[FLAG, ID, "--observed-at 0001-01-01T00:00:00Z"],
             "unset value",
@@ -160,7 +159,7 @@ async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
     }
 }
 
-/// Sends each kind of request that c1959f6 accepted and 0.2.0 refused.
+/// Sends each kind of request that is accepted with a warning.
 fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
     let path = node.path("customers.csv");
     std::fs::write(&path, "reference,phone\n13912345678,13912345678\n").expect("writable");
@@ -188,7 +187,7 @@ fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
 }
 
 #[tokio::test]
-async fn what_c1959f6_accepted_gets_a_warning_unless_input_is_strict() {
+async fn questionable_input_gets_a_warning_unless_input_is_strict() {
     let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &mut consortium.nodes[0];
     for done in send_questionable_input(acme) {
@@ -221,27 +220,14 @@ async fn what_c1959f6_accepted_gets_a_warning_unless_input_is_strict() {
     }
     let cured = cli(
         acme,
-        &["cure --kind REPAID", ID, "--case-ref L11010519491231002X"],
+        &[
+            "flag cure --kind REPAID",
+            ID,
+            "--case-ref L11010519491231002X",
+        ],
     );
     assert_ne!(
         cured["outcomes"][0]["nothing_matched"], true,
         "an accepted case stays curable"
     );
-}
-
-#[tokio::test]
-#[ignore = "needs an older release: runs in `scripts/test full`"]
-async fn c1959f6_accepts_the_same_input() {
-    let Some(released) = RELEASE_C1959F6.program() else {
-        return;
-    };
-    let mut consortium = Consortium::found_with(&["acme"], &policy())
-        .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
-    let acme = &mut consortium.nodes[0];
-    acme.start_program(&released);
-    acme.answers().await;
-    acme.signs().await;
-    for done in send_questionable_input(acme) {
-        assert_eq!(done.code, Some(0), "{done:?}");
-    }
 }

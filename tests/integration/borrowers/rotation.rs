@@ -1,13 +1,14 @@
 //! A new pepper changes no answer, and a missing one is reported.
 
 use interlock_wire::WARNING_CODE_HEADER;
-use interlock_wire::v1::{Measure, WatchDecisionsRequest};
+use interlock_wire::v1::{LookupRequest, Measure, WatchDecisionsRequest};
 use serde_json::json;
 
 use super::{
     CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
     lift, lock, policy, register, set_override, watch,
 };
+use crate::eventually;
 use crate::governance::peppers::rotate;
 use crate::support::curl::{JSON, at_socket};
 use crate::support::governed::word;
@@ -43,7 +44,7 @@ async fn reads_retries_counts_and_cures_cover_the_old_pepper() {
     let (mut watching, state) = watch(acme, vec![id_number()]).await;
     assert_eq!(state, [Measure::Lock]);
     for node in &consortium.nodes {
-        cli(node, &["cure --kind REPAID --case-ref L-1", ID]);
+        cli(node, &["flag cure --kind REPAID --case-ref L-1", ID]);
     }
     while watching.event().await.to() != Measure::None {}
     assert_applies(acme, ID, "NONE");
@@ -85,6 +86,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     let doctor = |node: &Node| {
         let done = program()
             .args([
+                "node",
                 "doctor",
                 "-o",
                 "json",
@@ -99,13 +101,10 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         "lookup",
         "explain",
         "explain --borrower",
-        "cure --kind REPAID",
+        "flag cure --kind REPAID",
         "flag get",
-        "protect --end",
-        &format!(
-            "decision export --out {}",
-            word(&bolt.path("decision.proof"))
-        ),
+        "flag protect --end",
+        &format!("proof export --out {}", word(&bolt.path("decision.proof"))),
         "activity dispute",
         "activity close --case-ref L-1 --cause REPAID",
     ] {
@@ -119,9 +118,13 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         cli(bolt, &["lookup --person", ID])["person"]["complete"],
         false
     );
-    assert_eq!(cli(bolt, &["status"])["missing_old_peppers"], json!([1]));
+    assert_eq!(
+        cli(bolt, &["node", "status"])["missing_old_peppers"],
+        json!([1])
+    );
     bolt.degraded(&[interlock_wire::v1::DegradedReason::MissingPepper])
         .await;
+    assert_only_warns(bolt).await;
     assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
     assert!(!doctor(bolt).contains("cannot start"));
     let request = WatchDecisionsRequest {
@@ -174,4 +177,36 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     );
     cli(acme, &record);
     assert!(!attempt(acme, &["flag get", ID]).stderr.contains("warning"));
+}
+
+/// Asserts that a node without an earlier pepper reports no problem with the identifier, and no unheard member.
+async fn assert_only_warns(node: &Node) {
+    let request = LookupRequest {
+        subjects: vec![id_number()],
+        ..Default::default()
+    };
+    let answer = eventually("every member is heard", async || {
+        let answer = node.platform().await.lookup(request.clone()).await;
+        let answer = answer.expect("a valid request").into_inner();
+        let freshness = answer.freshness.as_ref().expect("always set");
+        if freshness.members_unheard.is_empty() {
+            Ok(answer)
+        } else {
+            Err(format!("{freshness:?}"))
+        }
+    })
+    .await;
+
+    let readiness = answer.freshness.and_then(|it| it.readiness);
+    assert!(!readiness.expect("always set").ready);
+    let decision = &answer.decisions[0];
+    assert_eq!(decision.apply(), Measure::None);
+    assert!(
+        decision.warning.contains("lacks the pepper"),
+        "{decision:?}"
+    );
+    assert_eq!(
+        (&*decision.problem, &decision.problem_diagnostic),
+        ("", &None)
+    );
 }

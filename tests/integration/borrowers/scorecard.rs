@@ -28,7 +28,7 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
         .await;
     };
     lenders(2, 2).await;
-    cli(acme, &["cure --kind REPAID --case-ref L-1", ID]);
+    cli(acme, &["flag cure --kind REPAID --case-ref L-1", ID]);
     lenders(1, 2).await;
     cli(
         bolt,

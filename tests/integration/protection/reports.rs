@@ -175,21 +175,6 @@ async fn an_import_adds_the_rows_that_it_does_not_send() {
     lender.expect(&[("REFUSED_REPORTS", 1)]).await;
     assert_eq!(lender.import(&corrected, "--yes"), Some(0));
     lender.expect(&[]).await;
-
-    // A released importer only gives their number.
-    let start = v1::StartImportRequest {
-        file: Some(v1::ImportFile {
-            kind: v1::ImportKind::Loans.into(),
-            digest: vec![1; 32],
-            refused: 7,
-            ..Default::default()
-        }),
-        items_root: vec![1; 32],
-        map_confirmed: true,
-        ..Default::default()
-    };
-    lender.backend.call(&start).await.expect("it starts");
-    lender.expect(&[("REFUSED_REPORTS", 7)]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -32,8 +32,7 @@ use crate::config::ImportsConfig;
 
 const MAX_NAME_BYTES: usize = 255;
 const MAX_WARNING_BYTES: usize = 32_768;
-/// Newer importers stop before they start an import, so this is for those that know no confirmed maps.
-const MAP_REQUIRED: &str = "nothing was imported: this node requires a confirmed map ([imports] require_map). Import the file with a command or console newer than 0.3.0, and confirm its map there";
+const MAP_REQUIRED: &str = "nothing was imported: this node requires a confirmed map ([imports] require_map). Import the file with the command or the console, and confirm its map there";
 
 /// The `Imports` service.
 #[derive(Clone)]
@@ -51,14 +50,7 @@ impl Imports for ImportsService {
         }
         require_reason(&origin)?;
 
-        let is_current_list = file.kind() == ImportKind::Loans && !file.backfill;
-        let refused = file.refused;
-        let import = self.submit(&origin, Write::StartImport(file)).await?;
-        // Importers up to 0.5.0 give only this number.
-        if is_current_list {
-            self.0.note_refusals(&[], &[], Some(refused)).await?;
-        }
-        Ok(import)
+        self.submit(&origin, Write::StartImport(file)).await
     }
 
     async fn note_refused_rows(

@@ -76,7 +76,7 @@ struct ValidationNotes {
     gaps: Vec<Option<Gap>>,
     /// The invalid reports, which do not reach the writer.
     invalid: Vec<(usize, InvalidItem)>,
-    /// The repayments that are accepted without their invalid fields, each with the original error.
+    /// The reports that are accepted without their invalid fields, each with the original error.
     ignored_fields: Vec<(usize, Status)>,
 }
 
@@ -270,14 +270,16 @@ impl LoansService {
                 && let Some(valid) =
                     Box::pin(self.read_repayment(resolver, item, borrower, status)).await?
             {
-                notes.ignored_fields.push((index, status.clone()));
                 read = Ok(valid);
             }
 
             match read {
-                Ok((report, gap)) => {
-                    reports.push(report);
-                    notes.gaps.push(gap);
+                Ok(valid) => {
+                    reports.push(valid.report);
+                    notes.gaps.push(valid.gap);
+                    notes
+                        .ignored_fields
+                        .extend(valid.ignored.map(|it| (index, it)));
                 }
                 Err(status) => notes.invalid.push((index, InvalidItem(status))),
             }

@@ -166,26 +166,12 @@ impl ReadContext {
 
     /// The same for a brief answer, with the state from which a full one is made.
     pub(super) fn brief_freshness(&self) -> (Time, Freshness, v1::Freshness) {
-        let mut fresh = self.readiness.freshness();
+        let fresh = self.readiness.freshness();
         let mut now = fresh.clock.time(self.clock.now());
         let verdict = self.readiness.judge(&fresh);
         // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
         if self.cluster.is_some() && self.settings.brake.is_some() {
             now = now.min(fresh.at.plus(MAX_UNBRAKED));
-        }
-        // Released clients know only this list, and may tolerate some members in it.
-        if !verdict.reasons.is_empty() {
-            let charters = self.charters.now();
-            let charter = charters.newest();
-            let active = charter
-                .members
-                .keys()
-                .copied()
-                .filter(|it| charter.has_active_feed(*it));
-            fresh.unheard = active.filter(|member| *member != self.me).collect();
-            if fresh.unheard.is_empty() {
-                fresh.unheard.push(self.me);
-            }
         }
         let brief = responses::brief_freshness(&fresh, verdict.into());
         (now, fresh, brief)

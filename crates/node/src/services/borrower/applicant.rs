@@ -7,7 +7,7 @@ use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
-use super::super::common::diagnostics::{Gap, SubjectError};
+use super::super::common::diagnostics::SubjectError;
 use super::super::common::responses;
 use super::super::common::responses::Detail;
 use super::identifier::Identifier;
@@ -172,21 +172,9 @@ pub(in crate::services) fn decide_applicant(
             (Some(tag), None) => decision.of_identifier(*tag),
             _ => None,
         };
-        let mut answer = found.unwrap_or_else(|| {
+        found.unwrap_or_else(|| {
             responses::nobody(&context.own_view(), *tag, problem.as_ref(), detail, at)
-        });
-
-        // Older clients know only `problem`, and may take it to mean that nothing applies.
-        if matches!(applicant.borrower.gap, Some(Gap::OldPepper(_)))
-            && problem.is_none()
-            && answer.apply() == v1::Measure::None
-        {
-            answer.problem.clone_from(&answer.warning);
-            answer
-                .problem_diagnostic
-                .clone_from(&answer.warning_diagnostic);
-        }
-        answer
+        })
     });
 
     (

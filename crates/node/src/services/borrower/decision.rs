@@ -149,7 +149,7 @@ impl<'a> PersonDecision<'a> {
             .find(|it| it.rows.tag == tag)?
             .rows
             .identifier;
-        // Older programs lift an action by the tag that a look-up returns.
+        // A caller may lift an action by the tag that a look-up returns.
         let stores_action = |it: &TagDecision<'_>| {
             let kinds = [ActKind::Override, ActKind::Exemption].into_iter();
             kinds

@@ -3,7 +3,7 @@
 //! About one in eleven 18-digit loan numbers that contain a date is a valid ID number. So a reference
 //! is compared with the request's identifiers, and judged by its pattern only where those are unknown.
 //!
-//! Release c1959f6 judged by pattern alone. What it accepted gets a warning, unless `api.strict_input` is set.
+//! An identifier that its pattern alone does not reveal only gets a warning, unless `api.strict_input` is set.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -258,7 +258,7 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
-/// Input that a release has accepted, but that is probably wrong. `api.strict_input` refuses the first two.
+/// Input that is accepted, but that is probably wrong. `api.strict_input` refuses the first two.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 pub(in crate::services) enum Tolerated {
     #[error(

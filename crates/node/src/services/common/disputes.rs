@@ -315,7 +315,7 @@ pub(in crate::services) fn listed_dispute(
         .map_or(at, |placed| placed.position.time.max(at));
     let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
     if let Some(dispute) = disputes.open_for(&known.evidence.flags[index], at) {
-        // A row that an older version wrote may name a flag of another case.
+        // A stored row may name a flag of another case.
         let index = dispute.latest_flag(&known.evidence, at);
         listed.flag = known.ids.flags[index].0.to_vec();
         listed.case_ref = context.own_case(&known, index)?;

@@ -472,7 +472,7 @@ impl From<BadCursor> for Status {
     fn from(error: BadCursor) -> Self {
         let reason = match error {
             BadCursor::Malformed => ErrorReason::BadCursor,
-            // Released clients recover only from reasons that they know, so `Trimmed` reuses this one.
+            // A client recovers from both in the same way: it starts again with a snapshot.
             BadCursor::OtherStore | BadCursor::Trimmed { .. } => ErrorReason::CursorOfOtherStore,
             BadCursor::InFuture { .. } => ErrorReason::CursorInFuture,
         };

@@ -151,7 +151,7 @@ impl ReadContext {
 
         let this = self.clone();
         Ok(stream(MAX_WAITING, async move |sender| {
-            // Older nodes ignore the filter `borrower`, so the first message confirms that it is applied.
+            // The first message confirms that the filter `borrower` is applied, even if nothing matches.
             if filtered_by_borrower {
                 let first = v1::ListLookupsResponse {
                     filtered_by_borrower,

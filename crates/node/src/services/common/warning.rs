@@ -61,7 +61,7 @@ pub(in crate::services) fn note(gap: Option<Gap>) -> Option<Gap> {
     gap
 }
 
-/// Notes tolerated input for the current call. Older clients ignore the headers, so the first case of
+/// Notes tolerated input for the current call. A client may ignore the headers, so the first case of
 /// each kind is also logged.
 pub(in crate::services) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();

@@ -2,14 +2,13 @@
 //! stays flagged. The same applies to a report with the status `REPORTED_IN_ERROR`.
 //! A field that may contradict the repayment, such as the overdue amount, is never ignored.
 
-use interlock_engine::replica::LoanReport;
 use interlock_record::{IdType, SubjectTag};
 use interlock_wire::{first_violation, v1};
 use tonic::Status;
 
 use super::super::borrower::{Resolver, wipe_borrowers};
-use super::super::common::diagnostics::Gap;
 use super::super::{LoansService, read_store};
+use super::report::ValidReport;
 
 /// A copy of a repayment's borrower, because validation consumes the raw identifiers. It is wiped on drop.
 pub(super) struct RawBorrower(v1::Borrower);
@@ -41,7 +40,7 @@ impl LoansService {
         item: &mut v1::LoanReport,
         borrower: Option<RawBorrower>,
         refusal: &Status,
-    ) -> Result<Option<(LoanReport, Option<Gap>)>, Status> {
+    ) -> Result<Option<ValidReport>, Status> {
         let Some(mut borrower) = borrower else {
             return Ok(None);
         };
@@ -49,7 +48,7 @@ impl LoansService {
         let shares_running_loan = item.record_activity && item.status() == v1::LoanStatus::Current;
         // Remove one invalid field at a time, until the report is valid.
         let mut field = invalid_field(refusal);
-        let (report, gap) = loop {
+        let ValidReport { report, gap, .. } = loop {
             if remove_field(&field, item, &mut borrower.0).is_none() {
                 return Ok(None);
             }
@@ -69,7 +68,11 @@ impl LoansService {
             // The first report that shares a running loan is a grant, not a repayment.
             None => report.borrower[0].is_document() && !shares_running_loan,
         };
-        Ok(is_unambiguous.then_some((report, gap)))
+        Ok(is_unambiguous.then(|| ValidReport {
+            report,
+            gap,
+            ignored: Some(refusal.clone()),
+        }))
     }
 }
 

@@ -5,6 +5,7 @@ use interlock_engine::replica::LoanReport;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
 use interlock_types::loans::{LoanState, LoanStatus};
 use interlock_wire::{Violations, v1};
+use tonic::Status;
 
 use super::super::LoansService;
 use super::super::borrower::{Borrower, Resolver, Usage};
@@ -17,6 +18,7 @@ use crate::config::Amount;
 const MAX_DAYS_OVERDUE: u32 = 36_500;
 
 /// The path of a report's field. It is formatted only if the field is invalid.
+#[derive(Clone, Copy)]
 struct Field<'a> {
     list: &'a str,
     index: usize,
@@ -27,6 +29,15 @@ impl From<Field<'_>> for String {
     fn from(Field { list, index, name }: Field<'_>) -> Self {
         format!("{list}[{index}].{name}")
     }
+}
+
+/// A report that has passed validation.
+pub(super) struct ValidReport {
+    pub report: LoanReport,
+    /// Why some of the borrower's tags are unknown, if any are.
+    pub gap: Option<Gap>,
+    /// The error of the invalid fields that were left out, if any were.
+    pub ignored: Option<Status>,
 }
 
 /// The parsed fields of a loan's state. Each is `None` if it is missing or malformed.
@@ -108,15 +119,25 @@ pub(super) fn check_text(
     }
 }
 
+/// Validates the grant date of a report as of `as_of`. Both are in microseconds.
+fn grant_date(field: Field<'_>, item: &v1::LoanReport, as_of: i64) -> Validated<Option<i64>> {
+    let mut violations = Violations::default();
+    let granted_at = event_time(field, item.granted_at.as_ref(), &mut violations);
+    let granted_at = granted_at.flatten().map(Time::micros);
+    if granted_at > Some(as_of) {
+        violations.add(field, "must not be after as_of");
+    }
+    violations.finish(Some(granted_at))
+}
+
 impl LoansService {
     /// Validates the report at `index` of a request's list, and replaces its raw identifiers by tags.
-    /// Also returns why some of the borrower's tags are unknown, if any are.
     pub(super) fn read_report(
         &self,
         resolver: &Resolver,
         (list, index): (&str, usize),
         item: &mut v1::LoanReport,
-    ) -> Validated<(LoanReport, Option<Gap>)> {
+    ) -> Validated<ValidReport> {
         let at = |name| Field { list, index, name };
         let mut violations = Violations::default();
         let borrower = resolver.borrower(
@@ -169,17 +190,11 @@ impl LoansService {
         let state = self.read_state(item, at, &mut violations);
         let (borrower, state) = violations.finish(borrower.zip(state))?;
 
-        // Released nodes ignore the grant date of a loan that is not shared. For compatibility, an
-        // invalid one is dropped here, not refused.
-        let granted_at = event_time(
-            at("granted_at"),
-            item.granted_at.as_ref(),
-            &mut Violations::default(),
-        );
-        let granted_at = granted_at
-            .flatten()
-            .map(Time::micros)
-            .filter(|it| *it <= state.as_of);
+        // An invalid grant date has been refused above if the loan is shared. Otherwise the report does not need it.
+        let (granted_at, ignored) = match grant_date(at("granted_at"), item, state.as_of) {
+            Ok(granted_at) => (granted_at, None),
+            Err(error) => (None, Some(error)),
+        };
 
         let gap = borrower.gap;
         let peppers: Vec<u32> = self.peppers.all().map(|(epoch, _)| epoch).collect();
@@ -201,7 +216,11 @@ impl LoansService {
             lost_entry: None,
             reinstated_at: None,
         };
-        Ok((report, gap))
+        Ok(ValidReport {
+            report,
+            gap,
+            ignored,
+        })
     }
 
     /// Validates the loan's state in a report. The result is valid only if no violation was added.

@@ -124,7 +124,7 @@ impl ReadContext {
             };
             flag.notice_ref = notice_ref(&self.store, &local, id)?.unwrap_or_default();
             if !known.contains_key(&flag.case_ref)
-                && may_have_number(&self.store, &local, &flag.case_ref)?
+                && may_have_number(&local, &flag.case_ref)
                 && let Some(case) = case_number(&self.store, &local, id)?
             {
                 known.insert(flag.case_ref.clone(), case);

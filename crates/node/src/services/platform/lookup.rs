@@ -188,7 +188,7 @@ pub(super) async fn answer_lookup(
     // This only reserves room in the log, so that a look-up that must be logged is refused before it is read.
     let logged = context.log_lookup(&resolver, (request.purpose, request.consent), &people)?;
 
-    // Released clients would read unknown activity as none.
+    // A caller that has not asked for it would read unknown activity as none.
     let attributes =
         request.attributes && (request.allow_unknown_activity || !context.uses_counter());
     let epoch = resolver.epoch;

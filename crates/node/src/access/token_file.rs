@@ -1,7 +1,7 @@
 //! The format of the tokens file, in which the nodes of a cluster also exchange their tokens.
 //!
-//! Released programs refuse to start on an unknown key or role. Marks and newer roles are therefore
-//! stored in comment lines, so that after a rollback a token merely loses them.
+//! Marks and some roles are stored in comment lines. The other nodes of a cluster parse this text during a
+//! rolling upgrade, and refuse an unknown key or role.
 
 use anyhow::ensure;
 use interlock_text::check_toml_limits;

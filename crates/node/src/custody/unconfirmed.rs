@@ -1,7 +1,7 @@
 //! The file `last-signed.unconfirmed`. It exists while `last-signed` holds only what the store or
 //! peers have supplied, which may not be the last record that the key signed.
 //!
-//! It is a separate file because released programs reject any addition to `last-signed`, and the
+//! It is a separate file because the format of `last-signed` has no room for it, and the
 //! store may be replaced while the node is waiting.
 
 use std::fs::OpenOptions;

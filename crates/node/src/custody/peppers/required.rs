@@ -62,7 +62,7 @@ impl RequiredPeppers {
                     outdated += cohort.count;
                 }
             }
-            // After a rollback, a cohort may count customers who have left it.
+            // A stored cohort may count customers whose rows have since been written without `peppers`.
             if self.has_all(epoch, &[]) {
                 others.min(outdated)
             } else {
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rival_pepper_puts_rows_of_older_releases_in_doubt_from_its_starting_time() {
+    fn a_rival_pepper_puts_rows_without_peppers_in_doubt_from_its_starting_time() {
         let consortium = Consortium::new(&Shape::default());
         let times = [1, 2, 3].map(|secs| Time::from_micros(secs * 1_000_000).expect("in range"));
         let charters = Charters::first(Charter::clone(&consortium.charter));
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_rival_pepper_rows_of_older_releases_are_judged_by_their_epoch() {
+    fn without_a_rival_pepper_rows_without_peppers_are_judged_by_their_epoch() {
         let required = RequiredPeppers {
             current: CURRENT,
             earlier: vec![FIRST],
@@ -184,7 +184,7 @@ mod tests {
         let mut counts = CustomerCountsRow::default();
         counts.add(&customer(2, &[CURRENT]));
         assert_eq!(required.count_outdated(&counts), 1);
-        // An older release has rewritten that row before it is imported again.
+        // That row has been rewritten without `peppers` before it is imported again.
         counts.remove(&customer(2, &[]));
         counts.add(&customer(2, &[FIRST, CURRENT]));
         assert_eq!(required.count_outdated(&counts), 0);

@@ -34,7 +34,7 @@ async fn assert_refuses_writes(node: &Node) {
 async fn a_removed_node_refuses_writes_and_restarts_without_the_new_pepper() {
     let mut consortium = Consortium::start_governed(&MEMBERS, 3).await;
     let (pepper, draft) = (consortium.path("pepper.2"), consortium.path("v2.toml"));
-    run(&["keygen", "--pepper", word(&pepper)]);
+    run(&["key", "generate", "--pepper", word(&pepper)]);
     let acme = &consortium.nodes[0];
     let propose = [
         "charter",
@@ -91,7 +91,7 @@ async fn peppers(consortium: &Consortium) -> tonic::Result<Vec<u32>> {
 async fn a_node_retired_while_down_is_served_only_the_chain_up_to_that_version() {
     let consortium = Consortium::found_governed(&MEMBERS, |_| String::new());
     let acme = &consortium.nodes[0];
-    run(&["keygen", "--pepper", word(&acme.path("pepper.2"))]);
+    run(&["key", "generate", "--pepper", word(&acme.path("pepper.2"))]);
     acme.edit(
         "node.toml",
         "\"pepper.key\"",

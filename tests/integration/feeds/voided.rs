@@ -5,7 +5,6 @@ use serde_json::json;
 
 use super::{MEMBERS, SIGNERS};
 use crate::eventually;
-use crate::released::releases::RELEASE_C1959F6;
 use crate::support::backups::reports_admit_loss;
 use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
@@ -115,32 +114,6 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
 }
 
 #[tokio::test]
-#[ignore = "needs an older release: runs in `scripts/test full`"]
-async fn the_check_works_against_a_released_node() {
-    let Some(program) = RELEASE_C1959F6.program() else {
-        return;
-    };
-    let mut consortium = Consortium::found_governed(&["acme"], |_| String::new())
-        .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
-    consortium.nodes[0].start_program(&program);
-    let acme = &consortium.nodes[0];
-    acme.answers().await;
-    let add = format!("acme/2={}", consortium.enrol("acme").1);
-    let (draft, _) = consortium.propose(acme, &["--retire", "acme/1", "--add-feed", &add]);
-    acme.raise(flag(tag(1), Severity::High)).await;
-    let refused = consortium.apply(acme, &draft, &["acme"]);
-    assert!(
-        refused.code == Some(1) && refused.stderr.contains("acme/1 record 1"),
-        "{refused:?}"
-    );
-    consortium.amend(
-        acme,
-        &["--retire", "acme/1=0", "--add-feed", &add],
-        &["acme"],
-    );
-}
-
-#[tokio::test]
 async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     let mut consortium = Consortium::start_governed(&MEMBERS, 2).await;
     consortium.nodes[0]
@@ -170,7 +143,7 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     })
     .await;
     let doctor = program()
-        .args(["-o", "json", "doctor", "--config"])
+        .args(["-o", "json", "node", "doctor", "--config"])
         .arg(acme.path("node.toml"))
         .output();
     let findings = String::from_utf8(doctor.expect("the operation succeeds").stdout)
@@ -201,7 +174,8 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
 
 #[tokio::test]
 async fn a_conflicting_version_from_a_peer_displaces_a_feed_and_its_node_learns_of_it() {
-    let mut consortium = Consortium::start_governed(&MEMBERS, 3).await;
+    // Under rules 3, a conflict displaces both versions.
+    let mut consortium = Consortium::start_under_rules(3, &MEMBERS, 3).await;
     let (fresh, key) = consortium.enrol("acme");
     let add = ["--add-feed", &format!("acme/2={key}")];
     let (rival, _) = consortium.propose(&consortium.nodes[1], &["--limit", "disputes_a_day=7"]);

@@ -105,7 +105,7 @@ impl Tour {
         assert_eq!(self.office.announced(ANN).await, v1::Measure::Freeze);
         self.at_once(
             Method::ReportReceipt,
-            "receipt ANN --measure FREEZE",
+            "flag receipt ANN --measure FREEZE",
             "RECEIPT",
         )
         .await;
@@ -123,7 +123,7 @@ impl Tour {
         .await;
         self.waits(
             Method::RaiseCure,
-            "cure ANN --kind REPAID --case-ref A",
+            "flag cure ANN --kind REPAID --case-ref A",
             "CURE",
         )
         .await;
@@ -135,7 +135,7 @@ impl Tour {
         .await;
         self.waits(
             Method::Erase,
-            &format!("erase {raised} --ground ERROR"),
+            &format!("flag erase {raised} --ground ERROR"),
             "ERASE",
         )
         .await;
@@ -168,7 +168,8 @@ impl Tour {
         )
         .await;
 
-        self.at_once(Method::Protect, "protect ANN", "FLAG").await;
+        self.at_once(Method::Protect, "flag protect ANN", "FLAG")
+            .await;
         self.at_once(
             Method::CheckApplication,
             "activity check ANN --case-ref A-1",
@@ -246,7 +247,7 @@ impl Tour {
             "REFUSED",
         )
         .await;
-        self.waits(Method::Lift, &by("lift refusal ANN"), "LIFTED")
+        self.waits(Method::Lift, &by("review lift refusal ANN"), "LIFTED")
             .await;
         self.at_once(
             Method::Confirm,
@@ -254,7 +255,7 @@ impl Tour {
             "CONFIRMED",
         )
         .await;
-        self.waits(Method::Lift, &by("lift confirmation ANN"), "LIFTED")
+        self.waits(Method::Lift, &by("review lift confirmation ANN"), "LIFTED")
             .await;
         pending(li.call(&customer("C-1", ANN, "good")).await);
         self.approved(Method::AddCustomers, "CUSTOMER_GROUP_CHANGED")
@@ -271,13 +272,13 @@ impl Tour {
         .await;
         self.waits(
             Method::Exempt,
-            &by("exempt ANN --greatest REVIEW --until 1d"),
+            &by("review exempt ANN --greatest REVIEW --until 1d"),
             "EXEMPTED",
         )
         .await;
         self.waits(
             Method::Override,
-            &by("override ANN --measure NONE --until 1d"),
+            &by("review override ANN --measure NONE --until 1d"),
             "OVERRIDDEN",
         )
         .await;

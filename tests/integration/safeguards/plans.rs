@@ -180,7 +180,7 @@ async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_prev
     acme.answers().await;
     assert_has(
         &office
-            .run("backend", "protect BOB --by desk --why stolen")
+            .run("backend", "flag protect BOB --by desk --why stolen")
             .stderr,
         &["NOT_SIGNING"],
     );

@@ -121,7 +121,7 @@ async fn a_recall_does_not_wait_for_room_in_the_quota() {
 #[tokio::test]
 async fn a_pending_recall_that_spares_a_victim_marker_is_shown_whole() {
     let office = faulty("").await;
-    office.done("li", "protect BOB --by desk --why stolen");
+    office.done("li", "flag protect BOB --by desk --why stolen");
     let shown = office.shown(office.request("flag recall --since 1d --cause ERROR"));
     assert_eq!(shown["change"]["item_count"], 1);
     assert_eq!(shown["change"]["recall"]["flags"], 1);

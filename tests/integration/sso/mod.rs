@@ -18,7 +18,7 @@ use crate::support::tokens::{create, with_token};
 use issuer::{ISSUER, Issuer, now};
 
 pub(crate) const OVERRIDE: &str =
-    "override --device d-1 --measure LOCK --until 1d --by desk --why theft";
+    "review override --device d-1 --measure LOCK --until 1d --by desk --why theft";
 const TOKENS: &str = "tokens = \"tokens.toml\"\n";
 
 fn configured(issuer: &Issuer) -> Consortium {

@@ -83,8 +83,6 @@ impl Consortium {
             feed,
             time: now(),
             charter_version: self.charter.version,
-            newest_rules: NEWEST_CHARTER_RULES,
-            charters: charters.known_digest().0.to_vec(),
             tag_scheme: TAG_SCHEME,
             pepper_epoch: self.charter.pepper_epoch,
         }
@@ -124,6 +122,8 @@ impl Consortium {
             consortium: mask.consortium.0.to_vec(),
             member: mask.feed.member.to_string(),
             charter_version: self.charter.version,
+            newest_rules: NEWEST_CHARTER_RULES,
+            charters: charters.known_digest().0.to_vec(),
             ..peer::Hello::default()
         }
     }

@@ -19,7 +19,7 @@ use crate::term::term;
 use crate::view::{Render, Scorecard, short, time_or_dash};
 
 pub(super) const NO_ATTRIBUTES: &str =
-    "warning: attributes are missing; they need an identity document and a node that supports them";
+    "warning: attributes are missing; they need an identity document";
 const ALLOW_UNKNOWN: &str = "; with a counter, add --allow-unknown-activity";
 
 /// Look up which measure to apply to borrowers now.

@@ -1,6 +1,7 @@
 //! An explanation as text.
 
 use interlock_client::term::Term;
+use interlock_client::view::Hint;
 use interlock_wire::v1;
 
 use super::*;
@@ -126,7 +127,7 @@ fn the_arithmetic_is_readable() {
         "local: EXEMPTION FREEZE by li at - until 1970-01-01T00:01:30Z: case 7 (audit 3)",
         "hint: LOCK waits for a person to confirm it; until then FREEZE applies",
         "hint: this member's own decision is LOCK (LOCK in force)",
-        "hint: this node may be behind: it has not heard lately of cord",
+        "hint: this node may be behind: no recent contact with cord",
     ] {
         assert!(
             text.contains(expected),
@@ -152,12 +153,12 @@ fn json_has_what_is_missing() {
 }
 
 #[test]
-fn a_terminal_gets_hints_in_the_words_of_the_glossary() {
+fn hints_use_the_words_of_the_glossary() {
     let hint = Hint::Unheard {
         members: vec!["bolt".to_owned(), "cord".to_owned()],
     };
     assert_eq!(
-        for_terminal(&hint),
+        hint.to_string(),
         "this node may be behind: no recent contact with bolt, cord"
     );
     let reason = Term::from_wire(v1::Reason::Overdue.into());
@@ -167,5 +168,5 @@ fn a_terminal_gets_hints_in_the_words_of_the_glossary() {
         flags: 2,
     };
     let expected = "bolt has 2 cases of OVERDUE: only the one with the most points counts";
-    assert_eq!(for_terminal(&hint), expected);
+    assert_eq!(hint.to_string(), expected);
 }

@@ -142,6 +142,9 @@ impl Driver<'_> {
                 self.check_counted(lender, person).await?;
             }
             self.check_drawdowns(lender, person).await?;
+            // Only a customer's document stands for the phone too.
+            let document_suffices =
+                self.is_customer(lender, person) || self.model.phone_flagged.is_none();
             if self.op.is_maintenance() && document_suffices {
                 self.check_new_watch(lender, person).await?;
             }

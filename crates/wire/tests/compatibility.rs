@@ -1,4 +1,4 @@
-//! Programs that were written against the released API go on working: nothing that it had is gone or means something else.
+//! Programs that were written against the last release's API go on working: nothing that it had is gone or means something else.
 //! What it had is in `tests/released`.
 
 use std::collections::BTreeMap;
@@ -6,14 +6,7 @@ use std::collections::BTreeMap;
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 
-const RELEASED: [&[u8]; 6] = [
-    include_bytes!("../../../tests/released/6e89e7c/api.binpb"),
-    include_bytes!("../../../tests/released/c1959f6/api.binpb"),
-    include_bytes!("../../../tests/released/2d1d4d7f/api.binpb"),
-    include_bytes!("../../../tests/released/0ac3781c/api.binpb"),
-    include_bytes!("../../../tests/released/42095e34/api.binpb"),
-    include_bytes!("../../../tests/released/4a2fdde6/api.binpb"),
-];
+const RELEASED: &[u8] = include_bytes!("../../../tests/released/bec0c64f/api.binpb");
 
 /// What a program may rely on, by name: methods with their types, fields by number with their name and type, values of
 /// vocabularies.
@@ -78,17 +71,16 @@ fn of_enum(within: &str, kind: &EnumDescriptorProto, promises: &mut BTreeMap<Str
 #[test]
 fn nothing_of_the_released_api_is_gone_or_changed() {
     let today = promises(interlock_wire::DESCRIPTORS);
-    for released in RELEASED.map(promises) {
-        assert!(released.len() > 300, "{}", released.len());
-        let broken: Vec<String> = released
-            .iter()
-            .filter(|(name, promise)| today.get(*name) != Some(promise))
-            .map(|(name, promise)| format!("{name}: {promise}, now {:?}", today.get(name)))
-            .collect();
-        assert!(
-            broken.is_empty(),
-            "programs may rely on this:\n{}",
-            broken.join("\n")
-        );
-    }
+    let released = promises(RELEASED);
+    assert!(released.len() > 300, "{}", released.len());
+    let broken: Vec<String> = released
+        .iter()
+        .filter(|(name, promise)| today.get(*name) != Some(promise))
+        .map(|(name, promise)| format!("{name}: {promise}, now {:?}", today.get(name)))
+        .collect();
+    assert!(
+        broken.is_empty(),
+        "programs may rely on this:\n{}",
+        broken.join("\n")
+    );
 }

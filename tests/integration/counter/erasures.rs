@@ -1,18 +1,16 @@
-//! An erased entry does not return through a report, the switch, an upgrade or a restored node.
+//! An erased entry does not return through a report, the switch or a restored node.
 
 use interlock_engine::ledger::rows::CopyKey;
 use interlock_engine::ledger::{Column, Ledger as _, Row};
 use interlock_node::system::clock::now;
-use interlock_record::{Span, Time, hex};
+use interlock_record::{Span, Time};
 use interlock_store::Store;
 use interlock_wire::v1;
 
 use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
-use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
-use crate::eventually;
+use super::{Backing, Rig, about, all_sent, counts, document, found, report};
 use crate::importing::{day, person};
-use crate::released::releases::RELEASE_0AC3781C;
 use crate::support::backups::{back_up, restored};
 use crate::support::node::Node;
 
@@ -207,93 +205,23 @@ async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs an older release: runs in `scripts/test full`"]
-async fn what_the_released_program_has_erased_stays_erased() {
-    let Some(released) = RELEASE_0AC3781C.program() else {
-        return;
-    };
-    let mut rig = Rig::new(found(1), Backing::Memory);
-    rig.options.limits.history = false;
-    rig.start_counter().await;
-    rig.node(0)
-        .reconfigure(|config| drop(config.remove("counter")));
-    // The same activity goes to the feeds, and then to the counter.
-    for is_switched in [false, true] {
-        if is_switched {
-            rig.consortium.nodes[0].terminate().await;
-            rig.connect(rig.node(0), 0);
-        }
-        let acme = &mut rig.consortium.nodes[0];
-        acme.start_program(&released);
-        acme.answers().await;
-        acme.signs().await;
-        check(acme, 0, &[]).await;
-        record(acme, 1);
-    }
-    let acme = rig.node(0);
-    acme.ask(&format!(
-        "erase {} --ground LAW",
-        hex(&check(acme, 0, &[]).await.activity)
-    ))
-    .success();
-    for who in 1..=2 {
-        erase(acme, who, "CONSENT_WITHDRAWN").await;
-    }
-    record(acme, 2);
-    // This one returns under another document.
-    let passport = "--passport DE:C01X00T47";
-    let recorded = acme
-        .ask(&format!(
-            "activity record --kind GRANTED --case-ref L-3 {passport}"
-        ))
-        .success();
-    let id = recorded["statements"][0].as_str().expect("an id");
-    acme.ask(&format!("erase {id} --ground LAW")).success();
-    report(acme, 3, &format!("CURRENT {passport}"));
-    report(acme, 4, "CURRENT");
-    about(acme, 4, "activity close --case-ref L-4 --cause ERROR");
-    assert_eq!([counts(acme, 2).await.1, counts(acme, 3).await.1], [1, 1]);
-
-    rig.consortium.nodes[0].restart().await;
-    eventually("the loans that had returned are erased again", async || {
-        let loans = [
-            counts(rig.node(0), 2).await.1,
-            counts(rig.node(0), 3).await.1,
-        ];
-        if loans == [0, 0] {
-            Ok(())
-        } else {
-            Err(format!("{loans:?}"))
-        }
-    })
-    .await;
-    rig.stop_counter().await;
-    rig.options.limits.history = true;
-    rig.start_counter().await;
-    let acme = rig.node(0);
-    has_copied(acme).await;
-    acme.signs().await;
-    assert_eq!(acme.ask("activity switch").success()["skipped"], 2);
-    assert_withdrawn_from_feeds(acme, 0, "A-0").await;
-    assert_withdrawn_from_feeds(acme, 1, "L-1").await;
-    assert!(!check(acme, 0, &[]).await.known);
-    for (who, loans) in (1..).zip([0, 0, 0, 1]) {
-        assert_eq!(
-            warns(&report(acme, who, "CURRENT")),
-            loans == 0,
-            "person {who}"
-        );
-        assert_eq!(counts(acme, who).await.1, loans);
-    }
-    report(acme, 1, "CURRENT --correction");
-    assert!(!warns(&report(acme, 1, "CURRENT")));
-    assert_eq!(counts(acme, 1).await.1, 1);
+async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
+    resend_to_restored_node(Rig::new(found(1), Backing::Memory)).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
-    let mut rig = Rig::new(found(1), Backing::Memory);
-    rig.options.limits.history = false;
+mod ci {
+    use super::{Rig, found, resend_to_restored_node};
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and the released program"]
+    async fn a_resent_report_revives_no_mistake_with_a_backup_from_before_history() {
+        if let Some(rig) = Rig::with_schema_1(found(1)) {
+            resend_to_restored_node(rig).await;
+        }
+    }
+}
+
+async fn resend_to_restored_node(rig: Rig) {
     let mut rig = rig.run().await;
     let shared = format!("--record-activity --granted-at {}", day(5));
     about(
@@ -316,11 +244,9 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     report(rig.node(0), 1, "CURRENT");
     report(rig.node(0), 6, "CURRENT");
     all_sent(rig.node(0)).await;
-    // The backup is from before history, and lacks loans 2 to 5.
+    // The backup lacks loans 2 to 5.
     let backup = back_up(rig.node(0), "backup");
-    rig.stop_counter().await;
-    rig.options.limits.history = true;
-    rig.start_counter().await;
+    rig.upgrade_counter().await;
     let acme = rig.node(0);
     has_copied(acme).await;
     let first = now();

@@ -1,6 +1,4 @@
 //! Today's program uses the fields that 4a2fdde6 added to maps, loans and pending answers.
-//!
-//! `tests/released/4a2fdde6/extended/history` has the commands that wrote the data.
 
 use super::continuing::answer;
 use super::fixture::Released;

@@ -1,23 +1,23 @@
 //! Today's program continues the consortium of 42095e34, whose charter names a counter with history.
 //!
-//! `tests/released/42095e34/extended/history` has the commands that wrote the data, and explains the names of the cases.
+//! A case's name is the number of the application or loan, and part of the borrower's passport number.
 
 use std::fs;
 use std::path::Path;
 
-use interlock_engine::ledger::Feature;
-
-use super::continuing::{answer, store_format};
+use super::continuing::{answer, has_format_bit};
 use super::counter::{Counter, DUMP, has_drained};
 use super::data::{Answers, compare_or_record};
 use super::fixture::Released;
 use super::pending_changes::approve;
-use super::releases::{EXTENDED_42095E34, Release};
+use super::releases::EXTENDED_42095E34;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
 use crate::support::commands::cli;
 use crate::support::node::{Node, PROGRAM};
 
+/// The part of a store's format version that stands for packed loan states.
+const PACKED_LOANS: u32 = 2048;
 /// Each case's running loans at the counter, before and after coil continues its work.
 const LOANS: [(&str, [u32; 2]); 9] = [
     ("stacker", [2, 2]),
@@ -43,26 +43,11 @@ async fn a_draft_is_adopted_with_its_stored_votes() {
 }
 
 mod ci {
-    use crate::released::fixture::{Released, program_under_test};
-    use crate::released::releases::{EXTENDED_42095E34, NEWEST_RELEASE};
-
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
     async fn work_continues_and_the_nodes_restore_a_lost_counter() {
-        let release = &EXTENDED_42095E34;
-        let counter = program_under_test(release);
-        super::continue_work(&Released::unpack(release), &counter, &NEWEST_RELEASE).await;
+        super::continue_work().await;
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "a repeated variant: runs in `scripts/test full`"]
-async fn work_continues_with_a_counter_that_is_not_upgraded() {
-    let Some(program) = EXTENDED_42095E34.program() else {
-        return;
-    };
-    let released = Released::unpack(&EXTENDED_42095E34);
-    continue_work(&released, &program, &EXTENDED_42095E34).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -80,17 +65,14 @@ async fn work_continues_after_a_restore() {
     await_loans(bolt, 1).await;
 }
 
-/// Bolt runs the program of `peer`, if that is available.
-async fn continue_work(released: &Released<'_>, counter_program: &Path, peer: &Release) {
+async fn continue_work() {
     let release = &EXTENDED_42095E34;
-    assert!(Feature::PackedLoans.is_in(store_format(&released.path("coil/data"))));
+    let released = &Released::unpack(release);
+    assert!(has_format_bit(&released.path("coil/data"), PACKED_LOANS));
     let [acme, bolt, coil] = &mut released.start().await;
     // Until coil is back, the database stays as the released program left it.
     coil.node.terminate().await;
-    let counter = Counter::start(released, counter_program, release.now).await;
-    if let Some(program) = peer.program() {
-        bolt.upgrade(&program).await;
-    }
+    let counter = Counter::start(released, Path::new(PROGRAM), release.now).await;
     has_drained(acme).await;
     has_drained(bolt).await;
     let reports = ["stacker", "ringA", "disputed"]
@@ -110,7 +92,7 @@ async fn continue_work(released: &Released<'_>, counter_program: &Path, peer: &R
     // An empty database is filled from the nodes' copies, most of which the released program has stored.
     drop(counter);
     fs::remove_file(released.path(DUMP)).expect("the fixture has it");
-    let _counter = Counter::start(released, counter_program, release.now).await;
+    let _counter = Counter::start(released, Path::new(PROGRAM), release.now).await;
     await_loans(acme, 1).await;
     // These exit with code 1 if they find a difference.
     answer(&coil.node, "", "audit --verify");

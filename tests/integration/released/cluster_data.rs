@@ -8,25 +8,27 @@ use super::fixture::Released;
 use super::versioned_node::VersionedNode;
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
+use crate::support::node::PROGRAM;
 
 /// The archive with the nodes' state and the dump.
-pub(super) const ARCHIVE: &str = "cluster.tar.zst";
+const ARCHIVE: &str = "cluster.tar.zst";
 /// The output of `pg_dump`.
-pub(super) const DUMP: &str = "database.sql";
+const DUMP: &str = "database.sql";
 
 /// Starts an empty database, and configures coil's node and two more as its cluster.
-pub(super) fn configure(released: &Released<'_>, program: &Path) -> (Cluster, [VersionedNode; 3]) {
+fn configure(released: &Released<'_>) -> (Cluster, [VersionedNode; 3]) {
     let coil = released.node("coil").node;
     for file in ["charter.toml", "pepper.key"] {
         std::fs::copy(released.path(file), coil.path(file)).expect("the fixture has it");
     }
     let mut cluster = Cluster::configure(coil);
-    let nodes = std::array::from_fn(|_| VersionedNode::new(cluster.nodes.remove(0), program));
+    let nodes =
+        std::array::from_fn(|_| VersionedNode::new(cluster.nodes.remove(0), Path::new(PROGRAM)));
     (cluster, nodes)
 }
 
 /// Waits until these nodes agree that one of them leads, and the others are eligible. Returns its index.
-pub(super) async fn elected(nodes: &[&VersionedNode]) -> usize {
+async fn elected(nodes: &[&VersionedNode]) -> usize {
     for node in nodes {
         node.node.answers().await;
     }
@@ -60,11 +62,11 @@ mod ci {
     use crate::cluster::fixture::DATABASE;
     use crate::released::continuing::{applied, approve, settle_loan, store_format};
     use crate::released::data::{JOURNAL, ask, compare_or_record};
-    use crate::released::fixture::{Released, move_to_own_addresses, program_under_test};
+    use crate::released::fixture::{Released, move_to_own_addresses};
     use crate::released::releases::EXTENDED_2D1D4D7F;
 
-    /// Every feature of a store but an unfinished recall.
-    const CLUSTERED_FORMAT: u32 = 512;
+    /// Every feature of a store but the use of a counter.
+    const CLUSTERED_FORMAT: u32 = 3585;
     /// The answer to each includes something that c has only from the database.
     const QUERIES: [&str; 6] = [
         "loan show K-1 K-2 K-3 K-4",
@@ -80,7 +82,7 @@ mod ci {
     async fn a_released_cluster_starts_from_its_database_and_stores() {
         let release = &EXTENDED_2D1D4D7F;
         let released = Released::unpack(release);
-        let (cluster, [mut a, mut b, mut c]) = configure(&released, &program_under_test(release));
+        let (cluster, [mut a, mut b, mut c]) = configure(&released);
         for directory in ["data", "content-keys"] {
             std::fs::remove_dir_all(a.node.path(directory)).expect("the single node had it");
         }

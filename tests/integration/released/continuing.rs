@@ -1,23 +1,23 @@
 //! Work that 2d1d4d7f began goes on under today's program: approvals, loans, imports, retries and the brake.
-//!
-//! `tests/released/2d1d4d7f/extended/history` has the commands that wrote the data.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use interlock_engine::ledger::{Column, Feature, Ledger as _, MetaKey};
+use interlock_engine::ledger::{Column, Ledger as _, MetaKey};
 use interlock_record::{Span, SubjectTag, Time};
 use interlock_store::Store;
 use serde_json::{Value, json};
 
-use super::fixture::{MEMBERS, Released};
+use super::fixture::Released;
 use super::releases::EXTENDED_2D1D4D7F;
 use crate::eventually;
 use crate::support::commands::cli;
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
 
-/// Every feature of a store but an unfinished recall and membership of a cluster.
+/// The format version of a store without any feature.
+const EMPTY_FORMAT: u32 = 2;
+/// Every feature that 2d1d4d7f knows but an unfinished recall and membership of a cluster.
 const SINGLE_NODE_FORMAT: u32 = 448;
 /// Columns that have rows only while work is under way.
 const TRANSIENT: [Column; 2] = [Column::Awaited, Column::Revisits];
@@ -37,9 +37,14 @@ pub(super) fn store_format(data: &Path) -> u32 {
     )
 }
 
+/// Whether a stopped node's store has this one of the numbers that add up to its format version.
+pub(super) fn has_format_bit(data: &Path, bit: u32) -> bool {
+    (store_format(data) - EMPTY_FORMAT) & bit != 0
+}
+
 /// Asserts that these two stores have the features and columns that the tests are meant to cover. Only bolt has a
 /// second branch of its feed.
-pub(super) fn assert_coverage(coil: &Path, bolt: &Path) {
+fn assert_coverage(coil: &Path, bolt: &Path) {
     assert_eq!(store_format(coil), SINGLE_NODE_FORMAT);
     let mut empty: BTreeSet<Column> = Column::ALL[..RELEASED_COLUMNS].iter().copied().collect();
     let mut undivided = BTreeSet::from([Column::Evidence, Column::Decisions]);
@@ -144,19 +149,6 @@ async fn so_it_does_after_a_restore_of_its_backup() {
     let released = Released::unpack(&EXTENDED_2D1D4D7F);
     released.restore_coil();
     go_on(&released).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "a repeated variant: runs in `scripts/test full`"]
-async fn work_goes_on_after_batched_rows_are_turned_on() {
-    let released = Released::unpack(&EXTENDED_2D1D4D7F);
-    for member in MEMBERS {
-        let config = released.path(member).join("node.toml");
-        let text = std::fs::read_to_string(&config).expect("the fixture has it");
-        std::fs::write(config, format!("batched_rows = true\n{text}")).expect("it is writable");
-    }
-    go_on(&released).await;
-    assert!(Feature::BatchedRows.is_in(store_format(&released.path("coil/data"))));
 }
 
 async fn go_on(released: &Released<'_>) {

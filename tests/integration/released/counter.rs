@@ -3,14 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use interlock_record::Time;
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process::run;
-use interlock_torture::clock::{ClockError, ClockLibrary, WrongClock};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::fixture::Released;
+use super::fixture::{Released, wrong_clock};
 use super::versioned_node::VersionedNode;
 use crate::eventually;
 use crate::support::node::program_at;
@@ -51,14 +49,7 @@ impl Counter {
              ALTER DATABASE {DATABASE} SET search_path = public, pg_catalog"
         ));
         // Certificates get theirs from the process.
-        let library = ClockLibrary::compile(this.dir.path()).expect("there is a C compiler");
-        let clock =
-            WrongClock::new(library, this.dir.path().join("clock")).expect("it is writable");
-        let now: Time = now.parse().expect("a time");
-        let ahead_micros = now.micros() - interlock_node::system::clock::now().micros();
-        clock
-            .set(ClockError::Ahead(ahead_micros / 1_000))
-            .expect("it is writable");
+        let clock = wrong_clock(this.dir.path(), now.parse().expect("a time"));
 
         if let Ok(dump) = std::fs::read_to_string(released.path(DUMP)) {
             this.postgres
@@ -116,7 +107,7 @@ pub(super) async fn has_drained(node: &VersionedNode) {
     eventually(
         "the node reaches the counter and has no unsent writes",
         async || {
-            let status = &node.run(&["status"])["counter"];
+            let status = &node.run(&["node", "status"])["counter"];
             let is_done = status["problem"].is_null() && status["unsent"] == 0;
             if is_done {
                 Ok(())

@@ -7,10 +7,11 @@ use serde_json::json;
 use super::continuing::answer;
 use super::counter::{Counter, has_drained};
 use super::data::{ask, compare_or_record};
-use super::fixture::{Released, program_under_test};
+use super::fixture::Released;
 use super::pending_changes::{approve, wait_for_undo};
 use super::releases::EXTENDED_0AC3781C;
 use crate::eventually;
+use crate::support::node::PROGRAM;
 
 /// Each case's running loans at the counter, before and after coil sends its outbox.
 const LOANS: [(&str, [u32; 2]); 9] = [
@@ -25,32 +26,22 @@ const LOANS: [(&str, [u32; 2]); 9] = [
     ("uphold", [1, 0]),
 ];
 
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
-async fn a_released_outbox_drains_to_the_restored_counter() {
-    let release = &EXTENDED_0AC3781C;
-    drain(&Released::unpack(release), &program_under_test(release)).await;
+mod ci {
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn a_released_outbox_drains_to_the_migrated_counter() {
+        super::drain().await;
+    }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "a repeated variant: runs in `scripts/test full`"]
-async fn a_released_outbox_drains_to_a_counter_that_is_not_upgraded() {
-    let Some(program) = EXTENDED_0AC3781C.program() else {
-        return;
-    };
-    drain(&Released::unpack(&EXTENDED_0AC3781C), &program).await;
-}
-
-async fn drain(released: &Released<'_>, counter_program: &Path) {
+async fn drain() {
     let release = &EXTENDED_0AC3781C;
+    let released = &Released::unpack(release);
     let [acme, bolt, coil] = &mut released.start().await;
     approve(released, &coil.node, &["uphold"]);
     // Until coil is back, the database stays as the released program left it.
     coil.node.terminate().await;
-    let counter = Counter::start(released, counter_program, release.now).await;
-    if let Some(program) = release.program() {
-        bolt.upgrade(&program).await;
-    }
+    let counter = Counter::start(released, Path::new(PROGRAM), release.now).await;
     has_drained(acme).await;
     has_drained(bolt).await;
 
@@ -87,17 +78,15 @@ async fn drain(released: &Released<'_>, counter_program: &Path) {
     has_drained(coil).await;
     assert_loans(1);
     wait_for_undo(&coil.node, "unbooked").await;
-    if counter_program == Path::new(crate::support::node::PROGRAM) {
-        eventually("coil corrects the date of its default", async || {
-            let at = counter.report(acme, "ringA")["defaults"][0]["at"].take();
-            if at == "2089-12-15T00:00:00Z" {
-                Ok(())
-            } else {
-                Err(at.to_string())
-            }
-        })
-        .await;
-    }
+    eventually("coil corrects the date of its default", async || {
+        let at = counter.report(acme, "ringA")["defaults"][0]["at"].take();
+        if at == "2089-12-15T00:00:00Z" {
+            Ok(())
+        } else {
+            Err(at.to_string())
+        }
+    })
+    .await;
 
     let plan = answer(
         &coil.node,

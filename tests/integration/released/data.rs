@@ -15,8 +15,10 @@ use super::fixture::{
     MEMBERS, Released, move_to_own_addresses, program_under_test, records_answers,
 };
 use super::releases::{
-    EXTENDED_0AC3781C, EXTENDED_2D1D4D7F, EXTENDED_42095E34, RELEASE_0AC3781C, RELEASE_2D1D4D7F,
-    RELEASE_6E89E7C, RELEASE_42095E34, RELEASE_C1959F6, Release, test_each_release,
+    CORRECTIONS_2D1D4D7F, ERASURES_0AC3781C, EXTENDED_0AC3781C, EXTENDED_2D1D4D7F,
+    EXTENDED_42095E34, EXTENDED_BEC0C64F, RELEASE_0AC3781C, RELEASE_2D1D4D7F, RELEASE_6E89E7C,
+    RELEASE_42095E34, RELEASE_BEC0C64F, RELEASE_C1959F6, Release, STANDING_4A2FDDE6,
+    UNFINISHED_C1959F6,
 };
 use super::versioned_node::{VersionedNode, run};
 use crate::eventually;
@@ -24,7 +26,7 @@ use crate::support::calls::instant;
 use crate::support::governed::word;
 use crate::support::node::{Node, program};
 
-/// What every node is asked, as commands.
+/// What every node is asked. Queries are the keys of the recorded answers, and [`command_of`] gives their commands.
 const QUERIES: [&str; 13] = [
     "status",
     "issuers",
@@ -44,9 +46,27 @@ const QUERIES: [&str; 13] = [
 pub(super) const JOURNAL: &str = "journal";
 /// Looks up an identifier that was flagged, and more subjects.
 const LOOKUP: &str = "check --id-number";
+/// The queries whose command has another name.
+const RENAMED: [(&str, &str); 6] = [
+    ("audit replay", "audit recompute"),
+    ("check", "lookup"),
+    ("forks", "node forks"),
+    ("held", "breaker list"),
+    ("lookup-log", "audit lookup-log"),
+    ("status", "node status"),
+];
 
 /// Answers by query.
 pub(super) type Answers = BTreeMap<String, Value>;
+
+/// The words of the command that answers a query.
+fn command_of(query: &str) -> Vec<&str> {
+    let renamed = RENAMED
+        .into_iter()
+        .find_map(|(name, command)| Some([command, query.strip_prefix(name)?]));
+    let parts = renamed.unwrap_or([query, ""]);
+    parts.into_iter().flat_map(str::split_whitespace).collect()
+}
 
 async fn journal(node: &Node) -> Vec<Value> {
     // A trimmed journal does not begin with entry 1.
@@ -105,7 +125,7 @@ pub(super) async fn ask(
     for query in queries {
         let answer = match query.as_str() {
             JOURNAL => journal(&node.node).await.into(),
-            command => node.run(&command.split(' ').collect::<Vec<_>>()),
+            query => node.run(&command_of(query)),
         };
         answers.insert(query, answer);
     }
@@ -138,7 +158,7 @@ fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<(
 fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> bool) {
     let [expected, answers] = [expected, answers]
         .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")));
-    // Released programs date a reason by its latest renewal, today's by the first report.
+    // Older recorded answers date a reason by its latest renewal, today's by the first report.
     let is_corrected = |path: &str| {
         let time = |all: &Value| {
             all.pointer(path)?
@@ -150,7 +170,7 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
             && path.ends_with("/since")
             && time(&answers).is_some_and(|since| Some(since) < time(&expected))
     };
-    // Released programs left out the older activities, although their disputes covered them.
+    // Older recorded answers leave out earlier activities, although their disputes covered them.
     let was_too_low = |path: &str| {
         let count = |all: &Value| all.pointer(path)?.as_u64();
         path.ends_with("/disputable_activities") && count(&answers) > count(&expected)
@@ -187,7 +207,7 @@ fn without_peer_reasons(mut value: Value) -> Value {
 
 /// Compares the answers with those of the released program, or writes them down where that is what runs.
 pub(super) fn compare_or_record(release: &Release, name: &str, answers: &Answers) {
-    if records_answers() {
+    if records_answers(release) {
         record(release, name, answers).expect("the answers can be written");
     } else {
         compare(&expected(release, name), answers, &of_the_program);
@@ -199,13 +219,45 @@ fn of_the_program(path: &str) -> bool {
     ["/status/version", "/status/newest_rules", "/status/not_signing", "/status/disk"]
         .contains(&path)
         || path.ends_with("/hints")
+        || path.ends_with("/cannot_show")
         || path.ends_with("/counter/problem")
+        // It listed members whose programs could not exchange drafts.
+        || path == "/charter review/members_needing_files"
         // An upgraded node also queues the dates of its defaults. `counter_data` checks the outbox.
         || path.ends_with("/counter/unsent")
         || path.ends_with("--borrower --lang zh/text")
 }
 
-test_each_release!(data: nodes_open_released_data_and_form_the_same_consortium);
+/// Makes a test of each release's data.
+macro_rules! test_data {
+    ($($(#[$attribute:meta])* $name:ident: $release:ident,)+) => {$(
+        #[tokio::test(flavor = "multi_thread")]
+        $(#[$attribute])*
+        async fn $name() {
+            let release = &crate::released::releases::$release;
+            crate::released::data::nodes_open_released_data_and_form_the_same_consortium(release).await;
+        }
+    )+};
+}
+
+test_data! {
+    release_bec0c64f: RELEASE_BEC0C64F,
+    extended_bec0c64f: EXTENDED_BEC0C64F,
+}
+
+mod ci {
+    test_data! {
+        #[ignore = "runs in `scripts/test ci`"] release_6e89e7c: RELEASE_6E89E7C,
+        #[ignore = "runs in `scripts/test ci`"] release_c1959f6: RELEASE_C1959F6,
+        #[ignore = "runs in `scripts/test ci`"] release_2d1d4d7f: RELEASE_2D1D4D7F,
+        #[ignore = "runs in `scripts/test ci`"] extended_2d1d4d7f: EXTENDED_2D1D4D7F,
+        #[ignore = "runs in `scripts/test ci`"] release_0ac3781c: RELEASE_0AC3781C,
+        #[ignore = "runs in `scripts/test ci`"] extended_0ac3781c: EXTENDED_0AC3781C,
+        #[ignore = "runs in `scripts/test ci`"] release_42095e34: RELEASE_42095E34,
+        #[ignore = "runs in `scripts/test ci`"] extended_42095e34: EXTENDED_42095E34,
+        #[ignore = "runs in `scripts/test ci`"] extended_4a2fdde6: EXTENDED_4A2FDDE6,
+    }
+}
 
 async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release) {
     let released = Released::unpack(release);
@@ -228,7 +280,7 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
         node.connected().await;
     }
     for (node, (lookup, before)) in nodes.iter().zip(&decisions) {
-        let after = node.run(&lookup.split(' ').collect::<Vec<_>>());
+        let after = node.run(&command_of(lookup));
         assert_eq!(
             after["decisions"], before["decisions"],
             "at {}",
@@ -259,7 +311,7 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
         eventually(
             &format!("{} announces a lock", node.node.name),
             async || {
-                let decision = node.run(&["check", "--tag", &subject]);
+                let decision = node.run(&["lookup", "--tag", &subject]);
                 let announced = &decision["decisions"][0]["consortium"]["announced"];
                 if announced == "LOCK" {
                     Ok(())
@@ -273,12 +325,26 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
 }
 
 #[tokio::test]
+async fn the_data_of_single_migrations_gives_its_recorded_answers() {
+    for release in [
+        &UNFINISHED_C1959F6,
+        &CORRECTIONS_2D1D4D7F,
+        &ERASURES_0AC3781C,
+        &STANDING_4A2FDDE6,
+    ] {
+        let released = Released::unpack(release);
+        let mut acme = released.node("acme");
+        acme.start();
+        acme.node.answers().await;
+        let answers = ask(&acme, expected(release, "acme").into_keys()).await;
+        compare_or_record(release, "acme", &answers);
+    }
+}
+
+#[tokio::test]
 #[ignore = "an older release: runs in `scripts/test full`"]
 async fn a_released_backup_restores_everything_that_the_node_had() {
     let release = &RELEASE_6E89E7C;
-    if records_answers() {
-        return; // It has no answers of its own.
-    }
     let released = Released::unpack(release);
     released.restore_coil();
     let mut node = released.node("coil");
@@ -318,6 +384,7 @@ async fn a_released_backup_is_completed_with_activity_from_peers() {
 #[tokio::test]
 #[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn later_backups_are_completed_from_peers() {
+    restore_beside_peers(&RELEASE_BEC0C64F).await;
     restore_beside_peers(&RELEASE_42095E34).await;
     restore_beside_peers(&RELEASE_0AC3781C).await;
     restore_beside_peers(&RELEASE_2D1D4D7F).await;
@@ -325,7 +392,7 @@ async fn later_backups_are_completed_from_peers() {
 
 /// Backups leave out applications and loans, so this node needs its peers to be complete again.
 async fn restore_beside_peers(release: &Release) {
-    if records_answers() {
+    if records_answers(release) {
         return; // It has no answers of its own.
     }
     let released = Released::unpack(release);
@@ -371,22 +438,22 @@ fn released_proofs_verify() {
         RELEASE_2D1D4D7F,
         RELEASE_0AC3781C,
         RELEASE_42095E34,
+        RELEASE_BEC0C64F,
     ];
     own.iter()
-        .chain(&[EXTENDED_2D1D4D7F, EXTENDED_0AC3781C, EXTENDED_42095E34])
+        .chain(&[
+            EXTENDED_2D1D4D7F,
+            EXTENDED_0AC3781C,
+            EXTENDED_42095E34,
+            EXTENDED_BEC0C64F,
+        ])
         .for_each(verify_proof);
 }
 
 fn verify_proof(release: &Release) {
     let released = Released::unpack(release);
     let (proof, charter) = (released.path("coil.proof"), released.path("charter.toml"));
-    let verify = [
-        "decision",
-        "verify",
-        word(&proof),
-        "--charter",
-        word(&charter),
-    ];
+    let verify = ["proof", "verify", word(&proof), "--charter", word(&charter)];
     let verdict = run(&program_under_test(release), &verify);
     compare_or_record(
         release,
@@ -402,6 +469,7 @@ async fn a_released_token_keeps_its_roles() {
         &RELEASE_2D1D4D7F,
         &RELEASE_0AC3781C,
         &RELEASE_42095E34,
+        &RELEASE_BEC0C64F,
     ] {
         check_token(release).await;
     }

@@ -1,64 +1,50 @@
-//! An erasure that one version of the program has begun is finished by the other.
+//! Stored erasures that are in no index: today's program finishes them, and what they erased stays erased.
 
-use interlock_wire::v1::{self, Severity};
+use std::path::Path;
 
-use super::releases::{Release, test_each_release};
+use interlock_client::{IdType, identifier};
+use interlock_record::{Span, Time};
+use interlock_wire::v1;
+
+use super::counter::{Counter, has_drained};
+use super::fixture::Released;
+use super::releases::{ERASURES_0AC3781C, UNFINISHED_C1959F6};
+use crate::counter::losses::has_copied;
 use crate::eventually;
 use crate::storage::erasure::holders;
-use crate::support::calls::{flag, tag};
-use crate::support::consortium::Consortium;
-use crate::support::node::Node;
+use crate::support::commands::json;
+use crate::support::node::{Node, PROGRAM};
+use crate::support::stepped_clock::step;
 
-test_each_release!(
-    programs: an_erasure_that_was_accepted_during_a_roll_back_is_carried_out_after_the_upgrade,
-    a_queued_purge_is_carried_out_after_a_crash_and_a_roll_back,
-);
+/// The rule version of the flag whose erasure acme requested while the other members were unavailable.
+const MARK: &[u8] = b"Rj5Mc8Gp3Fu0Ea7Ko2Wi";
 
-const MARKS: [&str; 2] = ["Xq7Zk2Vd9Lw4Tn6Yb1Hs", "Rj5Mc8Gp3Fu0Ea7Ko2Wi"];
+/// Recorded in the feeds and at the counter, and erased at the counter.
+const RECORDED: (&str, &str) = ("recorded", "--passport USA-recorded1");
+/// Erased, and then recorded again.
+const RETURNED: (&str, &str) = ("returned", "--passport USA-returned1");
+/// Erased under a passport, and then reported with this document too.
+const RENAMED: (&str, &str) = ("renamed", "--id-number 11010519491231002X");
+/// Closed as an error, but not erased.
+const CLOSED: (&str, &str) = ("closed", "--passport USA-closed1");
 
-async fn start(members: &[&str]) -> Consortium {
-    let consortium = Consortium::found(members).rewrite_charter(|text| {
-        let text = text.replace("max_clock_skew = ", "min_keep = \"1ms\"\nmax_clock_skew = ");
-        let rules = format!(
-            "rules = {}",
-            interlock_rules::charter::DEFAULT_CHARTER_RULES
-        );
-        text.replace(&rules, "rules = 1")
-    });
-    consortium
-        .configure("seen_every = \"100ms\"\n")
-        .run(members.len())
-        .await
-}
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_that_was_not_final_is_carried_out() {
+    let release = &UNFINISHED_C1959F6;
+    let released = Released::unpack(release);
+    let data = released.path("acme/data");
+    assert_ne!(holders(&data, MARK).len(), 0, "else this test sees nothing");
 
-/// Raises a flag that contains `mark`, and asks for its erasure.
-async fn raise_and_erase(node: &Node, mark: &str) {
-    let draft = v1::FlagDraft {
-        rule_version: mark.to_owned(),
-        ..flag(tag(1), Severity::High)
-    };
-    let (statement, _) = node.raise(draft).await;
-    assert_ne!(
-        holders(&node.path("data"), mark.as_bytes()).len(),
-        0,
-        "else this test sees nothing"
-    );
-    let ground = v1::EraseGround::Error.into();
-    let request = v1::EraseRequest {
-        statement: statement.0.to_vec(),
-        ground,
-        ..Default::default()
-    };
-    node.governance()
-        .await
-        .erase(request)
-        .await
-        .expect("its issuer may, after min_keep");
-}
-
-async fn is_gone(node: &Node, mark: &str) {
-    eventually("it is in no file", async || {
-        let held = holders(&node.path("data"), mark.as_bytes());
+    let nodes = released.start().await;
+    // The erasure becomes final with the other members' next records.
+    let mut now: Time = release.now.parse().expect("a time");
+    eventually("the flag is in no file", async || {
+        now = now.plus(Span::from_secs(1));
+        for node in &nodes {
+            let stepped = step(&node.node, &now.to_string()).await;
+            stepped.expect("the clock moves");
+        }
+        let held = holders(&data, MARK);
         held.is_empty()
             .then_some(())
             .ok_or_else(|| format!("{held:?}"))
@@ -66,46 +52,85 @@ async fn is_gone(node: &Node, mark: &str) {
     .await;
 }
 
-async fn an_erasure_that_was_accepted_during_a_roll_back_is_carried_out_after_the_upgrade(
-    release: &Release,
-) {
-    let Some(released) = release.program() else {
-        return;
-    };
-    let mut consortium = start(&["acme", "bolt"]).await;
-    let [acme, bolt] = &mut consortium.nodes[..] else {
-        unreachable!("two members")
-    };
-    raise_and_erase(acme, MARKS[0]).await;
-    is_gone(acme, MARKS[0]).await;
-    acme.terminate().await;
-    acme.start_program(&released);
-    acme.answers().await;
-    acme.signs().await;
-    // Without the other member, nothing becomes final.
-    bolt.terminate().await;
-    raise_and_erase(acme, MARKS[1]).await;
-    acme.terminate().await;
-    assert_ne!(holders(&acme.path("data"), MARKS[1].as_bytes()).len(), 0);
-    acme.start();
-    bolt.start();
-    is_gone(acme, MARKS[1]).await;
+mod ci {
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL"]
+    async fn what_only_the_audit_log_shows_as_erased_stays_erased() {
+        Box::pin(super::what_only_the_audit_log_shows_as_erased_stays_erased()).await;
+    }
 }
 
-async fn a_queued_purge_is_carried_out_after_a_crash_and_a_roll_back(release: &Release) {
-    let Some(released) = release.program() else {
-        return;
+async fn what_only_the_audit_log_shows_as_erased_stays_erased() {
+    let release = &ERASURES_0AC3781C;
+    let released = Released::unpack(release);
+    let _counter = Counter::start(&released, Path::new(PROGRAM), release.now).await;
+    let nodes = released.start().await;
+    let acme = &nodes[0].node;
+    eventually("the loans that had returned are erased again", async || {
+        let loans = [RETURNED, RENAMED].map(|(_, who)| running_loans(acme, who));
+        (loans == [0, 0])
+            .then_some(())
+            .ok_or_else(|| format!("{loans:?}"))
+    })
+    .await;
+
+    // The application `applied` has the same history as the loan `recorded`.
+    has_copied(acme).await;
+    assert_eq!(json(acme, "activity switch")["skipped"], 2);
+    for case in ["applied", "recorded"] {
+        assert_withdrawn_from_feeds(acme, case).await;
+    }
+    let check = "activity check --passport USA-applied1 --case-ref applied";
+    assert_eq!(json(acme, check)["known"], false);
+
+    for (loan, running) in [(RECORDED, 0), (RETURNED, 0), (RENAMED, 0), (CLOSED, 1)] {
+        assert_eq!(
+            report_warns(acme, loan, release.now, ""),
+            running == 0,
+            "{loan:?}"
+        );
+        has_drained(&nodes[0]).await;
+        assert_eq!(running_loans(acme, loan.1), running, "{loan:?}");
+    }
+
+    let later = "2090-01-01T03:00:02Z";
+    step(acme, later).await.expect("the clock moves");
+    report_warns(acme, RECORDED, "2090-01-01T03:00:01Z", "--correction");
+    assert!(!report_warns(acme, RECORDED, later, ""));
+    has_drained(&nodes[0]).await;
+    assert_eq!(running_loans(acme, RECORDED.1), 1);
+}
+
+fn running_loans(node: &Node, who: &str) -> u64 {
+    let found = json(node, &format!("activity check {who} --case-ref A-1"));
+    found["seen"]["loans"].as_u64().expect("a count")
+}
+
+/// Reports a running loan. Returns whether the node warns that it was erased.
+fn report_warns(node: &Node, (number, who): (&str, &str), as_of: &str, options: &str) -> bool {
+    let report = format!(
+        "loan report {number} {who} --as-of {as_of} --status CURRENT \
+        --record-activity --granted-at 2089-12-27T00:00:00Z {options}"
+    );
+    let why = json(node, &report)["why"].to_string();
+    why.contains("erased at the counter")
+}
+
+/// The preview of closing a case that has no entry shows its state in the feeds.
+async fn assert_withdrawn_from_feeds(node: &Node, case: &str) {
+    let request = v1::PreviewActivityRequest {
+        close: vec![v1::ActivityCase {
+            subject: Some(identifier(IdType::Passport, format!("USA-{case}1"))),
+            case_ref: case.to_owned(),
+            ..Default::default()
+        }],
+        ..Default::default()
     };
-    let mut consortium = start(&["acme"]).await;
-    let acme = &mut consortium.nodes[0];
-    raise_and_erase(acme, MARKS[0]).await;
-    acme.kill();
-    acme.start_program(&released);
-    acme.answers().await;
-    is_gone(acme, MARKS[0]).await;
-    // The entry that the released program has left in the queue does no harm.
-    acme.restart().await;
-    acme.signs().await;
-    raise_and_erase(acme, MARKS[1]).await;
-    is_gone(acme, MARKS[1]).await;
+    let answer = node.activities().await.preview_activity(request).await;
+    let found = answer.expect("it answers").into_inner().previews.remove(0);
+    assert_eq!(
+        (found.state(), found.history),
+        (v1::ActivityState::Withdrawn, false),
+        "{case}"
+    );
 }

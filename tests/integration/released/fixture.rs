@@ -1,21 +1,24 @@
 //! Unpacks a release's data, and runs nodes on it.
 
 use std::fs::File;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
+use interlock_record::Time;
+use interlock_torture::clock::{ClockError, ClockLibrary, WrongClock};
 use ruzstd::decoding::StreamingDecoder;
 use tempfile::TempDir;
 
-use super::releases::Release;
+use super::releases::{NEWEST_RELEASE, Release};
 use super::versioned_node::{VersionedNode, run};
-use crate::support::governed::word;
-use crate::support::node::{Node, program};
+use crate::support::governed::{outcome, word};
+use crate::support::node::{Node, PROGRAM, program_at};
 use crate::support::process::reserve_address;
 
 pub(super) const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
 
 /// The fixture, unpacked into a directory of its own.
-pub(super) struct Released<'a> {
+pub(crate) struct Released<'a> {
     release: &'a Release,
     dir: TempDir,
     /// Where its nodes look for their counter, if they have one.
@@ -23,7 +26,7 @@ pub(super) struct Released<'a> {
 }
 
 impl<'a> Released<'a> {
-    pub(super) fn unpack(release: &'a Release) -> Self {
+    pub(crate) fn unpack(release: &'a Release) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let this = Self {
             release,
@@ -51,13 +54,14 @@ impl<'a> Released<'a> {
     pub(super) fn restore_coil(&self) {
         let (data, backup) = (self.path("coil/data"), self.path("coil.backup"));
         std::fs::remove_dir_all(&data).expect("it is ours");
-        let restore = ["restore", "--from", word(&backup), "--data", word(&data)];
+        let (backup, data) = (word(&backup), word(&data));
+        let restore = ["store", "restore", "--backup", backup, "--data", data];
         let report = run(&program_under_test(self.release), &restore);
         assert_eq!(report["without_content_key"], 0, "{report}");
     }
 
     /// A node on the home directory of this name, which listens at a free address.
-    pub(super) fn node(&self, name: &str) -> VersionedNode {
+    pub(crate) fn node(&self, name: &str) -> VersionedNode {
         let address = reserve_address();
         let node = Node::new(name, self.path(name), address);
         let text = std::fs::read_to_string(node.path("node.toml")).expect("the fixture has it");
@@ -95,68 +99,82 @@ impl<'a> Released<'a> {
     }
 }
 
-/// Whether the released program is to write its answers down.
-pub(super) fn records_answers() -> bool {
-    std::env::var("INTERLOCK_BLESS").is_ok_and(|value| value == "1")
+/// Whether this release's program is to write its answers down. Those of older releases never change.
+pub(super) fn records_answers(release: &Release) -> bool {
+    release.commit == NEWEST_RELEASE.commit
+        && std::env::var("INTERLOCK_BLESS").is_ok_and(|value| value == "1")
 }
 
 /// Today's program, or the released one where its answers are written down.
 pub(super) fn program_under_test(release: &Release) -> PathBuf {
-    if records_answers() {
+    if records_answers(release) {
         release
             .program()
             .expect("INTERLOCK_RELEASED names the program whose answers are written")
     } else {
-        PathBuf::from(program().get_program())
+        PathBuf::from(PROGRAM)
     }
+}
+
+/// A system clock for other processes that runs on from `now`. Its files are in `dir`.
+pub(super) fn wrong_clock(dir: &Path, now: Time) -> WrongClock {
+    let library = ClockLibrary::compile(dir).expect("there is a C compiler");
+    let clock = WrongClock::new(library, dir.join("clock")).expect("it is writable");
+    let ahead_micros = now.micros() - interlock_node::system::clock::now().micros();
+    clock
+        .set(ClockError::Ahead(ahead_micros / 1_000))
+        .expect("it is writable");
+    clock
 }
 
 /// The charter names addresses at which other programs may listen by now. Gives it these nodes' own, as the
 /// members of a consortium that moves would.
 pub(super) fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
-    let version = released.path("next.toml");
-    let addresses = MEMBERS.iter().zip(nodes).flat_map(|(member, node)| {
-        [
-            "--address".to_owned(),
-            format!("{member}={}", node.node.address),
-        ]
-    });
-    let propose = [
-        "charter",
-        "propose",
-        "--effective-from",
-        "2099-01-01T00:00:00Z",
-        "--out",
-        word(&version),
-    ];
-    nodes[0].run(
-        &propose
-            .map(str::to_owned)
-            .into_iter()
-            .chain(addresses)
-            .collect::<Vec<_>>(),
+    let changes = format!(
+        "--effective-from 2099-01-01T00:00:00Z {}",
+        own_addresses(nodes)
     );
-    let signatures = ["acme", "bolt"].map(|member| {
-        let key = released
-            .path(released.release.governance)
-            .join(member)
-            .join("governance.key");
-        let out = released.path(&format!("{member}.sig"));
-        let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
-        run(
-            &nodes[0].program,
-            &[&["charter", "sign", word(&version)], &sign[..]].concat(),
-        );
-        out
-    });
-    // They do not reach each other yet: each is given the version.
+    amend(released, nodes, &changes, || program_at(&nodes[0].program));
+}
+
+/// The options of `charter propose` that give the members these nodes' addresses.
+pub(super) fn own_addresses(nodes: &[VersionedNode]) -> String {
+    let options: Vec<String> = MEMBERS
+        .iter()
+        .zip(nodes)
+        .map(|(member, node)| format!("--address {member}={}", node.node.address))
+        .collect();
+    options.join(" ")
+}
+
+/// Drafts and signs a charter version. Each node is given it, because they may not reach each other.
+pub(super) fn amend(
+    released: &Released<'_>,
+    nodes: &[VersionedNode],
+    changes: &str,
+    program: impl Fn() -> Command,
+) {
+    let ask = |node: &VersionedNode, line: &str| {
+        let mut command = program();
+        command
+            .args(["-o", "json", "charter"])
+            .args(line.split_whitespace())
+            .env("INTERLOCK_NODE", node.node.api())
+            .current_dir(released.path(""));
+        outcome(&mut command).success()
+    };
+
+    ask(&nodes[0], &format!("propose --out next.toml {changes}"));
+    for (member, node) in ["acme", "bolt"].into_iter().zip(nodes) {
+        let key = format!("{}/{member}/governance.key", released.release.governance);
+        let sign = format!("sign next.toml --member {member} --key {key} --out {member}.sig");
+        ask(node, &sign);
+    }
     for node in nodes {
-        let mut apply = vec!["charter", "apply", word(&version)];
-        apply.extend(
-            signatures
-                .iter()
-                .flat_map(|signature| ["--signature", word(signature)]),
-        );
-        assert_eq!(node.run(&apply)["holds"], true, "at {}", node.node.name);
+        let apply = "apply next.toml --signature acme.sig --signature bolt.sig";
+        assert_eq!(ask(node, apply)["holds"], true, "at {}", node.node.name);
+    }
+    for file in ["next.toml", "acme.sig", "bolt.sig"] {
+        std::fs::remove_file(released.path(file)).expect("the commands wrote it");
     }
 }

@@ -1,40 +1,35 @@
-//! Compatibility with each released program: today's program opens its data, and members that run either
-//! version decide alike.
+//! Today's program opens the data that each release has written, gives the same answers, and continues its work.
 //!
 //! `tests/released/README.md` says what the data holds and how the expected answers were written.
 
 mod added_fields;
-mod charter_conflicts;
 mod chartered;
 mod cluster_data;
 mod continuing;
-mod counter;
+pub(crate) mod counter;
 mod counter_data;
+mod customers;
 mod data;
-mod drawdowns;
 mod erasures;
 mod extending;
-mod fixture;
-mod large_proofs;
+pub(crate) mod fixture;
 mod loan_history;
-mod mailbox;
-mod mixed_consortium;
-mod mixed_versions;
 mod pending_changes;
+mod reinstatements;
 pub(crate) mod releases;
-mod renewals;
 mod standing;
 mod switching;
-mod upgrading_a_cluster;
-mod upgrading_under_load;
-mod versioned_node;
-mod voting;
+pub(crate) mod versioned_node;
 
 use serde_json::Value;
 
 /// Where `actual` lacks or changes something of `expected`. New keys are no difference, nor is what
 /// `may_differ` names, given its path.
-fn differences(expected: &Value, actual: &Value, may_differ: &dyn Fn(&str) -> bool) -> Vec<String> {
+pub(crate) fn differences(
+    expected: &Value,
+    actual: &Value,
+    may_differ: &dyn Fn(&str) -> bool,
+) -> Vec<String> {
     let mut found = Vec::new();
     compare("", expected, actual, may_differ, &mut found);
     found

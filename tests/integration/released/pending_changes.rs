@@ -1,11 +1,10 @@
 //! Today's program approves the changes that 0ac3781c left pending, and continues its imports and loan histories.
 //!
-//! `tests/released/0ac3781c/extended/history` has the commands that wrote the data, and explains the names of the cases.
+//! A case's name is the loan's number, the reason of the request, and part of the borrower's passport number.
 
-use interlock_engine::ledger::Feature;
 use serde_json::{Value, json};
 
-use super::continuing::{answer, store_format};
+use super::continuing::{answer, has_format_bit};
 use super::data::{ask, compare_or_record};
 use super::fixture::Released;
 use super::releases::EXTENDED_0AC3781C;
@@ -15,6 +14,8 @@ use crate::support::commands::cli;
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
 
+/// The part of a store's format version that stands for batched rows.
+const BATCHED_ROWS: u32 = 1024;
 const LOOKUP: &str = "lookup --attributes --allow-unknown-activity";
 /// A command about a borrower, and a field of its answer.
 type Query = (&'static str, &'static str);
@@ -82,9 +83,8 @@ fn import_of(coil: &Node, case: &str) -> Value {
 #[tokio::test(flavor = "multi_thread")]
 async fn stored_requests_are_approved_and_imports_continue() {
     let released = Released::unpack(&EXTENDED_0AC3781C);
-    assert!(Feature::BatchedRows.is_in(store_format(&released.path("coil/data"))));
+    assert!(has_format_bit(&released.path("coil/data"), BATCHED_ROWS));
     let nodes = released.start().await;
-    // The released program lists these requests only while it can sign.
     let listed = ask(&nodes[2], ["review approvals".to_owned()]).await;
     compare_or_record(&EXTENDED_0AC3781C, "approvals", &listed);
     finish_work(&released, &nodes).await;

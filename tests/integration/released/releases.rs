@@ -1,21 +1,17 @@
-//! The releases that today's program must stay compatible with.
+//! The stored data of every release, and the program of the newest one.
 
 use std::path::PathBuf;
 
-/// Names a directory that has each released program as `interlock-COMMIT`.
+/// Names a directory that has the newest release's program as `interlock-COMMIT`.
 const PROGRAMS: &str = "INTERLOCK_RELEASED";
 
 /// A released commit, and what tests need to know about its data in `tests/released`.
 pub(crate) struct Release {
-    pub(super) commit: &'static str,
+    pub(crate) commit: &'static str,
     /// Where its data is, below `tests/released`.
     pub(super) directory: &'static str,
-    /// The newest charter rules that its program knows.
-    pub(super) newest_rules: u32,
-    /// The newest store format that its program opens.
-    pub(super) newest_store: u32,
     /// What the nodes' clocks show: after the last record. So no answer depends on when the test runs.
-    pub(super) now: &'static str,
+    pub(crate) now: &'static str,
     /// The directory with the members' governance keys.
     pub(super) governance: &'static str,
     /// A flagged identifier, which must still get the same tag.
@@ -26,11 +22,9 @@ pub(crate) struct Release {
     pub(super) queries: &'static [(&'static str, &'static str)],
 }
 
-pub(crate) const RELEASE_6E89E7C: Release = Release {
+pub(super) const RELEASE_6E89E7C: Release = Release {
     commit: "6e89e7c",
     directory: "6e89e7c",
-    newest_rules: 1,
-    newest_store: 2,
     now: "2026-12-18T16:00:00Z",
     governance: "governance",
     id_number: "11010519491231002X",
@@ -38,11 +32,9 @@ pub(crate) const RELEASE_6E89E7C: Release = Release {
     queries: &[],
 };
 
-pub(crate) const RELEASE_C1959F6: Release = Release {
+pub(super) const RELEASE_C1959F6: Release = Release {
     commit: "c1959f6",
     directory: "c1959f6",
-    newest_rules: 2,
-    newest_store: 33,
     now: "2026-12-25T01:02:04Z",
     governance: "gov",
     id_number: "999999199001010016",
@@ -61,11 +53,9 @@ pub(crate) const RELEASE_C1959F6: Release = Release {
     ],
 };
 
-pub(crate) const RELEASE_2D1D4D7F: Release = Release {
+pub(super) const RELEASE_2D1D4D7F: Release = Release {
     commit: "2d1d4d7f",
     directory: "2d1d4d7f",
-    newest_rules: 3,
-    newest_store: 513,
     now: "2026-12-26T22:58:51Z",
     governance: "gov",
     id_number: "999999199001010016",
@@ -101,10 +91,9 @@ pub(super) const EXTENDED_2D1D4D7F: Release = Release {
     ..RELEASE_2D1D4D7F
 };
 
-pub(crate) const RELEASE_0AC3781C: Release = Release {
+pub(super) const RELEASE_0AC3781C: Release = Release {
     commit: "0ac3781c",
     directory: "0ac3781c",
-    newest_store: 2049,
     now: "2026-12-30T01:51:04Z",
     watch: "watch --cursor 7fe14195ac087dba.10 --limit 5",
     ..RELEASE_2D1D4D7F
@@ -131,11 +120,9 @@ pub(super) const EXTENDED_0AC3781C: Release = Release {
     ..RELEASE_0AC3781C
 };
 
-pub(crate) const RELEASE_42095E34: Release = Release {
+pub(super) const RELEASE_42095E34: Release = Release {
     commit: "42095e34",
     directory: "42095e34",
-    newest_rules: 4,
-    newest_store: 4097,
     now: "2027-01-01T21:27:40Z",
     watch: "watch --cursor a157b797c5d21eff.10 --limit 5",
     ..RELEASE_2D1D4D7F
@@ -167,7 +154,7 @@ pub(super) const EXTENDED_42095E34: Release = Release {
 };
 
 /// That data after coil has upgraded, and has written the fields that 0.4.0 lacks.
-pub(crate) const EXTENDED_4A2FDDE6: Release = Release {
+pub(super) const EXTENDED_4A2FDDE6: Release = Release {
     commit: "4a2fdde6",
     directory: "4a2fdde6/extended",
     now: "2090-01-02T07:00:00Z",
@@ -184,71 +171,70 @@ pub(crate) const EXTENDED_4A2FDDE6: Release = Release {
     ..EXTENDED_42095E34
 };
 
-/// The only release whose program runs in `scripts/test ci`. It has no new format, so it has only extended data.
-pub(crate) const NEWEST_RELEASE: Release = EXTENDED_4A2FDDE6;
+pub(super) const RELEASE_BEC0C64F: Release = Release {
+    commit: "bec0c64f",
+    directory: "bec0c64f",
+    now: "2027-01-05T14:22:34Z",
+    watch: "watch --cursor 9f5531d2ea9f385c.10 --limit 5",
+    ..RELEASE_2D1D4D7F
+};
 
-/// Makes one test per release of each named `async fn(&Release)`. The first word selects the releases and the tiers:
-///
-/// - `data`: the newest data and the newest extended data in `scripts/test`, and the rest in `full`.
-/// - `programs`: the newest release in `scripts/test ci`, and the older ones in `full`.
-/// - `programs_since_0_2`: the same, without the releases before 0.2.0.
-/// - `programs_before_0_2`: only those, in `full`.
-/// - `programs_0_2_and_0_3`: these two, in `full`.
-/// - `programs_since_0_4`: the same as `programs`, without the releases before 0.4.0.
-macro_rules! test_each_release {
-    ($selection:ident: $($test:ident),+ $(,)?) => {$(
-        mod $test {
-            use crate::released::releases::test_each_release;
+/// The extended data of 0.5.0 after coil has upgraded again, with reinstatements, owners and a refused report.
+pub(super) const EXTENDED_BEC0C64F: Release = Release {
+    commit: "bec0c64f",
+    directory: "bec0c64f/extended",
+    now: "2090-01-04T07:00:00Z",
+    queries: &[
+        (
+            "coil",
+            "loan show late regained bounced waiting blocked entry private",
+        ),
+        ("coil", "imports list"),
+        ("coil", "review approvals"),
+        ("coil", "export stale-loans"),
+        ("coil", "explain --passport USA-bounced1"),
+        ("coil", "report results --until 2090-01-05"),
+    ],
+    ..EXTENDED_42095E34
+};
 
-            test_each_release!($selection $test);
-        }
-    )+};
-    (data $test:ident) => {
-        test_each_release!(programs_before_0_2 $test);
-        test_each_release!(programs_0_2_and_0_3 $test);
-        test_each_release!(full extended_2d1d4d7f, EXTENDED_2D1D4D7F, $test);
-        test_each_release!(full extended_0ac3781c, EXTENDED_0AC3781C, $test);
-        test_each_release!(full extended_42095e34, EXTENDED_42095E34, $test);
-        test_each_release!(@ release_42095e34, RELEASE_42095E34, super::$test);
-        test_each_release!(@ extended_4a2fdde6, EXTENDED_4A2FDDE6, super::$test);
-    };
-    (programs $test:ident) => {
-        test_each_release!(programs_before_0_2 $test);
-        test_each_release!(programs_since_0_2 $test);
-    };
-    (programs_before_0_2 $test:ident) => {
-        test_each_release!(full release_6e89e7c, RELEASE_6E89E7C, $test);
-        test_each_release!(full release_c1959f6, RELEASE_C1959F6, $test);
-    };
-    (programs_0_2_and_0_3 $test:ident) => {
-        test_each_release!(full release_2d1d4d7f, RELEASE_2D1D4D7F, $test);
-        test_each_release!(full release_0ac3781c, RELEASE_0AC3781C, $test);
-    };
-    (programs_since_0_2 $test:ident) => {
-        test_each_release!(programs_0_2_and_0_3 $test);
-        test_each_release!(programs_since_0_4 $test);
-    };
-    (programs_since_0_4 $test:ident) => {
-        test_each_release!(full release_42095e34, RELEASE_42095E34, $test);
-        mod ci {
-            super::test_each_release!(
-                @ #[ignore = "needs a released program: runs in `scripts/test ci`"]
-                newest_release, NEWEST_RELEASE, super::super::$test
-            );
-        }
-    };
-    (full $name:ident, $release:ident, $test:ident) => {
-        test_each_release!(@ #[ignore = "runs in `scripts/test full`"] $name, $release, super::$test);
-    };
-    (@ $(#[$attribute:meta])* $name:ident, $release:ident, $test:path) => {
-        #[tokio::test(flavor = "multi_thread")]
-        $(#[$attribute])*
-        async fn $name() {
-            $test(&crate::released::releases::$release).await;
-        }
-    };
-}
-pub(super) use test_each_release;
+/// Acme's store after a borrower's only flag was erased for retention.
+pub(crate) const EXPIRED_C1959F6: Release = Release {
+    directory: "c1959f6/expired",
+    now: "2090-01-01T00:00:00Z",
+    ..RELEASE_C1959F6
+};
+
+/// Acme has an erasure that is not final yet, a customer, an override and an idempotency key.
+pub(super) const UNFINISHED_C1959F6: Release = Release {
+    directory: "c1959f6/unfinished",
+    now: "2027-01-05T15:24:00Z",
+    ..RELEASE_C1959F6
+};
+
+/// Acme's store with corrected loans that have no history.
+pub(super) const CORRECTIONS_2D1D4D7F: Release = Release {
+    directory: "2d1d4d7f/corrections",
+    now: "2090-01-01T01:00:00Z",
+    ..RELEASE_2D1D4D7F
+};
+
+/// Acme has erased entries at a counter without history, and has shared two of them again.
+pub(super) const ERASURES_0AC3781C: Release = Release {
+    directory: "0ac3781c/erasures",
+    now: "2090-01-01T03:00:00Z",
+    ..RELEASE_0AC3781C
+};
+
+/// Acme has loans that lost disputes and have no standing, and a loan without its number.
+pub(super) const STANDING_4A2FDDE6: Release = Release {
+    directory: "4a2fdde6/standing",
+    now: "2090-02-03T01:00:00Z",
+    ..EXTENDED_4A2FDDE6
+};
+
+/// The only release whose program must work beside today's, and the only one that tests may run.
+pub(crate) const NEWEST_RELEASE: Release = EXTENDED_BEC0C64F;
 
 impl Release {
     /// One of its files in `tests/released`.
@@ -263,8 +249,12 @@ impl Release {
         .collect()
     }
 
-    /// Its program. Without it the test is skipped, and this says so.
+    /// The newest release's program. Without it the test is skipped, and this says so.
     pub(crate) fn program(&self) -> Option<PathBuf> {
+        assert_eq!(
+            self.commit, NEWEST_RELEASE.commit,
+            "older programs are not supported"
+        );
         let Some(directory) = std::env::var_os(PROGRAMS).filter(|path| !path.is_empty()) else {
             interlock_test_support::skip(&format!(
                 "it needs the program of {}, and {PROGRAMS} is not set (tests/released/README.md)",

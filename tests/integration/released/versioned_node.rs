@@ -8,13 +8,13 @@ use serde_json::Value;
 use crate::support::node::{Node, program_at};
 
 /// A node, and the program that runs it and asks it.
-pub(super) struct VersionedNode {
-    pub(super) node: Node,
-    pub(super) program: PathBuf,
+pub(crate) struct VersionedNode {
+    pub(crate) node: Node,
+    pub(crate) program: PathBuf,
 }
 
 /// Runs a version of the program to its good end; the JSON that it printed, of several lines an array.
-pub(super) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
+pub(crate) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
     let ended = program_at(program)
         .args(["-o", "json"])
         .args(words)
@@ -37,19 +37,19 @@ pub(super) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
 }
 
 impl VersionedNode {
-    pub(super) fn new(node: Node, program: &Path) -> Self {
+    pub(crate) fn new(node: Node, program: &Path) -> Self {
         Self {
             node,
             program: program.to_owned(),
         }
     }
 
-    pub(super) fn start(&mut self) {
+    pub(crate) fn start(&mut self) {
         self.node.start_program(&self.program);
     }
 
     /// Stops it as an operator does, and starts another version on its directory.
-    pub(super) async fn upgrade(&mut self, program: &Path) {
+    pub(crate) async fn upgrade(&mut self, program: &Path) {
         let status = self.node.terminate().await;
         assert!(status.success(), "{status}: {}", self.node.log());
         program.clone_into(&mut self.program);
@@ -57,31 +57,20 @@ impl VersionedNode {
     }
 
     /// Runs a command of its own version against it.
-    pub(super) fn run(&self, words: &[impl AsRef<OsStr>]) -> Value {
+    pub(crate) fn run(&self, words: &[impl AsRef<OsStr>]) -> Value {
         self.run_with(&self.program, words)
     }
 
     /// Runs a command of any version against it.
-    pub(super) fn run_with(&self, program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
+    pub(crate) fn run_with(&self, program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
         let api = self.node.api();
         let mut words: Vec<&OsStr> = words.iter().map(AsRef::as_ref).collect();
         words.extend(["--node", &api].map(OsStr::new));
         run(program, &words)
     }
 
-    /// The newest charter rules that another member's program knows, as it has heard.
-    pub(super) fn newest_rules_of(&self, member: &str) -> Value {
-        let peers = self.run(&["peers"]);
-        let peers = peers["peers"].as_array().expect("a list");
-        let peer = peers
-            .iter()
-            .find(|peer| peer["member"] == member)
-            .expect("it is listed");
-        peer["newest_rules"].clone()
-    }
-
     /// Waits until it reaches all others, they reach it, and it signs.
-    pub(super) async fn connected(&self) {
+    pub(crate) async fn connected(&self) {
         self.node.answers().await;
         self.node.connected_to(|_| true).await;
     }

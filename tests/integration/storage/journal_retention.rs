@@ -4,17 +4,15 @@ use std::cell::Cell;
 use std::path::PathBuf;
 
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_record::{Span, SubjectTag, Time, unhex};
-use interlock_rules::charter::DEFAULT_CHARTER_RULES;
+use interlock_record::{Span, Time, unhex};
 use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
-use sha2::{Digest as _, Sha256};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
 use crate::eventually;
-use crate::released::releases::RELEASE_C1959F6;
-use crate::support::calls::flag;
+use crate::released::fixture::Released;
+use crate::released::releases::EXPIRED_C1959F6;
 use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::needles::{contains, files};
@@ -46,7 +44,9 @@ fn raise(node: &Node, line: &str) -> String {
 fn exempt(node: &Node, who: &str, until: &str) {
     json(
         node,
-        &format!("exempt {who} --greatest REVIEW --until {until}T00:00:00Z --by li --why ok"),
+        &format!(
+            "review exempt {who} --greatest REVIEW --until {until}T00:00:00Z --by li --why ok"
+        ),
     );
 }
 
@@ -181,7 +181,7 @@ async fn no_reader_takes_a_trimmed_journal_for_a_whole_one() {
     let refused = cli(
         acme,
         "",
-        &format!("decision export {ANN} --event 1 --out proof"),
+        &format!("proof export {ANN} --event 1 --out proof"),
     );
     assert!(
         refused
@@ -191,10 +191,10 @@ async fn no_reader_takes_a_trimmed_journal_for_a_whole_one() {
     );
 
     // A restored store keeps the floor, also without the setting.
-    json(acme, "backup --out copy");
+    json(acme, "store backup --out copy");
     acme.terminate().await;
     std::fs::remove_dir_all(acme.path("data")).expect("it is ours");
-    json(acme, "restore --from copy --data data");
+    json(acme, "store restore --backup copy --data data");
     acme.edit("node.toml", RETENTION, "[api]");
     acme.edit("node.toml", "2090-01-01", "2091-03-01");
     acme.start();
@@ -327,49 +327,23 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
 }
 
 #[tokio::test]
-#[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn so_does_that_of_a_borrower_whom_a_released_program_has_erased() {
-    let Some(released) = RELEASE_C1959F6.program() else {
-        return;
-    };
-    let rules = format!("rules = {DEFAULT_CHARTER_RULES}");
-    let limits = "min_keep = \"1ms\"\nretention = \"1ms\"\nmax_clock_skew = ";
-    let mut consortium = Consortium::found(&["acme", "bolt"])
-        .rewrite_charter(|it| {
-            it.replace("max_clock_skew = ", limits)
-                .replace(&rules, "rules = 2")
-        })
-        .configure("seen_every = \"100ms\"\nretention_every = \"200ms\"\n");
-    for node in &mut consortium.nodes {
-        node.start_program(&released);
-        node.answers().await;
-    }
-    let [acme, bolt] = &mut consortium.nodes[..] else {
-        unreachable!("two nodes")
-    };
-    acme.signs().await;
-    let tag = SubjectTag(Sha256::digest("a borrower").into());
-    let (case_ref, notice_ref) = ("L-1".to_owned(), "N-1".to_owned());
-    let draft = v1::FlagDraft {
-        case_ref,
-        notice_ref,
-        ..flag(tag, v1::Severity::High)
-    };
-    acme.withdraw(acme.raise(draft).await.0).await;
-    eventually("the flag is erased", async || has_erased(acme, 1).await).await;
-    bolt.terminate().await;
-    acme.terminate().await;
+    let tag =
+        unhex("e65c64d9f1607df9b121f5151c5274461022eda6147b661992ccdde2409d1015").expect("a tag");
+    let released = Released::unpack(&EXPIRED_C1959F6);
+    let mut acme = released.node("acme").node;
     {
         let store = Store::open(&acme.path("data"), [0; 8]).expect("it opens");
         for column in [Column::Evidence, Column::Local] {
             assert!(
-                store.get(column, &tag.0).expect("it is readable").is_some(),
+                store.get(column, &tag).expect("it is readable").is_some(),
                 "{column:?}"
             );
         }
     }
-    acme.edit("node.toml", "[api]", &format!("{CLOCK}{RETENTION}"));
+    acme.edit("node.toml", "[api]", RETENTION);
+    acme.reconfigure(|config| config["retention_every"] = "200ms".into());
     acme.start();
     acme.answers().await;
-    is_forgotten(acme, &tag.0).await;
+    is_forgotten(&mut acme, &tag).await;
 }

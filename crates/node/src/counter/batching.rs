@@ -1,7 +1,6 @@
 //! The connection to one instance of the counter. Under load, checks share a gRPC call, because the call
 //! costs more CPU time than the check.
 
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -29,10 +28,6 @@ pub(super) struct InstanceClient {
     client: CounterClient<Channel>,
     unbatched: Semaphore,
     waiting: Mutex<Vec<(CallRequest, Reply)>>,
-    /// Whether its latest answer to a check came with a mark. An instance of 0.3.0 has neither marks nor batches.
-    takes_batches: AtomicBool,
-    /// Whether it has answered a drawdown check. An instance of 0.4.0 refuses a whole batch that contains one.
-    takes_drawdowns: AtomicBool,
     /// Held while charter versions are offered to it.
     pub offering: Arc<tokio::sync::Mutex<()>>,
 }
@@ -43,8 +38,6 @@ impl InstanceClient {
             client: CounterClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES),
             unbatched: Semaphore::new(MAX_UNBATCHED),
             waiting: Mutex::default(),
-            takes_batches: AtomicBool::new(false),
-            takes_drawdowns: AtomicBool::new(false),
             offering: Arc::default(),
         })
     }
@@ -53,13 +46,9 @@ impl InstanceClient {
         self: &Arc<Self>,
         mut request: CallRequest,
     ) -> Result<CallResponse, Status> {
-        let is_check = matches!(request.operation, Some(Operation::Check(_)));
-        let is_drawdown = matches!(request.operation, Some(Operation::Drawdown(_)));
-        let may_batch = (is_check && self.takes_batches.load(Relaxed))
-            || (is_drawdown && self.takes_drawdowns.load(Relaxed));
-
+        let is_check = request.operation.as_ref().is_some_and(Operation::is_check);
         let permit = self.unbatched.try_acquire();
-        if may_batch
+        if is_check
             && permit.is_err()
             && request.encoded_len() <= MAX_CHECK_BYTES
             && let Some(reply) = self.enqueue(&mut request)
@@ -69,15 +58,8 @@ impl InstanceClient {
                 .unwrap_or_else(|_| Err(Status::unavailable("its batch has no result")));
         }
 
-        let response = Box::pin(self.client.clone().call(request))
-            .await?
-            .into_inner();
-        if is_check {
-            self.takes_batches.store(response.mark.is_some(), Relaxed);
-        } else if is_drawdown {
-            self.takes_drawdowns.store(true, Relaxed);
-        }
-        Ok(response)
+        let response = Box::pin(self.client.clone().call(request)).await?;
+        Ok(response.into_inner())
     }
 
     /// Moves a check into the next batch, unless that is full.
@@ -123,9 +105,6 @@ impl InstanceClient {
                 }
             }
             Err(error) => {
-                // The callers try again, and then send their checks alone, in case the instance was rolled back.
-                self.takes_batches.store(false, Relaxed);
-                self.takes_drawdowns.store(false, Relaxed);
                 for reply in replies {
                     let _ = reply.send(Err(error.clone()));
                 }
@@ -141,7 +120,7 @@ impl InstanceClient {
 #[cfg(test)]
 mod tests {
     use interlock_wire::counter::counter_server::{Counter, CounterServer};
-    use interlock_wire::counter::{Check, CheckBatchResponse, Drawdown, Mark};
+    use interlock_wire::counter::{Check, CheckBatchResponse, Drawdown, Ids};
     use tokio::task::JoinSet;
     use tonic::transport::server::TcpIncoming;
     use tonic::transport::{Endpoint, Server};
@@ -150,9 +129,7 @@ mod tests {
     use super::*;
 
     /// Echoes each check's `charter`, and sets `known` if the check came in a batch.
-    struct Echo {
-        is_released: bool,
-    }
+    struct Echo;
 
     #[tonic::async_trait]
     impl Counter for Echo {
@@ -160,10 +137,8 @@ mod tests {
             &self,
             request: Request<CallRequest>,
         ) -> Result<Response<CallResponse>, Status> {
-            let mark = (!self.is_released).then(Mark::default);
             Ok(Response::new(CallResponse {
                 id: request.into_inner().charter,
-                mark,
                 ..Default::default()
             }))
         }
@@ -173,8 +148,8 @@ mod tests {
             request: Request<CheckBatchRequest>,
         ) -> Result<Response<CheckBatchResponse>, Status> {
             let checks = request.into_inner().checks;
-            if self.is_released || checks.len() > MAX_BATCH {
-                return Err(Status::unimplemented(""));
+            if checks.len() > MAX_BATCH {
+                return Err(Status::invalid_argument("too many checks"));
             }
             let echo = |it: CallRequest| CallResponse {
                 id: it.charter,
@@ -186,10 +161,10 @@ mod tests {
         }
     }
 
-    fn connect(echo: Echo) -> Arc<InstanceClient> {
+    fn connect() -> Arc<InstanceClient> {
         let incoming = TcpIncoming::bind(([127, 0, 0, 1], 0).into()).expect("a free port");
         let url = format!("http://{}", incoming.local_addr().expect("it is bound"));
-        tokio::spawn(Server::builder().serve_with_incoming(CounterServer::new(echo), incoming));
+        tokio::spawn(Server::builder().serve_with_incoming(CounterServer::new(Echo), incoming));
         InstanceClient::new(Endpoint::from_shared(url).expect("a URL").connect_lazy())
     }
 
@@ -207,10 +182,8 @@ mod tests {
 
     #[tokio::test]
     async fn only_small_checks_under_load_are_batched() {
-        let client = connect(Echo { is_released: false });
-        for _ in 0..2 {
-            assert_eq!(is_batched(client.clone(), 1).await, Some(false));
-        }
+        let client = connect();
+        assert_eq!(is_batched(client.clone(), 1).await, Some(false));
         client.unbatched.forget_permits(MAX_UNBATCHED);
         assert_eq!(
             is_batched(client.clone(), MAX_CHECK_BYTES).await,
@@ -228,29 +201,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn drawdown_checks_are_batched_once_the_instance_has_answered_one() {
-        let client = connect(Echo { is_released: false });
+    async fn drawdown_checks_are_batched_and_other_calls_are_not() {
+        let client = connect();
         client.unbatched.forget_permits(MAX_UNBATCHED);
-        client.takes_batches.store(true, Relaxed);
-        for expected in [false, true] {
-            let operation = Some(Operation::Drawdown(Drawdown::default()));
-            let response = client
-                .call(CallRequest {
-                    operation,
-                    ..Default::default()
-                })
-                .await;
-            assert_eq!(response.expect("it is answered").known, expected);
-        }
-    }
-
-    #[tokio::test]
-    async fn an_instance_that_was_rolled_back_gets_no_second_batch() {
-        let client = connect(Echo { is_released: true });
-        client.unbatched.forget_permits(MAX_UNBATCHED);
-        client.takes_batches.store(true, Relaxed);
-        for expected in [None, Some(false), Some(false)] {
-            assert_eq!(is_batched(client.clone(), 1).await, expected);
+        for (operation, expected) in [
+            (Operation::Drawdown(Drawdown::default()), true),
+            (Operation::Get(Ids::default()), false),
+        ] {
+            let request = CallRequest {
+                operation: Some(operation),
+                ..Default::default()
+            };
+            let response = client.call(request).await.expect("it is answered");
+            assert_eq!(response.known, expected);
         }
     }
 }

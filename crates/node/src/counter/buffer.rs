@@ -139,7 +139,7 @@ impl CopyBuffer {
             let input = Some(submit_request::Input::CounterCopies(batch.concat()));
             match timeout(STORE_TIMEOUT, leader.submit(SubmitRequest { input })).await {
                 Ok(Ok(_)) => {}
-                // The leader is of an older release, or the batch is too large.
+                // The leader cannot use the batch, or it is too large. Sending it again would block the queue.
                 Ok(Err(error))
                     if matches!(error.code(), Code::InvalidArgument | Code::OutOfRange) =>
                 {

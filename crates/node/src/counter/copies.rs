@@ -219,7 +219,7 @@ impl<'a> CopyDraft<'a> {
                     continue;
                 }
                 let row = self.row(name)?;
-                // Releases up to 0.5.0 have stored copies without the index.
+                // A stored copy may lack its row in the index.
                 for (entry, _) in &row {
                     self.index_dispute(entry)?;
                 }

@@ -1,6 +1,6 @@
-//! Tells the replica of the erasures that it lacks. Those under 0.3.0 have left only an audit entry, and
-//! those after the node's backup only a tombstone. Both have the entry's id, which cannot be traced back
-//! to its loan, so loans are looked up whenever their number and borrower are at hand.
+//! Tells the replica of the erasures that it lacks. Some stored erasures have left only an audit entry, and
+//! those after the node's backup only a tombstone. Both have the entry's id, which cannot be traced back to
+//! its loan, so loans are looked up whenever their number and borrower are at hand.
 
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -47,7 +47,7 @@ impl CopyWriter<'_> {
         .await
     }
 
-    /// Erases the loans that 0.3.0 has shared again after their erasure.
+    /// Erases the loans that were shared again after an erasure that left only an audit entry.
     pub(crate) async fn erase_returned_loans(self) -> Result<(), Status> {
         const PENDING: &[u8] = CopyKey::ErasuresPending.prefix();
         self.search_audit_log().await?;
@@ -90,7 +90,7 @@ impl CopyWriter<'_> {
         .await
     }
 
-    /// Finds what 0.3.0 has erased before this node began to lead. The replica indexes later erasures itself.
+    /// Finds the erasures that only the audit log has. The replica indexes new erasures itself.
     async fn search_audit_log(self) -> Result<(), Status> {
         if !self.counter.has_searched_audit_log.load(Relaxed) {
             while self.change_erasures(search_audit_page).await? {}
@@ -281,7 +281,7 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
     Ok(count == AUDIT_ENTRIES_PER_PAGE)
 }
 
-/// Release 0.3.0 audits an erasure at a counter with the text `of ID, ground GROUND`.
+/// An erasure at a counter that left only an audit entry has the text `of ID, ground GROUND`.
 fn erased_entry(entry: &AuditRow) -> Option<StatementId> {
     if entry.act != CounterWrite::ERASE {
         return None;

@@ -86,7 +86,7 @@ pub(crate) struct Counter {
     moved_members: watch::Sender<Vec<String>>,
     /// How many copies have been sent again.
     resent: AtomicU64,
-    /// Whether the erasures of 0.3.0 have been indexed since this node began to lead.
+    /// Whether the erasures in the audit log have been indexed since this node began to lead.
     has_searched_audit_log: AtomicBool,
 }
 
@@ -235,7 +235,7 @@ impl Counter {
                 .await
             {
                 Ok(Err(error)) if is_outage(&error) => describe(&error),
-                // A result in a batch has no trailers, and an older counter sends no reason there.
+                // A result in a batch has no trailers.
                 Ok(answer) => return answer.map_err(with_reason_trailer),
                 Err(_) => "no answer in time".to_owned(),
             };
@@ -317,7 +317,8 @@ impl Counter {
         Ok(entries)
     }
 
-    /// Whether the counter takes copies back. One that did not at the last poll is asked again.
+    /// Whether the counter takes copies back, as all do but one of 0.6.0 with schema 1. One that did not at the
+    /// last poll is asked again.
     async fn keeps_history(&self, node: &CounterContext) -> Result<bool, Status> {
         let is_known = self
             .health

@@ -9,7 +9,7 @@ use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{head_of, record_at};
 use interlock_record::{FeedId, Span, Statement, Time};
-use interlock_rules::charter::{COUNTER_RULES, NEWEST_CHARTER_RULES};
+use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::counter::List;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
@@ -51,7 +51,7 @@ impl CounterContext {
             Some(cluster) if self.writer.is_mirror() => cluster.member_comparison(),
             _ => *self.monitor.comparison.borrow(),
         };
-        // The node has just started or switched, or its leader is of 0.3.0.
+        // The node has just started or switched.
         let is_unknown =
             !comparison.is_after_switch && self.configured.is_some() && self.uses_counter();
         comparison.is_partial
@@ -170,12 +170,7 @@ impl Counter {
             .map_err(|_| "no answer in time".to_owned())?
             .map_err(|error| describe(&error))?;
 
-        // Release 0.3.0 does not report its rules.
-        Ok(response
-            .usage
-            .unwrap_or_default()
-            .newest_rules
-            .max(COUNTER_RULES - 1))
+        Ok(response.usage.unwrap_or_default().newest_rules)
     }
 }
 

@@ -1,5 +1,4 @@
-//! Sends the counter the charter versions that it lacks, in batches. It uses only calls that every
-//! released counter knows.
+//! Sends the counter the charter versions that it lacks, in batches.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,7 +24,7 @@ const BATCH_BYTES: usize = 4 << 20;
 const SIGNATURE_BYTES: usize = 320;
 /// A shorter history is sent whole, which is faster than asking what the counter has.
 const SHORT_HISTORY_BYTES: usize = 256 << 10;
-/// Counters up to 0.4.0 verify their whole history after each batch.
+/// The counter verifies each batch, and then writes its whole history.
 const CALL_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// An offer to one instance of the counter.

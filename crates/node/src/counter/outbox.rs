@@ -280,8 +280,7 @@ impl Counter {
         }
 
         for mut put in puts {
-            // An older counter does not know disputes that are carried over from the feeds. It would refuse
-            // the whole batch, and so block the outbox.
+            // Like the rest of the switch from the feeds, carried disputes need a counter with schema 2.
             let has_disputes = put.updates.iter().any(carries_dispute);
             if has_disputes && !self.keeps_history(node).await? {
                 put.updates.retain(|it| !carries_dispute(it));

@@ -1,5 +1,5 @@
-//! Completes the outcomes of loan reports with what only the counter's entries show. With `history`, the
-//! node's copies decide, so no call is needed.
+//! Completes the outcomes of loan reports with what only the counter's entries show. The node's copies
+//! decide, so only a counter with schema 1, which gives out none, is called.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -88,7 +88,7 @@ impl ReplayState {
 
     /// The imports that have sent an entry, and that this node has lost.
     pub(super) fn lost_senders(&self, entry: &Entry) -> Vec<u64> {
-        // A counter of 0.3.0 dates no changes, and would ignore `Draft::update_only`.
+        // A change under schema 1 has no date, so it cannot be placed in the lost period.
         let is_changed = self
             .lost
             .is_some_and(|it| entry.changed_at >= it.since.max(1));

@@ -134,7 +134,7 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
         writer: &handles.writer,
     };
     for term in 1..=2 {
-        // This is all that a leader of 0.3.0 stores about an erasure.
+        // A stored erasure may have left only this audit entry.
         let id = StatementId::of_counter([term; 32]).0;
         let detail = format!("of {}, ground LAW", hex(&id)).into();
         let audit = Input::Audit {

@@ -120,8 +120,7 @@ pub(super) fn keep_check(
 
     if application.is_drawdown() {
         row.application = row.drawdown_id().0.to_vec();
-        // Release 0.4.0 mistakes this row for an application's. Without `own_measure`, it leaves
-        // the row out of its results.
+        // Only applications are compared with what this member would have decided alone.
         row.summary.own_measure = None;
     }
 

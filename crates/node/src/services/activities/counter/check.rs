@@ -38,8 +38,8 @@ impl CounterSharing<'_> {
         let asked = self.ask(origin, &application, &rows.profile, cap).await;
         let (reply, mut answer) = match asked {
             Ok(answered) => answered,
-            // `allows_unrecorded` is not enough here: released clients always set it, and would read
-            // absent counts as zero. `NotFound` is no outage, but a drawdown without a running loan.
+            // `allows_unrecorded` is not enough here: a client that sets only that would read absent counts
+            // as zero. `NotFound` is no outage, but a drawdown without a running loan.
             Err(error) if application.allows_unknown_counts && error.code() != Code::NotFound => {
                 return self.answer_without_counts(error, &application, rows, &findings, at);
             }

@@ -51,7 +51,7 @@ impl WriteContext {
         // The node needs the tombstones of all deleted entries, or it would record an erased one again.
         if !self.reconcile(counter).await? {
             return Err(unavailable(
-                "the counter keeps no history: its operator must upgrade it and set history = true",
+                "the counter keeps no history: its operator must upgrade it",
             ));
         }
 
@@ -67,8 +67,8 @@ impl WriteContext {
         Ok(page)
     }
 
-    /// Sends what the counter lacks. Release 0.3.0 erased activity only at the counter, so this also
-    /// withdraws such activity from the feeds.
+    /// Sends what the counter lacks. A stored erasure may have reached only the counter, so this also
+    /// withdraws erased activity from the feeds.
     async fn move_page(
         &self,
         origin: &Origin,

@@ -25,7 +25,7 @@ pub(crate) struct Touched {
 impl Transaction {
     /// Changes a row that has been read, and notes the changes for the entries' owners.
     pub(crate) fn update(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
-        if !self.consortium.keeps_history() {
+        if self.is_dry_run {
             return self.rewrite(subject, change);
         }
 

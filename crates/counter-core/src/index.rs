@@ -15,9 +15,9 @@ use crate::store::Range;
 pub(crate) const HASH_BYTES: usize = 32;
 /// Under how many other pseudonyms a default is noted, for each of the loan's documents.
 const MAX_JOINED: usize = 8;
-/// From this layout on, a thief's device keeps its links, and links with defaults have a second row.
-/// Older rows must give the keys that 0.3.0 has stored for them.
-const RING_LAYOUT: u32 = 1;
+/// From this layout on, a thief's device keeps its links, and links with defaults have a second row. A row of
+/// layout 0 must give the keys that are stored for it.
+pub(crate) const RING_LAYOUT: u32 = 1;
 
 /// The lists of one member.
 #[derive(Debug, Clone, Copy)]
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_of_the_released_layout_keep_their_keys() {
+    fn rows_of_each_layout_keep_their_keys() {
         for (layout, defaulted, stolen) in [(0, "ejl", "e"), (RING_LAYOUT, "efjl", "el")] {
             let mut row = ring_member(layout);
             assert_eq!(prefixes(&row), defaulted);

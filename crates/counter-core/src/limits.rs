@@ -18,9 +18,6 @@ pub struct Limits {
     pub log_retention: Span,
     /// How many identifiers a member may name in disputes in a day, once its budget is used.
     pub dispute_allowance: u64,
-    /// Whether to raise the database to schema 2, with which members can restore it. A charter that names
-    /// the counter implies it.
-    pub history: bool,
     /// How long answers are incomplete at most after a loss.
     pub recovery_window: Span,
     /// Whether to accept copies that this signing key has not authenticated.
@@ -37,7 +34,6 @@ impl Default for Limits {
             daily_entries: 50_000_000,
             log_retention: Span::from_days(1_095),
             dispute_allowance: 200,
-            history: true,
             recovery_window: Span::from_secs(15 * 60),
             accept_unproven: false,
             empty_grace: Duration::from_secs(60),

@@ -171,7 +171,7 @@ pub struct Commit {
     pub charges: BTreeMap<String, (i64, i64)>,
     /// A charter file that replaces the stored one.
     pub charters: Option<String>,
-    /// Set under [`HISTORY_SCHEMA`].
+    /// `None` in the empty commit of a health check, which must also work on a database of schema 1.
     pub changes: Option<ChangeRows>,
 }
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use interlock_wire::counter::Mark;
 
 use crate::store::{
-    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
-    Marks, Pseudonym, Query, Question, RECOVERY_KEY, Settings, Snapshot, mark,
+    ChangeRows, Commit, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS, Marks, Pseudonym,
+    Query, Question, RECOVERY_KEY, Settings, Snapshot, mark,
 };
 
 /// All tables of one counter. A clone is a backup.
@@ -52,15 +52,6 @@ impl Tables {
     /// Whether settings are stored.
     pub fn is_initialised(&self) -> bool {
         self.settings.is_some()
-    }
-
-    /// Raises the schema to [`HISTORY_SCHEMA`].
-    pub fn add_history(&mut self) {
-        let revision = self.next_version();
-        if let Some(settings) = &mut self.settings {
-            settings.identity[0] = HISTORY_SCHEMA;
-            settings.revision = revision;
-        }
     }
 
     /// Answers a query at `now`, in microseconds. Returns `None` if there are no settings.

@@ -11,15 +11,15 @@ use prost::{DecodeError, Message as _};
 use crate::changes::Touched;
 use crate::links::Links;
 use crate::store::{
-    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, IndexRows, Pseudonym, Query,
-    RECOVERY_KEY, Range, Snapshot, StampClock,
+    ChangeRows, Commit, History, HistoryQuery, IndexRows, Pseudonym, Query, RECOVERY_KEY, Range,
+    Snapshot, StampClock,
 };
 use crate::{index, retention};
 
 /// The stored settings, verified.
 #[derive(Debug)]
 pub struct Consortium {
-    /// The version of the tables.
+    /// The version of the tables. An instance migrates schema 1 before it runs a call.
     pub schema: u8,
     /// The revision of the stored settings.
     pub revision: i64,
@@ -31,13 +31,6 @@ pub struct Consortium {
     pub file: String,
     /// The recovery from the last loss.
     pub recovery: Recovery,
-}
-
-impl Consortium {
-    /// Whether members get copies and marks. Otherwise nothing is written that 0.3.0 would mishandle.
-    pub const fn keeps_history(&self) -> bool {
-        self.schema >= HISTORY_SCHEMA
-    }
 }
 
 /// The rows that a batch of calls has read and changed.
@@ -52,6 +45,8 @@ pub struct Transaction {
     pub recovery: Recovery,
     pub(crate) histories: BTreeMap<HistoryQuery, History>,
     pub(crate) touched: Touched,
+    /// Whether entries keep their stamps and leave no tombstones, because nothing will be committed.
+    pub(crate) is_dry_run: bool,
     /// How many entries each member's copies have added or changed.
     pub restored: BTreeMap<MemberId, u64>,
     /// The source of stamps, which all transactions of an instance share.
@@ -99,6 +94,7 @@ impl Transaction {
             recovery,
             histories: BTreeMap::new(),
             touched: Touched::default(),
+            is_dry_run: false,
             restored: BTreeMap::new(),
             stamps: StampClock::default(),
             links: Links::default(),
@@ -211,7 +207,7 @@ impl Transaction {
         let mut old = index::derive(subject, row);
         *due_at = Some(retention::apply(row, self.now, change));
         // Set afterwards, because the change may replace the whole row.
-        row.layout = self.consortium.keeps_history().into();
+        row.layout = index::RING_LAYOUT;
 
         for (key, value) in index::derive(subject, row) {
             if old.remove(&key).as_ref() != Some(&value) {
@@ -282,7 +278,7 @@ impl Transaction {
 
     /// The commit, or `None` if nothing has changed. `random_token` tells it apart from a lost commit.
     pub fn finish(self, random_token: impl FnOnce() -> u64) -> Option<Commit> {
-        let changes = self.consortium.keeps_history().then(|| ChangeRows {
+        let changes = ChangeRows {
             token: random_token(),
             at: self.stamp(),
             by_member: self
@@ -290,11 +286,11 @@ impl Transaction {
                 .iter()
                 .map(|(member, it)| (member.clone(), it.encode_to_vec()))
                 .collect(),
-        });
+        };
         let mut commit = Commit {
             day: self.day(),
             revision: self.consortium.revision,
-            changes,
+            changes: Some(changes),
             ..self.commit
         };
         if self.recovery != self.consortium.recovery {

@@ -8,7 +8,8 @@ use anyhow::{Context as _, ensure};
 use interlock_counter_core::limits::Limits;
 use interlock_node::CounterKey;
 use interlock_node::config::{
-    DatabaseConfig, Environment, MetricsConfig, required_host_and_port, secret,
+    ConfigFile, DatabaseConfig, Environment, MetricsConfig, RetiredKeys, required_host_and_port,
+    secret,
 };
 use interlock_node::custody::SecretAccess;
 use interlock_node::system::clock::Clock;
@@ -44,13 +45,14 @@ pub struct Config {
     budgets: BTreeMap<MemberId, u64>,
     log_retention: Option<Span>,
     dispute_allowance: Option<u64>,
-    #[serde(default)]
-    history: bool,
     recovery_window: Option<Span>,
     #[serde(default)]
     accept_unproven: bool,
     /// Where metrics and probes are served.
     pub metrics: Option<MetricsConfig>,
+    /// The retired keys that were set, and have no effect.
+    #[serde(skip)]
+    pub retired_keys: RetiredKeys,
 }
 
 impl Config {
@@ -60,7 +62,9 @@ impl Config {
     /// When the file cannot be read, or a setting or variable is invalid.
     pub fn load(path: &Path) -> anyhow::Result<Self> {
         let environment = Environment::of_process();
-        let mut config: Self = environment.load(path)?;
+        let (mut config, retired_keys): (Self, _) = environment.load(ConfigFile::Counter, path)?;
+        config.retired_keys = retired_keys;
+
         let Self {
             charter,
             signing_key,
@@ -146,7 +150,6 @@ impl Config {
                 budgets: self.budgets.clone(),
                 log_retention: self.log_retention.unwrap_or(defaults.log_retention),
                 dispute_allowance: self.dispute_allowance.unwrap_or(defaults.dispute_allowance),
-                history: self.history,
                 recovery_window: self.recovery_window.unwrap_or(defaults.recovery_window),
                 accept_unproven: self.accept_unproven,
                 empty_grace: defaults.empty_grace,

@@ -29,7 +29,7 @@ pub struct Health {
     pub groups: u32,
     /// How much of its budget each member of the charter has used today.
     pub used: BTreeMap<MemberId, u64>,
-    /// The database's schema. Members can restore their entries from 2 on.
+    /// The database's schema: 2, or 1 until an instance starts and migrates it.
     pub schema: u8,
     /// When answers stop being incomplete at the latest, if they are.
     pub recovering_until: Option<Time>,

@@ -62,9 +62,8 @@ impl Options {
         }
 
         read_charters(&self.stored().await?.file).map_err(unusable)?;
-        self.store.add_history().await?;
         loop {
-            let mut rows = Transaction::new(Arc::new(self.stored().await?));
+            let mut rows = Transaction::new(Arc::new(self.migrated().await?));
             rows.now = now;
             rows.begin_recovery(now, window);
             let commit = rows
@@ -103,40 +102,19 @@ impl Options {
         recovery: Option<&Recovery>,
     ) -> Result<(), StoreError> {
         let charters = read_charters(file).map_err(unusable)?;
-        let schema = if recovery.is_some() || self.wants_history(&charters) {
-            HISTORY_SCHEMA
-        } else {
-            1
-        };
         let settings = Settings {
             revision: 1,
             created_at,
-            identity: [&[schema][..], &charters.consortium().0, &self.key_check.0].concat(),
+            identity: [
+                &[HISTORY_SCHEMA][..],
+                &charters.consortium().0,
+                &self.key_check.0,
+            ]
+            .concat(),
             charters: file.to_owned(),
             recovery: recovery.map(Recovery::encode_to_vec),
         };
         self.store.initialise(settings).await
-    }
-
-    pub(crate) fn wants_history(&self, charters: &Charters) -> bool {
-        self.limits.history || charters.counter().is_some()
-    }
-
-    /// Whether members can restore lost entries, because of the setting, the charter or the database's schema.
-    ///
-    /// # Errors
-    /// When the store fails, or holds another counter.
-    pub async fn keeps_history(&self) -> Result<bool, StoreError> {
-        if self.wants_history(&read_charters(&self.charter).map_err(unusable)?) {
-            return Ok(true);
-        }
-        match self.stored().await {
-            Ok(stored) => {
-                Ok(stored.schema >= HISTORY_SCHEMA || self.wants_history(&stored.charters))
-            }
-            Err(StoreError::NotInitialised) => Ok(false),
-            Err(error) => Err(error),
-        }
     }
 
     /// Whether this counter's tables exist.
@@ -153,6 +131,17 @@ impl Options {
     pub(crate) async fn stored(&self) -> Result<Consortium, StoreError> {
         let settings = self.store.read(&Query::default()).await?.settings;
         self.verify(settings.ok_or(StoreError::NotInitialised)?, None)
+    }
+
+    /// As [`Self::stored`], after migrating a database of schema 1.
+    pub(crate) async fn migrated(&self) -> Result<Consortium, StoreError> {
+        loop {
+            let stored = self.stored().await?;
+            if stored.schema == HISTORY_SCHEMA {
+                return Ok(stored);
+            }
+            self.store.add_history().await?;
+        }
     }
 
     /// Checks that these settings are this counter's. `cached` has the versions that were read before.

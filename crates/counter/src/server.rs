@@ -138,7 +138,7 @@ pub struct Counter {
 }
 
 impl Counter {
-    /// Starts an instance that listens at `address`.
+    /// Starts an instance that listens at `address`. It first migrates a database of schema 1.
     ///
     /// # Errors
     /// When the store cannot be used, or the address cannot be bound.
@@ -155,7 +155,7 @@ impl Counter {
         options: Options,
         address: &str,
     ) -> anyhow::Result<Self> {
-        let consortium = watch::Sender::new(Arc::new(options.stored().await?));
+        let consortium = watch::Sender::new(Arc::new(options.migrated().await?));
         let Options {
             signer,
             clock,
@@ -345,7 +345,7 @@ impl Service {
             charter,
             charters,
             operation,
-            keeps_copies,
+            ..
         } = request;
         let options = &self.shared.options;
         if key_check != options.key_check.0 {
@@ -400,25 +400,11 @@ impl Service {
         let mut response =
             Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
 
-        if keeps_copies {
-            self.proofs.prove(member, &mut response);
-            Ok(CallResponse {
-                rejected,
-                ..response
-            })
-        } else if is_check && response.answer.as_ref().is_some_and(|it| it.is_recovering) {
-            // A node of 0.3.0 would pass these counts on as complete.
-            Err(refusal(
-                ErrorReason::CounterUnavailable,
-                "the counter is recovering lost entries",
-            ))
-        } else {
-            Ok(CallResponse {
-                copies: None,
-                mark: None,
-                ..response
-            })
-        }
+        self.proofs.prove(member, &mut response);
+        Ok(CallResponse {
+            rejected,
+            ..response
+        })
     }
 
     async fn run(queue: &mpsc::Sender<Queued>, call: Call) -> Result<CallResponse, Status> {

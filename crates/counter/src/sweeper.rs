@@ -64,21 +64,19 @@ impl Worker {
         self.store
             .trim_log(now - self.shared.options.limits.log_retention.micros())
             .await?;
-        if consortium.keeps_history() {
-            let members: Vec<_> = consortium
-                .charters
-                .member_ids()
-                .iter()
-                .map(ToString::to_string)
-                .collect();
-            self.store
-                .trim_changes(&members, now - CHANGES_KEPT)
-                .await?;
-        }
+        let members: Vec<_> = consortium
+            .charters
+            .member_ids()
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        self.store
+            .trim_changes(&members, now - CHANGES_KEPT)
+            .await?;
         Ok(count)
     }
 
-    /// Detects a loss even if the members that it concerns are offline, or keep no marks.
+    /// Detects a loss even if the members that it concerns are offline.
     async fn verify_own_marks(&self) -> Result<(), StoreError> {
         let unverified = self.shared.unverified_marks().clone();
         let count = unverified.len();
@@ -101,16 +99,12 @@ impl Worker {
         }
 
         let window = self.shared.options.limits.recovery_window;
-        let want = |rows: &Transaction, query: &mut Query| {
-            if rows.consortium.keeps_history() {
-                query.histories.extend(queries.keys().cloned());
-            }
+        let want = |_: &Transaction, query: &mut Query| {
+            query.histories.extend(queries.keys().cloned());
         };
         let verify = |rows: &mut Transaction| {
-            if rows.consortium.keeps_history() {
-                for (query, marks) in &queries {
-                    rows.verify_marks(query, marks.iter(), window);
-                }
+            for (query, marks) in &queries {
+                rows.verify_marks(query, marks.iter(), window);
             }
         };
         while self.attempt(want, verify).await?.is_none() {}
@@ -126,7 +120,7 @@ impl Worker {
     async fn create_tables(&self) -> Result<(), StoreError> {
         let options = &self.shared.options;
         let known = self.shared.consortium.borrow().clone();
-        if !known.keeps_history() || self.store.has_tables().await? {
+        if self.store.has_tables().await? {
             return Err(StoreError::NotInitialised);
         }
         let now = self.store.stamps().next(options.clock.now().micros());

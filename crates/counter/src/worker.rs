@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use interlock_counter_core::operations::Call;
-use interlock_counter_core::store::{Marks, Query};
+use interlock_counter_core::store::{HISTORY_SCHEMA, Marks, Query};
 use interlock_counter_core::transaction::Transaction;
 use interlock_wire::counter::{CallResponse, MAX_MARKS, Mark};
 use interlock_wire::{ErrorReason, refusal};
@@ -105,16 +105,15 @@ impl Worker {
             let mut snapshot = self.store.read(&query).await?;
             if let Some(settings) = snapshot.settings.take() {
                 let changed = options.verify(settings, Some(&rows.consortium.charters))?;
-                consortium.send_replace(Arc::new(changed));
+                if changed.schema == HISTORY_SCHEMA {
+                    consortium.send_replace(Arc::new(changed));
+                } else {
+                    // A backup of schema 1 has been restored.
+                    self.store.add_history().await?;
+                }
                 return Ok(None);
             }
             rows.load(query, snapshot)?;
-        }
-
-        if !rows.consortium.keeps_history() && options.wants_history(&rows.consortium.charters) {
-            self.store.add_history().await?;
-            tracing::info!("the database now has schema 2");
-            return Ok(None);
         }
 
         let result = run(&mut rows);

@@ -109,7 +109,7 @@ impl Call {
             .map(|(subject, it)| (subject.to_vec(), it.id.clone()))
             .unzip();
 
-        // The first copy after an upgrade visits every row, so it also indexes their defaults.
+        // The first copy after the migration from schema 1 visits every row, so it also indexes their defaults.
         for subject in &subjects {
             let has_old_defaults = rows
                 .row(subject)

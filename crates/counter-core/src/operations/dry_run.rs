@@ -9,7 +9,7 @@ use interlock_wire::counter::{CallResponse, Entry, Recovery};
 
 use super::Call;
 use crate::limits::Limits;
-use crate::store::{Pseudonym, Query};
+use crate::store::{HISTORY_SCHEMA, Pseudonym, Query};
 use crate::transaction::{Consortium, Transaction};
 
 /// A counter that has only the entries that it is given. It charges no budget and commits nothing.
@@ -22,7 +22,7 @@ impl DryRun {
     /// For the writes of one member.
     pub fn new(charters: Charters, member: MemberId) -> Self {
         let consortium = Consortium {
-            schema: 1,
+            schema: HISTORY_SCHEMA,
             revision: 0,
             created_at: 0,
             charters,
@@ -47,6 +47,7 @@ impl DryRun {
     ) -> Vec<Entry> {
         let mut rows = Transaction::new(self.consortium.clone());
         rows.now = now;
+        rows.is_dry_run = true;
         for (subject, entry) in entries {
             rows.add_empty_rows([subject.clone()]);
             rows.put(subject, entry);

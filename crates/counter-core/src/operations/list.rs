@@ -190,7 +190,7 @@ impl Call {
             budget: self.budget,
             groups: rows.reporting_groups(),
             newest_rules: NEWEST_CHARTER_RULES,
-            keeps_history: rows.consortium.keeps_history(),
+            keeps_history: true,
             recovering_until: rows.recovering_until(),
             is_partial: rows.is_partial(),
         }

@@ -229,7 +229,7 @@ impl Call {
         imported_id: Option<&[u8]>,
         rows: &mut Transaction,
     ) {
-        // Nodes of 0.3.0 send no version.
+        // A stored outbox item may have no version.
         let Some(version) = loan.version else {
             return;
         };
@@ -279,7 +279,8 @@ fn default_date(entry: &Entry, loan: &Loan, now: i64) -> Option<i64> {
         return entry.defaulted_at;
     }
 
-    // Nodes of 0.3.0 send no date. The default then dates from when the counter first learnt of it.
+    // A stored outbox item may have no date. The default then dates from when the counter first
+    // learnt of it.
     let sent = loan.defaulted_at.map(|at| at.max(0).min(now));
     let date = sent.or(entry.defaulted_at).unwrap_or(now);
     loan.has_defaulted.then_some(date)

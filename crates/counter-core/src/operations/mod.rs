@@ -130,12 +130,12 @@ impl Call {
             }
             Operation::List(list) => list::want(self.page(list), rows, query),
             Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
-            Operation::Sync(sync) if rows.consortium.keeps_history() => {
+            Operation::Sync(sync) => {
                 query.histories.insert(self.history_query(sync));
             }
             Operation::Fetch(fetch) => query.subjects.extend(fetch.subjects.iter().cloned()),
             Operation::CopyFrom(token) => self.want_page(token, rows, query),
-            Operation::Offer(_) | Operation::Sync(_) | Operation::Resend(_) => {}
+            Operation::Offer(_) | Operation::Resend(_) => {}
         }
     }
 
@@ -185,13 +185,6 @@ impl Call {
             Operation::Offer(file) => {
                 offer(file, rows).map_err(|it| Status::invalid_argument(it.to_string()))?;
             }
-            // The remaining operations are about the members' copies, which need the history.
-            _ if !rows.consortium.keeps_history() => {
-                return Err(refusal(
-                    ErrorReason::CounterUnavailable,
-                    "the counter keeps no history",
-                ));
-            }
             Operation::Sync(sync) => response.synced = Some(self.sync(sync, rows)),
             Operation::Fetch(fetch) => {
                 let unserved = self.fetch(&fetch.subjects, rows, &mut response);
@@ -203,9 +196,7 @@ impl Call {
             Operation::CopyFrom(token) => self.copy_page(token, rows, &mut response),
         }
 
-        if rows.consortium.keeps_history() {
-            self.report_changes(rows, &mut response);
-        }
+        self.report_changes(rows, &mut response);
         // The order within a row depends on other members' entries, so it must not show.
         response
             .entries
@@ -217,9 +208,7 @@ impl Call {
     /// updates meet the right entries even if the database has lost data and nobody has noticed yet.
     fn apply_updates(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
         self.admit_entries(updates, rows)?;
-        if rows.consortium.keeps_history() {
-            self.restore(rows);
-        }
+        self.restore(rows);
 
         for update in updates {
             self.update(update, rows);

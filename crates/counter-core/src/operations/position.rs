@@ -29,9 +29,7 @@ impl Call {
             return OutboxPosition::decode(rows.range(&row).pop()?.1).ok();
         }
 
-        if rows.consortium.keeps_history()
-            && let Some(position) = put.position
-        {
+        if let Some(position) = put.position {
             rows.commit
                 .index
                 .insert(row.prefix, Some(position.encode_to_vec()));

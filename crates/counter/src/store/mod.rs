@@ -75,11 +75,13 @@ impl Store {
         }
     }
 
-    /// Raises the first schema to the one with history.
+    /// Migrates schema 1 to the one with history. That changes the settings' revision, so a commit that another
+    /// instance has prepared under schema 1 conflicts, and is run again.
     pub(crate) async fn add_history(&self) -> Result<(), StoreError> {
-        match self {
-            Self::Memory(it) => it.tables().add_history(),
-            Self::Postgres(it) => it.add_history().await?,
+        // A store in memory starts with schema 2.
+        if let Self::Postgres(it) = self {
+            it.add_history().await?;
+            tracing::info!("the database now has schema 2");
         }
         Ok(())
     }

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use interlock_cluster::{DatabaseChecks, Error, Parameters, Session, durable};
 use interlock_counter_core::store::{
-    ChangeRows, Commit, HISTORY_SCHEMA, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS,
-    Marks, Query, Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, mark,
+    ChangeRows, Commit, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS, Marks, Query,
+    Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, mark,
 };
 use interlock_record::{Time, hex};
 
@@ -164,11 +164,6 @@ impl Postgres {
             charters,
             recovery,
         } = settings;
-        let history = if identity[0] == HISTORY_SCHEMA {
-            ADD_HISTORY
-        } else {
-            ""
-        };
         let recovery = recovery.as_deref().unwrap_or_default();
         let [identity, charters, key, recovery] =
             [&identity[..], charters.as_bytes(), RECOVERY_KEY, recovery]
@@ -182,7 +177,7 @@ impl Postgres {
                 ON CONFLICT DO NOTHING RETURNING id)
             INSERT INTO counter_index SELECT {key}, {recovery} FROM created WHERE {recovery} <> ''
             ON CONFLICT (key) DO UPDATE SET value = excluded.value;
-            {history}"
+            {ADD_HISTORY}"
         );
         Ok(self
             .session_to_write(&settings.charters)

@@ -1,4 +1,4 @@
--- Schema 1 of a counter. Times are microseconds since 1970.
+-- Schema 1 of a counter, to which history.sql adds. Times are microseconds since 1970.
 
 CREATE TABLE IF NOT EXISTS counter_settings (
     id int PRIMARY KEY CHECK (id = 1),
@@ -7,9 +7,6 @@ CREATE TABLE IF NOT EXISTS counter_settings (
     identity bytea NOT NULL,
     charters bytea NOT NULL
 );
-
--- The `counter_commit` of 0.3.0 takes its versions from here.
-CREATE SEQUENCE IF NOT EXISTS counter_versions;
 
 CREATE TABLE IF NOT EXISTS counter_subjects (
     subject bytea PRIMARY KEY,

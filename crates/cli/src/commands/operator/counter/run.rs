@@ -49,6 +49,7 @@ impl Run {
     async fn serve(self) -> anyhow::Result<()> {
         let signals = stop_signal().context("cannot wait for signals")?;
         let config = self.counter.load()?;
+        config.retired_keys.log();
         let options = config
             .options_to_start()
             .map_err(|error| bad_input(&error))?;

@@ -111,11 +111,6 @@ impl Init {
         };
 
         if self.recover {
-            if !options.keeps_history().await? {
-                let why =
-                    "--recover needs history = true, or a charter file that names the counter";
-                return Err(Failure::bad_input(why).into());
-            }
             options.initialise_after_loss().await?;
         } else {
             options.initialise().await?;

@@ -63,7 +63,7 @@ mod full {
 
     use super::super::{DATABASE, SIGNING_KEY, write_secret};
     use super::{Backing, PADDING, POLICY, Rig, VERSIONS, checks_succeed, found, history, install};
-    use crate::released::releases::RELEASE_42095E34;
+    use crate::released::releases::NEWEST_RELEASE;
     use crate::support::node::{program, program_at};
 
     /// The node has the default timeout, which is far shorter than the offer takes.
@@ -109,7 +109,7 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and the released program"]
     async fn a_long_history_reaches_a_released_counter() {
-        let Some(released) = RELEASE_42095E34.program() else {
+        let Some(released) = NEWEST_RELEASE.program() else {
             return;
         };
         Box::pin(offer_a_long_history_to(&released)).await;

@@ -5,12 +5,14 @@ use interlock_wire::v1::{self, IdType, Measure};
 use prost_types::Timestamp;
 use serde_json::{Value, json};
 
+use super::loan_checks::restore;
 use super::{
     Backing, POLICY, Rig, about, application, borrower, check, document, found, identifier, report,
     stores, try_check,
 };
 use crate::eventually;
 use crate::support::approvals::owner;
+use crate::support::backups::back_up;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::word;
 use crate::support::node::Node;
@@ -277,27 +279,21 @@ async fn checks_leave_the_disk_with_their_application_and_lost_ones_are_rebuilt(
         "--out",
         word(&acme.path("backup")),
     ]);
-    acme.ask(&format!("erase {} --ground LAW", hex(&id)))
+    acme.ask(&format!("flag erase {} --ground LAW", hex(&id)))
         .success();
     eventually("neither the store nor the backup has it", async || {
         is_stored(false).await
     })
     .await;
 
+    let backup = back_up(acme, "before.backup");
     check(acme, 3, &[]).await;
     about(rig.node(1), 3, "activity dispute");
     close_as_error(acme, borrower(3, &[]), "A-3")
         .await
         .expect("it is closed");
     check(acme, 2, &[]).await;
-    rig.consortium.nodes[0].terminate().await;
-    run(&[
-        "store",
-        "forget-checks",
-        "--config",
-        word(&rig.node(0).path("node.toml")),
-    ]);
-    rig.consortium.nodes[0].start();
+    restore(&mut rig.consortium.nodes[0], &backup).await;
     rig.consortium.connected(2).await;
     assert!(last_check(rig.node(0), 2, None).await.is_some());
     eventually("it is rebuilt from the counter", async || {

@@ -7,9 +7,7 @@ use crate::importing::person;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn doctor_counts_running_loans_until_they_are_shared_or_end() {
-    let mut rig = Rig::new(found(1), Backing::Memory);
-    rig.options.limits.history = true;
-    let rig = rig.run().await;
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     eventually("the counter is usable", async || {
         let problem = acme.status().await.counter.unwrap_or_default().problem;

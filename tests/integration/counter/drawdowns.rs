@@ -446,7 +446,7 @@ async fn checks_are_destroyed_with_their_loan_at_the_counter() {
         .expect("it is recorded");
     about(acme, 7, "loan check L-7");
     acme.ask(&format!(
-        "erase {} --ground LAW",
+        "flag erase {} --ground LAW",
         hex(&recorded.get_ref().statements[0])
     ))
     .success();

@@ -158,22 +158,19 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
     async fn checks_are_durable_in_a_session_that_has_lost_its_settings() {
-        for history in [false, true] {
-            let mut rig = Rig::new(found(1), Backing::Postgres);
-            rig.options.limits.history = history;
-            rig.start_counter().await;
-            let (postgres, files) = rig.postgres.as_ref().expect("a database");
-            postgres
-                .lose_session_settings(DATABASE)
-                .expect("the triggers are created");
-            let consortium = rig.consortium.run(1).await;
-            for who in 0..3 {
-                check(&consortium.nodes[0], who, &[]).await;
-            }
-            // A node repeats a refused call, which then succeeds on a new connection.
-            let log = std::fs::read_to_string(files.path().join("postgres.log")).expect("a log");
-            assert!(!log.contains("not durable"), "{log}");
+        let mut rig = Rig::new(found(1), Backing::Postgres);
+        rig.start_counter().await;
+        let (postgres, files) = rig.postgres.as_ref().expect("a database");
+        postgres
+            .lose_session_settings(DATABASE)
+            .expect("the triggers are created");
+        let consortium = rig.consortium.run(1).await;
+        for who in 0..3 {
+            check(&consortium.nodes[0], who, &[]).await;
         }
+        // A node repeats a refused call, which then succeeds on a new connection.
+        let log = std::fs::read_to_string(files.path().join("postgres.log")).expect("a log");
+        assert!(!log.contains("not durable"), "{log}");
     }
 
     fn start_process(rig: &Rig, index: usize, database: &str) -> Process {

@@ -11,8 +11,7 @@ use super::{
     Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
     report, resolve, try_check,
 };
-use crate::importing::{day, person};
-use crate::support::consortium::run;
+use crate::importing::person;
 use crate::support::doctor::doctor_output;
 use crate::support::governed::word;
 use crate::support::node::Node;
@@ -90,8 +89,11 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     for (who, loans) in (2..).zip([1, 0, 0, 0, 1, 0]) {
         assert_eq!(counts(bolt, who).await.1, loans, "person {who}");
     }
-    acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity)))
-        .success();
+    acme.ask(&format!(
+        "flag erase {} --ground LAW",
+        hex(&answer.activity)
+    ))
+    .success();
     erase(acme, 2, "CONSENT_WITHDRAWN").await;
     assert!(
         report(acme, 2, "CURRENT")
@@ -195,8 +197,11 @@ async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed()
     about(acme, 518, "activity dispute");
     let (counted, published) = queues(acme).await;
     assert_eq!((counted.len(), published.len()), (1, 1));
-    acme.ask(&format!("erase {} --ground LAW", hex(&counted[0].flag)))
-        .success();
+    acme.ask(&format!(
+        "flag erase {} --ground LAW",
+        hex(&counted[0].flag)
+    ))
+    .success();
     assert_eq!(open_disputes(acme).await, []);
     let request = v1::MoveActivityRequest {
         page_token: "1/x/0".into(),
@@ -208,41 +213,6 @@ async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed()
         .await
         .expect_err("a wrong token");
     assert_eq!(refused.code(), tonic::Code::InvalidArgument);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_entry() {
-    let mut rig = Rig::new(found(2), Backing::Memory);
-    rig.options.limits.history = false;
-    let mut rig = through_feeds(rig).await;
-    report(rig.node(0), 1, "CURRENT");
-    rig.consortium.agreed().await;
-    rig.connect(rig.node(0), 0);
-    rig.consortium.nodes[0].restart().await;
-    let acme = rig.node(0);
-    acme.ask("activity switch")
-        .fails_with("COUNTER_UNAVAILABLE");
-    report(acme, 1, "CURRENT");
-    about(rig.node(1), 1, "activity dispute");
-    rig.consortium.agreed().await;
-    all_sent(acme).await;
-    assert_eq!(
-        queues(acme).await.0,
-        [],
-        "an older counter would have refused the dispute"
-    );
-    assert_eq!(counts(acme, 1).await.1, 1);
-    resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld)
-        .await
-        .expect("it is open");
-    assert_eq!(counts(acme, 1).await.1, 0);
-    assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
-    assert!(acme.status().await.awaits_activity_move);
-    rig.connect(rig.node(1), 1);
-    rig.consortium.nodes[1].restart().await;
-    for node in &rig.consortium.nodes {
-        counts_partial(node, true).await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -281,48 +251,44 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
-    for (uses_counter, history) in [(false, false), (true, false), (true, true)] {
-        let mut rig = Rig::new(found(1), Backing::Memory);
-        rig.options.limits.history = history;
-        let rig = if uses_counter {
-            rig.run().await
-        } else {
-            through_feeds(rig).await
-        };
-        let (acme, [recorded, closed, unknown]) = (rig.node(0), [1, 2, 3]);
-        for who in [recorded, closed] {
-            about(
-                acme,
-                who,
-                &format!("activity record --kind GRANTED --case-ref L-{who}"),
-            );
-        }
+    let new_rig = || Rig::new(found(1), Backing::Memory);
+    assert_list_repays_recorded_loan(&through_feeds(new_rig()).await).await;
+    assert_list_repays_recorded_loan(&new_rig().run().await).await;
+}
+
+async fn assert_list_repays_recorded_loan(rig: &Rig) {
+    let (acme, [recorded, closed, unknown]) = (rig.node(0), [1, 2, 3]);
+    for who in [recorded, closed] {
         about(
             acme,
-            closed,
-            &format!("activity close --case-ref L-{closed}"),
+            who,
+            &format!("activity record --kind GRANTED --case-ref L-{who}"),
         );
-        let rows =
-            [recorded, closed, unknown].map(|who| format!("L-{who},{},SETTLED\n", person(who)));
-        let file = acme.path("list.csv");
-        std::fs::write(&file, format!("loan,id_number,status\n{}", rows.concat()))
-            .expect("it is writable");
-        let as_of = interlock_node::system::clock::now();
-        for option in [" --dry-run", ""] {
-            let done = acme
-                .ask(&format!(
-                    "loan import {} --as-of {as_of}{option}",
-                    word(&file)
-                ))
-                .success();
-            assert_eq!(
-                (&done["repayments"], &done["others"]),
-                (&json!(1), &json!(2)),
-                "{done}"
-            );
-        }
-        assert_eq!(counts(acme, recorded).await.1, 0);
     }
+    about(
+        acme,
+        closed,
+        &format!("activity close --case-ref L-{closed}"),
+    );
+    let rows = [recorded, closed, unknown].map(|who| format!("L-{who},{},SETTLED\n", person(who)));
+    let file = acme.path("list.csv");
+    std::fs::write(&file, format!("loan,id_number,status\n{}", rows.concat()))
+        .expect("it is writable");
+    let as_of = interlock_node::system::clock::now();
+    for option in [" --dry-run", ""] {
+        let done = acme
+            .ask(&format!(
+                "loan import {} --as-of {as_of}{option}",
+                word(&file)
+            ))
+            .success();
+        assert_eq!(
+            (&done["repayments"], &done["others"]),
+            (&json!(1), &json!(2)),
+            "{done}"
+        );
+    }
+    assert_eq!(counts(acme, recorded).await.1, 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -374,24 +340,6 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_piped_plan_without_measures_keeps_its_released_words() {
-    let rig = Rig::new(found(1), Backing::Memory).run().await;
-    let (acme, file) = (rig.node(0), rig.node(0).path("book.csv"));
-    let rows = format!("loan,id_number,granted_at\nL-1,{},{}\n", person(1), day(5));
-    std::fs::write(&file, rows).expect("it is writable");
-    let plan = run(&[
-        "activity",
-        "import",
-        word(&file),
-        "--dry-run",
-        "--node",
-        &acme.api(),
-    ]);
-    let released = "Measures: unknown; the node is too old, or the token may not look borrowers up";
-    assert!(plan.lines().any(|it| it == released), "{plan}");
-}
-
 mod ci {
     use super::*;
     use crate::counter::stalled_outbox::{resume_during, stall};
@@ -421,10 +369,53 @@ mod ci {
     }
 
     #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL"]
+    #[ignore = "needs PostgreSQL and the released program"]
+    async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_entry() {
+        let Some(rig) = Rig::with_schema_1(found(2)) else {
+            return;
+        };
+        let mut rig = through_feeds(rig).await;
+        report(rig.node(0), 1, "CURRENT");
+        rig.consortium.agreed().await;
+        rig.connect(rig.node(0), 0);
+        rig.consortium.nodes[0].restart().await;
+        let acme = rig.node(0);
+        acme.ask("activity switch")
+            .fails_with("COUNTER_UNAVAILABLE");
+        report(acme, 1, "CURRENT");
+        about(rig.node(1), 1, "activity dispute");
+        rig.consortium.agreed().await;
+        all_sent(acme).await;
+        assert_eq!(queues(acme).await.0, [], "the dispute stays in the feeds");
+        assert_eq!(counts(acme, 1).await.1, 1);
+        resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld)
+            .await
+            .expect("it is open");
+        assert_eq!(counts(acme, 1).await.1, 0);
+        assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
+        assert!(acme.status().await.awaits_activity_move);
+        rig.connect(rig.node(1), 1);
+        rig.consortium.nodes[1].restart().await;
+        for node in &rig.consortium.nodes {
+            counts_partial(node, true).await;
+        }
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and the released program"]
+    async fn without_history_a_list_repays_a_recorded_loan() {
+        let Some(rig) = Rig::with_schema_1(found(1)) else {
+            return;
+        };
+        assert_list_repays_recorded_loan(&rig.run().await).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and the released program"]
     async fn without_history_a_backlog_does_not_hide_the_end_of_a_recorded_loan() {
-        let mut rig = Rig::new(found(1), Backing::Postgres);
-        rig.options.limits.history = false;
+        let Some(rig) = Rig::with_schema_1(found(1)) else {
+            return;
+        };
         let rig = rig.run().await;
         let acme = rig.node(0);
         about(acme, 1, "activity record --kind GRANTED --case-ref L-1");

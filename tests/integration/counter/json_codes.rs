@@ -1,4 +1,4 @@
-//! A client that was generated from the `OpenAPI` document of 0.4.0 can read a warning that is newer.
+//! A warning has the same code in JSON as over gRPC.
 
 use interlock_node::system::clock::now;
 use serde_json::json;
@@ -8,7 +8,7 @@ use crate::importing::person;
 use crate::support::curl::{JSON, at_socket};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_newer_code_is_unspecified_in_json_and_keeps_its_text() {
+async fn a_warning_has_its_code_and_text_in_json() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     let document = at_socket(acme, "/openapi.json", &[]).json();
@@ -16,7 +16,7 @@ async fn a_newer_code_is_unspecified_in_json_and_keeps_its_text() {
     assert_eq!(codes["type"], "string");
     assert!(codes.get("enum").is_none(), "the list is open");
 
-    // Neither loan is shared with the counter, of which 0.4.0 did not warn.
+    // Neither loan is shared with the counter.
     let as_of = now().to_string();
     let over_grpc = about(
         acme,
@@ -32,15 +32,11 @@ async fn a_newer_code_is_unspecified_in_json_and_keeps_its_text() {
     let words = ["-H", JSON, "-d", &request.to_string()];
     let answer = at_socket(acme, "/interlock.v1.Loans/ReportLoans", &words).json();
     let outcome = &answer["outcomes"][0];
-    assert_eq!(
-        outcome["whyDiagnostic"]["code"], "DIAGNOSTIC_CODE_UNSPECIFIED",
-        "{answer}"
-    );
     assert_eq!(outcome["why"], over_grpc["why"], "{over_grpc}");
 
-    let code = over_grpc["why_diagnostic"]["code"]
-        .as_str()
-        .expect("gRPC has the code");
+    let [in_json, code] = [&outcome["whyDiagnostic"], &over_grpc["why_diagnostic"]]
+        .map(|it| it["code"].as_str().expect("a code"));
+    assert!(in_json.ends_with(code), "{answer}");
     let described = codes["description"].as_str().expect("a description");
-    assert!(described.contains("DIAGNOSTIC_CODE_OVER_QUOTA_HELD") && !described.contains(code));
+    assert!(described.contains(code), "{described}");
 }

@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use interlock_counter::{Memory, Store};
 use interlock_node::system::clock::now;
 use interlock_record::{Time, hex};
 
@@ -53,9 +52,24 @@ pub(super) async fn restore(node: &mut Node, backup: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
-    let mut rig = Rig::new(found(1), Backing::Memory);
-    // Nothing is rebuilt or sent again, so only the backup can have a summary.
-    rig.options.limits.history = false;
+    Box::pin(keep_summaries(Rig::new(found(1), Backing::Memory))).await;
+}
+
+mod ci {
+    use super::{Rig, found, keep_summaries};
+
+    /// Under schema 1 nothing is rebuilt or sent again, so only the backup can have a summary.
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "needs PostgreSQL and the released program"]
+    async fn an_unshared_loan_keeps_its_summary_without_the_counters_copies() {
+        let Some(rig) = Rig::with_schema_1(found(1)) else {
+            return;
+        };
+        Box::pin(keep_summaries(rig)).await;
+    }
+}
+
+async fn keep_summaries(rig: Rig) {
     let mut rig = rig.run().await;
     let acme = &mut rig.consortium.nodes[0];
     let id = try_check(acme, application(1, CASE, &[]))
@@ -80,7 +94,7 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     // A date after `as_of` is ignored, and this loan's number is not its application's.
     report(acme, 5, &format!("L-5 --granted-at {}", now()));
     import(acme, 6, at, Some(at));
-    // Release 0.3.0 sends no date, and its import is still recognised as the same.
+    // An import that was stored without the date is still recognised as the same.
     import(acme, 8, at, None);
     import(acme, 8, at, Some(at));
     assert_eq!(
@@ -105,7 +119,7 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     restore(acme, &backup).await;
     assert_eq!(answered(acme), [1, 2, 3, 4, 6]);
 
-    acme.ask(&format!("erase {} --ground LAW", hex(&id)))
+    acme.ask(&format!("flag erase {} --ground LAW", hex(&id)))
         .success();
     assert_eq!(answered(acme), [2, 3, 4, 6]);
     eventually("it is purged", async || {
@@ -132,7 +146,7 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     assert!(!about(acme, 7, "report person").to_string().contains("A-3"));
     // An expired application is as unknown as one that the counter has lost.
     rig.stop_counter().await;
-    rig.options.store = Store::Memory(Memory::default());
+    rig.lose_database();
     rig.start_counter().await;
     let acme = rig.node(0);
     eventually("the counter answers", async || {

@@ -66,7 +66,7 @@ pub(super) async fn erase(node: &Node, who: usize, ground: &str) {
         .await
         .expect("it answers");
     node.ask(&format!(
-        "erase {} --ground {ground}",
+        "flag erase {} --ground {ground}",
         hex(&recorded.get_ref().statements[0])
     ))
     .success();

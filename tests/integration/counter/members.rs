@@ -27,7 +27,6 @@ use super::{
     open_disputes, refusal, report, write_secret,
 };
 use crate::eventually;
-use crate::released::releases::RELEASE_2D1D4D7F;
 use crate::support::doctor::doctor_output;
 use crate::support::governed::{SEEN_SOON, all_at};
 use crate::support::hostile::{reason, reason_trailer};
@@ -367,7 +366,7 @@ impl counter_server::Counter for Locking {
         &self,
         _: Request<CheckBatchRequest>,
     ) -> Result<Response<CheckBatchResponse>, Status> {
-        Err(Status::unimplemented("as in 0.3.0"))
+        Err(Status::unimplemented("the test sends single checks"))
     }
 
     async fn call(&self, _: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
@@ -446,52 +445,6 @@ async fn a_node_that_has_used_a_counter_does_not_start_without_one() {
         drop(std::fs::remove_dir_all(acme.path(lost)));
         std::fs::rename(acme.path("lost"), acme.path(lost)).expect("it exists");
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_released_node_decides_alike_and_refuses_a_switched_store() {
-    let Some(released) = RELEASE_2D1D4D7F.program() else {
-        return;
-    };
-    let mut rig = Rig::new(found(2), Backing::Memory);
-    rig.start_counter().await;
-    rig.node(1)
-        .reconfigure(|config| drop(config.remove("counter")));
-    rig.consortium.nodes[0].start();
-    rig.consortium.nodes[1].start_program(&released);
-    rig.consortium.connected(2).await;
-    let tag = check(rig.node(0), 1, &[])
-        .await
-        .identifiers
-        .remove(0)
-        .subject;
-    report(rig.node(0), 1, "WRITTEN_OFF --applied-measure LOCK");
-    assert_eq!(counts(rig.node(1), 1).await, (1, 0));
-    rig.consortium.agreed().await;
-    let tag = interlock_record::SubjectTag::from_slice(&tag).expect("a tag");
-    assert_eq!(
-        rig.node(0).decision(tag).await,
-        rig.node(1).decision(tag).await
-    );
-    let [new, old] = [0, 1].map(|it| about(rig.node(it), 1, "explain")["measures"].clone());
-    assert!(
-        new == old && new.to_string().contains("\"points\":4"),
-        "{new} {old}"
-    );
-
-    let acme = &mut rig.consortium.nodes[0];
-    acme.terminate().await;
-    acme.reconfigure(|config| drop(config.remove("counter")));
-    acme.start_program(&released);
-    eventually("the old program refuses the store", async || {
-        if acme.log().contains("format") {
-            Ok(())
-        } else {
-            Err(acme.log())
-        }
-    })
-    .await;
-    assert!(acme.channel().await.is_err());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -16,6 +16,7 @@ mod loan_checks;
 mod loan_reports;
 pub(crate) mod losses;
 mod members;
+mod migration;
 mod naming;
 mod past_checks;
 mod protocol;
@@ -30,6 +31,7 @@ mod stalled_outbox;
 mod torture;
 mod unreadable;
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use interlock_cluster::{Database, Settings};
@@ -38,6 +40,7 @@ use interlock_node::CounterKey;
 use interlock_node::system::clock::{Clock, now};
 use interlock_record::{Signer, SigningKey, Span, hex};
 use interlock_test_support::postgres::Postgres;
+use interlock_test_support::process::{Process, run};
 use interlock_wire::v1::{self, IdType};
 use serde_json::Value;
 use tempfile::TempDir;
@@ -46,8 +49,9 @@ use tonic_types::StatusExt as _;
 
 use crate::eventually;
 use crate::importing::person;
+use crate::released::releases::NEWEST_RELEASE;
 use crate::support::consortium::Consortium;
-use crate::support::node::Node;
+use crate::support::node::{Node, program_at};
 use crate::support::process::reserve_address;
 
 const KEY: [u8; 32] = [0x5a; 32];
@@ -111,6 +115,9 @@ struct Rig {
     options: Options,
     addresses: [String; 2],
     instances: Vec<Counter>,
+    /// The released program, while the instances are its processes.
+    released: Option<PathBuf>,
+    processes: Vec<Process>,
     postgres: Option<(Postgres, TempDir)>,
 }
 
@@ -131,7 +138,7 @@ fn found(members: usize) -> Consortium {
     consortium
 }
 
-fn write_secret(path: &std::path::Path, secret: &[u8]) {
+fn write_secret(path: &Path, secret: &[u8]) {
     interlock_test_support::program::write_secret(path, &hex(secret));
 }
 
@@ -176,12 +183,23 @@ impl Rig {
             options,
             addresses: [reserve_address(), reserve_address()],
             instances: Vec::new(),
+            released: None,
+            processes: Vec::new(),
             postgres,
         };
         for (index, node) in rig.consortium.nodes.iter().enumerate() {
             rig.connect(node, index);
         }
         rig
+    }
+
+    /// As [`Self::new`], with a counter of 0.6.0 without `history`, whose database has schema 1.
+    fn with_schema_1(consortium: Consortium) -> Option<Self> {
+        let released = Some(NEWEST_RELEASE.program()?);
+        Some(Self {
+            released,
+            ..Self::new(consortium, Backing::Postgres)
+        })
     }
 
     /// Adds `[counter]` to a node's configuration. Even and odd nodes prefer different instances.
@@ -223,6 +241,14 @@ impl Rig {
     }
 
     async fn start_counter(&mut self) {
+        if let Some(released) = &self.released {
+            for index in 0..self.addresses.len() {
+                let process = self.start_process(released, index, "").await;
+                self.processes.push(process);
+            }
+            return;
+        }
+
         self.options
             .initialise()
             .await
@@ -237,7 +263,53 @@ impl Rig {
         }
     }
 
+    /// Runs `counter init`, and starts an instance of `program` with these further `settings`.
+    async fn start_process(&self, program: &Path, index: usize, settings: &str) -> Process {
+        let (postgres, _) = self.postgres.as_ref().expect("a database");
+        let config = self.consortium.path(&format!("counter-{index}.toml"));
+        let text = format!(
+            "charter = 'charter.toml'\nsigning_key = 'signing.key'\nkey_check = '{}'\n\
+             listen = '{}'\ndatabase = '{}'\n{settings}\n",
+            self.options.key_check,
+            self.addresses[index],
+            postgres.url(DATABASE)
+        );
+        std::fs::write(&config, text).expect("the directory is writable");
+        write_secret(&self.consortium.path("signing.key"), &SIGNING_KEY);
+
+        let command = |name| {
+            let mut command = program_at(program);
+            command.args(["counter", name, "--config"]).arg(&config);
+            command
+        };
+        run(&mut command("init")).expect("the database is set up");
+        interlock_test_support::ports::closed(&self.addresses[index]).await;
+        let process = Process::spawn(&mut command("run"), config.with_extension("log"));
+        let is_ready = || process.log().contains("the counter is ready").then_some(());
+        process.wait_for("the counter is ready", is_ready).await;
+        process
+    }
+
+    /// Replaces the released instances with those of this program.
+    async fn upgrade_counter(&mut self) {
+        self.stop_counter().await;
+        self.released = None;
+        self.start_counter().await;
+    }
+
+    /// Deletes the counter's tables, while no instance runs.
+    fn lose_database(&mut self) {
+        if let Some((postgres, _)) = &self.postgres {
+            postgres
+                .sql(DATABASE, "DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+                .expect("the tables are dropped");
+        } else {
+            self.options.store = Store::Memory(Memory::default());
+        }
+    }
+
     async fn stop_counter(&mut self) {
+        self.processes.clear();
         for instance in self.instances.drain(..) {
             instance.run_until(async {}).await.expect("it stops");
         }
@@ -269,7 +341,7 @@ fn borrower(who: usize, more: &[(IdType, &str)]) -> v1::Borrower {
     interlock_client::Borrower::new([document(who)].into_iter().chain(more)).into()
 }
 
-/// An application as released clients send it. The document comes last.
+/// An application as the clients send it. The document comes last.
 fn application(who: usize, case: &str, more: &[(IdType, &str)]) -> v1::CheckApplicationRequest {
     let identifiers = more
         .iter()

@@ -27,7 +27,7 @@ fn disconnect(node: &Node) {
 
 /// acme has `[counter]` and waits for the charter. bolt has none.
 async fn prepared() -> Rig {
-    let rig = Rig::new(found(2), Backing::Memory);
+    let rig = Rig::new(found(2).with_rules(3), Backing::Memory);
     rig.node(0)
         .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     disconnect(rig.node(1));
@@ -354,8 +354,7 @@ async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
-    let mut rig = Rig::new(found(2), Backing::Memory);
-    rig.options.limits.history = false;
+    let rig = Rig::new(found(2).with_rules(3), Backing::Memory);
     disconnect(rig.node(1));
     let mut rig = rig.run().await;
     for node in &rig.consortium.nodes {
@@ -363,9 +362,8 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     }
     let (_, lines) = doctor_output(rig.node(0));
     assert!(lines.contains("COUNTS_PARTIAL") && lines.contains("does not name the counter"));
-    assert!(lines.contains("COUNTER_HISTORY"), "{lines}");
 
-    // Without a hello that reports the mode, as from release 0.3.0, published activity shows it.
+    // Without a hello that reports the mode, published activity shows it.
     alike(&[rig.node(0), rig.node(1)]).await;
     for node in &mut rig.consortium.nodes {
         node.terminate().await;
@@ -405,13 +403,10 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     assert!(doctor_output(bolt).1.contains("ACTIVITY_MOVE"));
     counts_partial(acme, true).await;
     counts_partial(bolt, true).await;
-    eventually(
-        "the counter keeps history, because the charter names it",
-        async || {
-            let moved = say(&["activity", "switch", "--node", &bolt.api()]);
-            (moved.code == Some(0)).then_some(()).ok_or(moved.stderr)
-        },
-    )
+    eventually("bolt has moved its activity", async || {
+        let moved = say(&["activity", "switch", "--node", &bolt.api()]);
+        (moved.code == Some(0)).then_some(()).ok_or(moved.stderr)
+    })
     .await;
     counts_partial(acme, false).await;
     counts_partial(bolt, false).await;
@@ -426,19 +421,15 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_counter_follows_the_charters_key_and_keeps_history() {
+async fn a_counter_follows_the_charters_key() {
     let mut rig = prepared().await;
     name_counter(&rig, "+0s").await;
     rig.stop_counter().await;
     let exported = rig.consortium.export(rig.node(0));
     rig.options.charter = std::fs::read_to_string(exported).expect("the file exists");
     rig.options.store = interlock_counter::Store::Memory(interlock_counter::Memory::default());
-    (rig.options.key_check.0, rig.options.limits.history) = ([1; 32], false);
+    rig.options.key_check.0 = [1; 32];
     rig.start_counter().await;
-    assert_eq!(
-        rig.options.health().await.expect("the store works").schema,
-        2
-    );
     let mut acme = super::members::Caller::connect(&rig, 0).await;
     acme.request.key_check = vec![1; 32];
     let call = Operation::CopyFrom(Vec::new());
@@ -478,7 +469,7 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn a_standby_learns_from_its_leader_that_counts_are_partial() {
-        let mut consortium = found(2);
+        let mut consortium = found(2).with_rules(3);
         let mut cluster = Cluster::start(&mut consortium).await;
         check(&cluster.nodes[0], 1, &[]).await;
         let mut rig = Rig::new(consortium, Backing::Memory);

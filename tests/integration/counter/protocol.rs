@@ -2,6 +2,7 @@
 
 mod closes;
 mod rechecks;
+mod schema_1;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +25,6 @@ use crate::eventually;
 on_both_stores! {
     ci:
         a_loss_opens_one_window_that_no_member_can_renew,
-        history_starts_on_request_and_again_after_an_old_dump,
         old_changes_and_tombstones_are_removed;
     full:
         tombstones_win_and_held_copies_precede_updates,
@@ -209,20 +209,10 @@ async fn a_loss_opens_one_window_that_no_member_can_renew(backing: Backing) {
     );
     acme.sync(late.cursor).await;
     assert_eq!(acme.flags().await, (true, false), "bolt is awaited");
-    let mut bolt = Caller::connect(&rig, 1).await;
-    bolt.request.keeps_copies = false;
-    assert_eq!(
-        bolt.try_call(check(2, 2))
-            .await
-            .expect_err("refused")
-            .code(),
-        Code::Unavailable
-    );
+    let bolt = Caller::connect(&rig, 1).await;
 
     rig.wait_days(1);
     assert_eq!(acme.flags().await, (false, true));
-    assert!(bolt.call(check(2, 2)).await.known);
-    bolt.request.keeps_copies = true;
     let first = bolt.sync(None).await;
     assert!(first.is_stale && acme.flags().await.1);
     bolt.sync(first.cursor).await;
@@ -310,39 +300,6 @@ async fn tombstones_win_and_held_copies_precede_updates(backing: Backing) {
         (checked_at, WithdrawCause::Other)
     );
     assert!(kept.dispute.is_some() && kept.closed_at.is_some());
-}
-
-async fn history_starts_on_request_and_again_after_an_old_dump(backing: Backing) {
-    let mut rig = Rig::new(found(1), backing);
-    rig.options.limits.history = false;
-    let acme = restart(&mut rig, None).await;
-    assert_eq!(acme.call(check(1, 1)).await.copies, None);
-    assert!(
-        acme.try_call(Operation::Sync(counter::Sync::default()))
-            .await
-            .is_err()
-    );
-    let dump = Dump::of(&rig);
-
-    rig.options.limits.history = true;
-    let acme = restart(&mut rig, None).await;
-    assert_eq!(
-        (acme.entries(1).await[0].created_at, acme.flags().await),
-        (0, (false, false))
-    );
-    dump.restore(&rig);
-    until_recovering(&acme).await;
-
-    let acme = restart(&mut rig, Some(&dump)).await;
-    rig.options
-        .initialise_after_loss()
-        .await
-        .expect("the store works");
-    assert_eq!(
-        acme.flags().await,
-        (true, false),
-        "only the operator knew of this loss"
-    );
 }
 
 async fn a_running_instance_replaces_missing_tables(backing: Backing) {

@@ -108,7 +108,7 @@ async fn a_resumed_loan_keeps_the_record_of_its_disputes(backing: Backing) {
                 ),
                 (0, 2)
             );
-            acme.ask(&format!("erase {} --ground LAW", hex(&dispute.flag)))
+            acme.ask(&format!("flag erase {} --ground LAW", hex(&dispute.flag)))
                 .success();
             assert_eq!(monthly_disputes(bolt, &dispute).len(), 0);
         }
@@ -316,7 +316,7 @@ async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: 
         [3, 1]
     );
 
-    acme.ask(&format!("erase {} --ground LAW", hex(&own.flag)))
+    acme.ask(&format!("flag erase {} --ground LAW", hex(&own.flag)))
         .success();
     assert_eq!(
         client.call(&request).await.expect("it answers").activities,

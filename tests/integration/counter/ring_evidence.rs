@@ -239,7 +239,7 @@ async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     );
     about(bolt, 2, "activity close --case-ref A-2 --cause ERROR");
     assert_eq!(users(acme).await, Some((7, 2, 0)));
-    bolt.ask(&format!("erase {} --ground LAW", hex(&ids[2])))
+    bolt.ask(&format!("flag erase {} --ground LAW", hex(&ids[2])))
         .success();
     assert_eq!(users(acme).await, Some((6, 2, 0)));
     about(acme, 4, "activity dispute --shared --device tablet-7");
@@ -273,26 +273,47 @@ async fn write_off(node: &Node, people: std::ops::Range<usize>) {
     owner(node).call(&request).await.expect("they are stored");
 }
 
-async fn a_growing_ring_keeps_its_defaults_and_lenders(backing: Backing) {
-    let mut rig = Rig::new(found(2), backing);
-    rig.options.limits.history = false;
-    let mut rig = rig.run().await;
+/// 160 people of two lenders use one device, and the first 29 default.
+async fn grow_ring(rig: &Rig) {
     let (acme, bolt) = (rig.node(0), rig.node(1));
     for who in 1..=160 {
         check(if who == 60 { bolt } else { acme }, who, &DEVICE).await;
     }
     write_off(acme, 1..30).await;
-    assert_eq!(
-        users(acme).await,
-        Some((30, 2, 0)),
-        "the released index has no defaults"
-    );
+}
 
-    rig.stop_counter().await;
-    rig.options.limits.history = true;
-    rig.start_counter().await;
-    let acme = rig.node(0);
-    crate::eventually("the first copy has indexed the defaults", async || {
+async fn a_growing_ring_keeps_its_defaults_and_lenders(backing: Backing) {
+    let rig = Rig::new(found(2), backing).run().await;
+    grow_ring(&rig).await;
+    assert_counts_defaults(rig.node(0)).await;
+}
+
+mod schema_1 {
+    mod ci {
+        use super::super::{Rig, assert_counts_defaults, found, grow_ring, users};
+
+        #[tokio::test(flavor = "multi_thread")]
+        #[ignore = "needs PostgreSQL and the released program"]
+        async fn the_first_copy_after_the_migration_indexes_a_rings_defaults() {
+            let Some(rig) = Rig::with_schema_1(found(2)) else {
+                return;
+            };
+            let mut rig = rig.run().await;
+            grow_ring(&rig).await;
+            assert_eq!(
+                users(rig.node(0)).await,
+                Some((30, 2, 0)),
+                "the index of schema 1 has no defaults"
+            );
+
+            rig.upgrade_counter().await;
+            assert_counts_defaults(rig.node(0)).await;
+        }
+    }
+}
+
+async fn assert_counts_defaults(acme: &Node) {
+    crate::eventually("the defaults are indexed", async || {
         let answer = try_check(acme, application(0, "A-0", &DEVICE)).await;
         let found = answer.ok().and_then(|it| windows(&it)[3]);
         if found == Some((30, 2, 29)) {
@@ -410,7 +431,6 @@ async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
 async fn a_new_database_covers_the_time_since_the_charters_start() {
     let (key_check, from) = (CounterKey::new(&KEY).check(), day(10));
     let consortium = found(1).rewrite_charter(|text| {
-        let text = text.replace("rules = 3", "rules = 4");
         format!("{text}\n[counter]\nkey_check = \"{key_check}\"\nfrom = \"{from}T00:00:00Z\"\n")
     });
     let rig = Rig::new(consortium, Backing::Memory).run().await;

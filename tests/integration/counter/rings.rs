@@ -121,7 +121,7 @@ async fn the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not(back
     about(
         rig.node(0),
         30,
-        "exempt --greatest NONE --until +1d --by li --why verified",
+        "review exempt --greatest NONE --until +1d --by li --why verified",
     );
     assert_eq!(check(rig.node(0), 30, &DEVICE).await.apply(), Measure::None);
     assert_eq!(
@@ -148,7 +148,8 @@ async fn the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not(back
         "{reviewed}"
     );
 
-    let exempt = "exempt --device tablet-7 --greatest NONE --until +1d --by li --why branch --node";
+    let exempt =
+        "review exempt --device tablet-7 --greatest NONE --until +1d --by li --why branch --node";
     crate::support::consortium::run(
         &exempt
             .split(' ')
@@ -360,6 +361,7 @@ async fn closed_and_erased_entries_leave_nothing_behind(backing: Backing) {
         .find(|it| it.case_ref == "A-3")
         .expect("it is disputed");
     let erased = crate::support::consortium::run(&[
+        "flag",
         "erase",
         &hex(&link.flag),
         "--ground",

@@ -117,18 +117,11 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
         json!(["COUNTER_DATABASE", "RUNNING", 1])
     );
     let mut recover = site.command("init");
-    recover.env("INTERLOCK__HISTORY", "false");
-    assert_fails(
-        recover.arg("--recover").envs(empty),
-        3,
-        "needs history = true",
-    );
-    assert_eq!(stdout(recover.env("INTERLOCK__HISTORY", "true")), table);
-    assert_eq!(
-        stdout(recover.env_remove("INTERLOCK__HISTORY")),
-        table,
-        "the schema implies it"
-    );
+    recover.arg("--recover").envs(empty);
+    assert_eq!(stdout(&mut recover), table);
+    for retired in ["false", "true", "sometimes"] {
+        assert_eq!(stdout(recover.env("INTERLOCK__HISTORY", retired)), table);
+    }
     let awaited = "SELECT position('acme' IN value) > 0 FROM counter_index WHERE key = 'r'";
     assert_eq!(postgres.sql("empty", awaited).expect("it answers"), "t");
     for name in ["init", "run"] {
@@ -169,9 +162,7 @@ fn a_charter_that_names_the_counter_implies_its_key_check_and_history() {
 
     let check = CounterKey::new(&site.secret("counter.key")).check();
     let terms = format!("[counter]\nkey_check = '{check}'\nfrom = '2020-01-01T00:00:00Z'\n");
-    edit("charter.toml", &|text| {
-        text.replace("rules = 3", "rules = 4") + &terms
-    });
+    edit("charter.toml", &|text| format!("{text}{terms}"));
     let table = stdout(&mut site.command("init"));
     assert!(table.starts_with("[counter]\n"), "{table}");
     postgres.create_database("empty").expect("it is created");
@@ -269,11 +260,7 @@ async fn doctor_advises_no_plain_init_and_names_the_awaited_members() {
         findings.contains("--recover") && !findings.contains("init --config"),
         "{findings}"
     );
-    stdout(
-        site.command("init")
-            .arg("--recover")
-            .env("INTERLOCK__HISTORY", "true"),
-    );
+    stdout(site.command("init").arg("--recover"));
     assert_eq!(
         site.doctor(&[]),
         json!([
@@ -285,7 +272,6 @@ async fn doctor_advises_no_plain_init_and_names_the_awaited_members() {
         ])
     );
     assert!(stdout(&mut site.command("doctor")).contains("acme, bolt"));
-    assert!(stdout(&mut site.command("doctor")).contains("nodes of 0.3.0"));
     for (member, code) in [("acme", 0), ("acme", 3), ("bolt", 0)] {
         let output = site
             .command("confirm")
@@ -339,7 +325,7 @@ async fn both_sides_see_a_budget_run_out() {
 
     let expected = json!({ "problem": null, "unsent": 0, "used": 2, "budget": 2, "groups": 1 });
     eventually("the node has polled", async || {
-        let status = &ask(acme, "status")["counter"];
+        let status = &ask(acme, "node status")["counter"];
         if *status == expected {
             Ok(())
         } else {

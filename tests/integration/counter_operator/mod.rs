@@ -137,7 +137,8 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
         "signing_key: cannot read",
     );
     run(&[
-        "keygen",
+        "key",
+        "generate",
         "--pepper",
         word(&site.consortium.path("signing.key")),
     ]);
@@ -191,12 +192,12 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
         "loan report L-1 --id-number 999999199001010016 --as-of 1d --status CURRENT --record-activity --granted-at 200d",
     );
 
-    let status = &ask(acme, "status")["counter"];
+    let status = &ask(acme, "node status")["counter"];
     assert_eq!(
         json!([status["unsent"], status["used"], status["groups"]]),
         json!([1, null, null])
     );
-    assert!(run(&["status", "--node", &acme.api()]).contains("counter      UNUSABLE: "));
+    assert!(run(&["node", "status", "--node", &acme.api()]).contains("counter      UNUSABLE: "));
     for (name, value) in [
         ("up", Some("0")),
         ("unsent_writes", Some("1")),
@@ -216,6 +217,7 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
 
     let (file, mut bundle) = (acme.path("bundle.tar.gz"), Vec::new());
     run(&[
+        "node",
         "support-bundle",
         "--config",
         word(&config),
@@ -256,7 +258,7 @@ async fn doctor_recommends_a_counter_and_says_what_keeps_a_node_from_using_it() 
     let acme = &site.consortium.nodes[0];
     let text = stdout(
         program()
-            .args(["doctor", "--lang", "en", "--config"])
+            .args(["node", "doctor", "--lang", "en", "--config"])
             .arg(acme.path("node.toml")),
     );
     assert!(

@@ -15,7 +15,7 @@ const HOUR: i64 = Span::from_secs(3_600).micros();
 enum ClosedBy {
     Call,
     CallDuringDispute,
-    ReleasedNode,
+    UndatedCall,
     Report,
 }
 
@@ -107,13 +107,13 @@ async fn a_tombstone_refuses_only_a_node_that_has_forgotten_the_close() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
-    use ClosedBy::{Call, CallDuringDispute, ReleasedNode, Report};
+    use ClosedBy::{Call, CallDuringDispute, Report, UndatedCall};
     use WithdrawCause::{Error, Other, Repaid};
     let mut rig = Rig::new(found(1), Backing::Memory).stepped();
     let acme = restart(&mut rig, None).await;
     let now = rig.options.clock.now().micros();
     let (first, earlier_close, second) = (now - 3 * HOUR, now - 2 * HOUR, now - HOUR);
-    let kinds = [Call, CallDuringDispute, ReleasedNode, Report]
+    let kinds = [Call, CallDuringDispute, UndatedCall, Report]
         .into_iter()
         .flat_map(|by| [Repaid, Other, Error].map(|cause| (by, cause)))
         .filter(|it| *it != (Report, Error));
@@ -138,7 +138,7 @@ async fn no_replay_reopens_a_loan_but_a_later_correction_does() {
         }
         acme.call(match by {
             Report => send(ended(now)),
-            ReleasedNode => close_at(who, cause, 0),
+            UndatedCall => close_at(who, cause, 0),
             Call | CallDuringDispute => close_at(who, cause, now),
         })
         .await;
@@ -202,7 +202,7 @@ async fn a_default_counts_even_if_a_close_overtakes_its_report() {
 }
 
 #[test]
-fn a_close_that_the_released_counter_stored_is_dated_by_its_arrival() {
+fn a_stored_close_without_a_date_is_dated_by_its_arrival() {
     let entry = Entry {
         is_reported: true,
         closed_at: Some(HOUR),

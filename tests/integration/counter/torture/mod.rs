@@ -310,7 +310,6 @@ impl Torture {
 fn found_with_counter() -> Consortium {
     let (key_check, from) = (CounterKey::new(&KEY).check(), now());
     found(LENDERS).rewrite_charter(|text| {
-        let text = text.replace("rules = 3", "rules = 4");
         format!("{text}\n[counter]\nkey_check = \"{key_check}\"\nfrom = \"{from}\"\n")
     })
 }

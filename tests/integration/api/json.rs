@@ -152,7 +152,10 @@ async fn applications_and_loans_go_in_json_as_the_document_says() {
 
 #[tokio::test]
 async fn an_invalid_grant_date_of_an_unshared_loan_gets_a_warning_with_its_code() {
-    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let policy = POLICY.replacen("version = 1", "version = 2", 1);
+    let consortium = Consortium::found_with(&["acme", "bolt"], &policy)
+        .run(1)
+        .await;
     let identifier = json!({ "idType": "ID_TYPE_ID_NUMBER", "value": "11010519491231002X" });
     let as_of = now().minus(Span::from_days(1));
     let report = |loan: &str, granted_at: String| {

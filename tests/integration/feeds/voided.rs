@@ -155,7 +155,7 @@ async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     said(&[
         "store",
         "acknowledge",
-        "--reason",
+        "--why",
         "sent again",
         "--node",
         &acme.api(),

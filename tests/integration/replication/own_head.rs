@@ -252,7 +252,7 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     first.wait_for("the signer listens", connect).await;
     let ended = second_signer(&consortium, acme, "held.key");
     let stderr = String::from_utf8_lossy(&ended.stderr);
-    let by_signer = in_use("held.key", first.id(), "signer");
+    let by_signer = in_use("held.key", first.id(), "key signer");
     assert!(
         ended.status.code() == Some(8) && stderr.contains(&by_signer),
         "{stderr}"

@@ -41,7 +41,7 @@ sections! {
     LEAVING = "guides/governance.md", "Leave the consortium";
     NEW_PEPPER = "guides/keys.md", "Rotate the pepper";
     CHARTER_FORK = "reference/governance.md", "Conflicting charter versions";
-    COUNTER_IN_CHARTER = "guides/upgrade.md", "Switch to a counter";
+    COUNTER_IN_CHARTER = "guides/switch-to-a-counter.md", "Make the switch";
     COMMON_CHANGES = "guides/governance.md", "Common changes";
     LOST_FEED_KEY = "guides/keys.md", "If the key is lost or stolen";
     WHO_MAY_CALL = "reference/api.md", "Authentication and roles";
@@ -60,7 +60,6 @@ sections! {
     COUNTER_UNUSABLE = "guides/troubleshooting.md", "The node cannot use the counter";
     COUNTER_SETTINGS = "reference/counter.md", "Settings";
     COUNTER_INSTANCES = "guides/running-a-counter.md", "Add a second instance";
-    COUNTER_ENABLE_HISTORY = "guides/running-a-counter.md", "Enable history on an existing counter";
     COUNTER_GAPS = "guides/running-a-counter.md", "When counts stay partial";
     COUNTER_BUDGETS = "guides/running-a-counter.md", "Budgets";
     COUNTER_OUTAGES = "guides/running-a-counter.md", "Outages";

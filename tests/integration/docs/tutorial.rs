@@ -57,7 +57,7 @@ mod ci {
         #[ignore = "needs PostgreSQL"]
         cluster: "guides/production" "guides/cluster";
         #[ignore = "needs PostgreSQL"]
-        switching_to_a_counter: "guides/upgrade";
+        switching_to_a_counter: "guides/switch-to-a-counter";
         #[ignore = "needs PostgreSQL"]
         operating: "guides/production" "guides/monitoring" "guides/backup" "guides/troubleshooting";
         #[ignore = "needs PostgreSQL"]

@@ -43,7 +43,7 @@ fn members_that_count_each_others_receipts() {
 #[test]
 fn arrears_that_become_graver_for_months() {
     let settings = [
-        "borrowers.count=60",
+        "borrowers.count=120",
         "cause.default-everywhere.share_ppm=100000",
         "policy.measure.REDUCE_LIMIT.confirm=manual",
     ];

@@ -57,8 +57,8 @@ const REFUSALS: &str = "sweep collective-lock --frontier --out sweep \
     --set policy.measure.REDUCE_LIMIT.rule.0.points=1,500 \
     --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1 \
     --set review.confirms_true_ppm=500000 \
-    --set cause.stacking.applies={lenders=[5,8],within='5d',amount=100,repays='never'} \
-    --set cause.refinancing.applies={lenders=[2,6],within='7d',amount=100,takes=1,repays='30d'} \
+    --set cause.stacking.applies={lenders=[5,8],within=\"5d\",amount=100,repays=\"never\"} \
+    --set cause.refinancing.applies={lenders=[2,6],within=\"7d\",amount=100,takes=1,repays=\"30d\"} \
     --set cause.refinancing.seers=lenders";
 
 /// A working directory with `small.toml`.
@@ -266,7 +266,7 @@ fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
     workspace.write("applicants.toml", APPLICANTS);
     workspace.write(
         "policy.toml",
-        "version = 2\nactivity = [{ kind = 'APPLIED', within = '6h', lenders = 6, measure = 'REVIEW' }]",
+        "version = 2\n[[activity]]\nkind = 'APPLIED'\nwithin = '6h'\nlenders = 6\nmeasure = 'REVIEW'\n",
     );
     let sweep = "sweep applicants.toml --frontier --out sweep \
         --set policy.activity.0.measure=REVIEW,REDUCE_LIMIT";

@@ -20,6 +20,9 @@ fn file(scenario: &Scenario, play: &Play) -> String {
             .collect::<Vec<_>>()
             .join(",")
     };
+    let case = |case_ref: Option<&str>| {
+        case_ref.map_or(String::new(), |case| format!(r#","case":"{case}""#))
+    };
     let mut released = BTreeSet::new();
     let mut text = String::new();
     for said in &play.lines {
@@ -34,7 +37,7 @@ fn file(scenario: &Scenario, play: &Play) -> String {
                     .as_ref()
                     .map_or(String::new(), |rule| format!(r#","rule_version":"{rule}""#));
                 format!(
-                    r#"{{"kind":"flag","id":"{id}","issuer":"{issuer}","subject":"{}","reason":"{}","severity":"{}","confidence":{},"applied_measure":"{}","time":"{at}","observed_at":"{}","id_type":"{}","derived_from":[{}],"held":{}{expires}{rule}}}"#,
+                    r#"{{"kind":"flag","id":"{id}","issuer":"{issuer}","subject":"{}","reason":"{}","severity":"{}","confidence":{},"applied_measure":"{}","time":"{at}","observed_at":"{}","id_type":"{}","derived_from":[{}],"held":{}{expires}{rule}{}}}"#,
                     flag.subject,
                     flag.reason,
                     flag.severity,
@@ -44,6 +47,7 @@ fn file(scenario: &Scenario, play: &Play) -> String {
                     flag.id_type,
                     names(&flag.derived_from),
                     said.held,
+                    case(flag.case_ref.as_deref()),
                 )
             }
             Statement::Withdraw(withdraw) => format!(
@@ -66,8 +70,10 @@ fn file(scenario: &Scenario, play: &Play) -> String {
                 resolve.outcome
             ),
             Statement::Cure(cure) => format!(
-                r#"{{"kind":"cure","id":"{id}","issuer":"{issuer}","subject":"{}","cure":"{}","time":"{at}"}}"#,
-                cure.subject, cure.kind
+                r#"{{"kind":"cure","id":"{id}","issuer":"{issuer}","subject":"{}","cure":"{}","time":"{at}"{}}}"#,
+                cure.subject,
+                cure.kind,
+                case(cure.case_ref.as_deref())
             ),
             Statement::Release(_) => {
                 // One line stands for the quorum's: the one that makes it.

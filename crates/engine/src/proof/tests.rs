@@ -526,27 +526,29 @@ fn a_proof_of_two_records_in_one_place_takes_the_branch_away_unless_it_is_final(
 
 #[test]
 fn an_entry_of_before_arrivals_were_noted_is_refused_with_the_reason() {
-    use crate::ledger::rows::{JournalRow, StoredRow};
-    use crate::ledger::{Column, Draft, Ledger as _, number_key, number_of_key};
+    use crate::ledger::{Draft, number_key};
+    use crate::replica::journal_row;
     let mut world = World::lock();
-    let rows = world.ledger.all(Column::Journal).expect("memory");
-    let rows = rows.iter().map(|(key, value)| {
-        let number = number_of_key(key).expect("a number");
-        (
-            number,
-            <JournalRow as StoredRow>::decode(value).expect("an entry"),
-        )
-    });
-    let (number, mut row) = rows
-        .into_iter()
+    let entry = |number| Some((number, journal_row(&world.ledger, number).expect("memory")?));
+    let rows: Vec<_> = (1..=world.replica.counters().journal)
+        .filter_map(entry)
+        .collect();
+    let (number, _) = *rows
+        .iter()
         .find(|(_, row)| row.kind == 3 && row.subject == SUBJECT.0)
         .expect("a lock");
     let wanted = DecisionSelector::Entry(number);
     let charters = world.replica.charters().clone();
     export(&world.ledger, &charters, SUBJECT, wanted).expect("it is noted");
-    row.arrivals = 0;
+
+    // Such entries are in no batch.
     let mut draft = Draft::new(&world.ledger);
-    draft.put(number_key(number), &row);
+    for (other, mut row) in rows {
+        if other == number {
+            row.arrivals = 0;
+        }
+        draft.put(number_key(other), &row);
+    }
     let changes = draft.into_changes();
     world.ledger.commit(&changes);
     let refused = export(&world.ledger, &charters, SUBJECT, wanted).expect_err("not noted");

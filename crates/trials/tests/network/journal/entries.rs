@@ -222,7 +222,9 @@ fn more_timers_than_a_step_fires_are_fired_by_the_next() {
     let reviewed = |lone: &Lone| in_force(lone, false).len();
     assert_eq!(reviewed(&lone), 0);
     lone.tick(at(3_000));
-    assert_eq!(reviewed(&lone), BatchLimits::DEFAULT.step_timers);
+    // The last batch of up to 64 timers is fired whole.
+    let limit = BatchLimits::DEFAULT.step_timers;
+    assert!((limit..limit + 64).contains(&reviewed(&lone)));
     lone.tick(at(3_000));
     assert_eq!(reviewed(&lone), count);
     assert!(

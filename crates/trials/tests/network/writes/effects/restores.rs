@@ -2,8 +2,8 @@
 
 use interlock_engine::replica::StatementOutcome::InEffect;
 use interlock_engine::replica::{
-    EffectWarning, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, StatementOutcome, Write,
-    WriteRequest,
+    EffectWarning, Input, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, SaltedDraft, StatementOutcome,
+    Write, WriteRequest,
 };
 use interlock_record::Measure::{self, Freeze, Lock};
 use interlock_record::{
@@ -26,6 +26,14 @@ fn recall(from: Time) -> Statement {
         reason: None,
         cause: WithdrawCause::Error,
     })
+}
+
+/// The case numbers of a batch are told apart by their flags' salts.
+fn with_own_salts(statements: Vec<Statement>) -> Vec<SaltedDraft> {
+    (0_u128..)
+        .zip(statements)
+        .map(|(salt, statement)| SaltedDraft::new(salt.to_be_bytes(), statement))
+        .collect()
 }
 
 /// A request to recall a flag and restore the earlier one, whose id is returned too.
@@ -130,19 +138,19 @@ fn a_restore_of_several_records_warns_of_exactly_the_measures_that_it_interrupts
     };
     lender.step(vec![Input::publish(
         1,
-        drafts(flags(Severity::High, day(10))),
+        with_own_salts(flags(Severity::High, day(10))),
         None,
     )]);
     lender.settle();
     let from = lender.now;
     lender.step(vec![Input::publish(
         1,
-        drafts(flags(Severity::Critical, day(19))),
+        with_own_salts(flags(Severity::Critical, day(19))),
         None,
     )]);
     lender.settle();
 
-    let restore = drafts([vec![recall(from)], flags(Severity::High, day(10))].concat());
+    let restore = with_own_salts([vec![recall(from)], flags(Severity::High, day(10))].concat());
     let effect = lender.effect_of(restore.clone().into());
     assert_eq!(moves(&effect.people), [(Lock, Freeze, 150)]);
     assert_eq!(effect.warnings, vec![EffectWarning::Interrupted; 22]);

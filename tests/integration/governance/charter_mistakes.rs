@@ -84,7 +84,7 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
 #[tokio::test]
 async fn a_late_replacement_is_refused_and_raises_the_alarm_if_a_peer_sends_it() {
     let members = ["acme", "bolt"];
-    let consortium = Consortium::found_governed(&members, |_| String::new());
+    let consortium = Consortium::found_governed(&members, |_| String::new()).with_rules(3);
     let metrics = reserve_address();
     let lines = format!("[metrics]\nlisten = \"{metrics}\"\n[api]");
     consortium.nodes[0].edit("node.toml", "[api]", &lines);

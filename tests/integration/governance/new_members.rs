@@ -50,7 +50,7 @@ fn give_key_to_signer(at: &Path, member: &str, consortium: &str) {
     let (program, key) = (env!("CARGO_BIN_EXE_interlock"), key.display());
     let text = text.replace("\nfeed_key", "\n#feed_key")
         + &format!(
-            "[signer]\ncommand = [\"{program}\", \"signer\", \"--stdio\", \"--key\", \"{key}\", \"--feed\", \"{member}/1\", \"--consortium\", \"{consortium}\"]\n"
+            "[signer]\ncommand = [\"{program}\", \"key\", \"signer\", \"--stdio\", \"--key\", \"{key}\", \"--feed\", \"{member}/1\", \"--consortium\", \"{consortium}\"]\n"
         );
     std::fs::write(&config, text).expect("it is ours");
 }

@@ -183,7 +183,7 @@ async fn a_version_that_is_scheduled_far_ahead_does_not_hold_up_a_suspension_or_
     use crate::support::governed::{say, word};
 
     let members = ["acme", "bolt", "cato"];
-    let consortium = Consortium::start_governed(&members, 3).await;
+    let consortium = Consortium::start_under_rules(3, &members, 3).await;
     let (acme, key) = (
         &consortium.nodes[0],
         consortium.signing_key("governance", "acme"),

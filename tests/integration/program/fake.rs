@@ -246,6 +246,8 @@ async fn answer(
         Some(Method::ListFlags) => call!(unary, list_flags),
         Some(Method::GetFlags) => call!(unary, get_flags),
         Some(Method::WatchDecisions) => call!(server_streaming, watch_decisions),
+        Some(Method::GetCaller) => call!(unary, get_caller),
+        Some(Method::ListDisputes) => call!(unary, list_disputes),
         Some(Method::GetStatus) => call!(unary, get_status),
         Some(Method::ListPeers) => call!(unary, list_peers),
         Some(Method::WatchJournal) => call!(server_streaming, watch_journal),
@@ -465,6 +467,20 @@ impl Service {
             readiness: Some(ready()),
             ..Default::default()
         }))
+    }
+
+    fn get_caller(&self, _: Request<v1::GetCallerRequest>) -> Answer<v1::GetCallerResponse> {
+        Ok(Response::new(v1::GetCallerResponse {
+            country: "CN".to_owned(),
+            ..Default::default()
+        }))
+    }
+
+    fn list_disputes(
+        &self,
+        _: Request<v1::ListDisputesRequest>,
+    ) -> Answer<v1::ListDisputesResponse> {
+        Ok(Response::new(v1::ListDisputesResponse::default()))
     }
 
     fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Answer<v1::ListPeersResponse> {

@@ -89,7 +89,10 @@ fn a_copier_is_found_and_locks_are_counted_anew() {
     let text = text.ended(0);
     assert!(text.contains("m2      m1     FOLLOWS"), "{text}");
     assert!(text.contains("2.0h (2.0h to 2.0h)"), "{text}");
-    assert!(text.contains("with one witness each: m3 + m4"), "{text}");
+    assert!(
+        text.contains("GROUPED counts as one witness: m3 + m4"),
+        "{text}"
+    );
     assert!(text.ends_with("the charter's next version.\n"), "{text}");
 }
 

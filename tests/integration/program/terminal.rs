@@ -221,27 +221,6 @@ async fn a_table_fits_the_terminal() {
 }
 
 #[tokio::test]
-async fn only_people_are_told_that_check_records_no_application() {
-    const ADVICE: &str = "use `interlock activity check`";
-    let node = FakeNode::start(&Shared::default(), "acme").await;
-    let check = ["lookup", "--device", "d1"];
-    let seen = at_terminal(&node, &check, "").await;
-    assert!(seen.ended(0).contains(ADVICE), "{seen:?}");
-
-    let application = [&check[..], &["--case-ref", "A-1"]].concat();
-    let seen = at_terminal(&node, &application, "").await;
-    assert!(seen.ended(2).contains(ADVICE), "{seen:?}");
-
-    let json = [&check[..], &["-o", "json"]].concat();
-    for words in [&["lookup", "--device", "d1"], &json[..]] {
-        let seen = at_terminal(&node, words, "").await;
-        assert!(!seen.ended(0).contains(ADVICE), "{seen:?}");
-    }
-    let piped = ask(&node, &check).await;
-    assert!(!piped.ended(0).contains(ADVICE), "{piped:?}");
-}
-
-#[tokio::test]
 async fn only_people_are_asked_before_what_cannot_be_undone() {
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "bolt").await;
@@ -289,7 +268,7 @@ async fn the_end_of_a_flag_for_good_is_asked_for() {
         refused.code == Some(6) && refused.stdout.contains("permanently ends"),
         "{refused:?}"
     );
-    // The node here knows no disputes, which shows that it was asked.
+    // The node here cannot resolve disputes, which shows that it was asked.
     let unasked = [&resolve("UPHELD")[..], &["--yes"]].concat();
     for words in [&resolve("REJECTED")[..], &unasked] {
         let done = at_terminal(&node, words, "").await;

@@ -27,8 +27,8 @@ async fn a_late_batch_of_admissions_needs_no_option_unless_it_changes_more() {
         "--out acme.v2.sig\n",
     );
     acme.prints(
-        &format!("charter review {hash} --plain --out old.toml"),
-        "ID.v2.sig --late",
+        &format!("charter review {hash} --plain --out plain.toml"),
+        "--out ID.v2.sig\n",
     );
 
     // An edit invalidates the hint, and a wrong hint misleads nobody who has the chain.

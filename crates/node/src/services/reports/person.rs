@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{
-    LoanCheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
+    CheckRow, LoanCheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
 };
 use interlock_engine::ledger::{
     Column, LOANS, Ledger as _, LedgerError, Row, evidence_of, loan_key,
@@ -50,6 +50,8 @@ pub(in crate::services) struct Search {
     running: Option<Vec<String>>,
     /// The times of the checks that are already listed.
     checked_at: BTreeSet<i64>,
+    /// The checks that were rebuilt from the counter. They lack their answers, which a loan may have kept.
+    rebuilt_checks: Vec<CheckRow>,
     /// The measure and end of manual actions, by their audit numbers.
     pub actions: BTreeMap<u64, (i32, Option<Timestamp>)>,
 }
@@ -100,6 +102,11 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let writer = &scanner.context.writer;
     let loans = SubjectScan::prefixed(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
+    let rebuilt = search.rebuilt_checks.iter().map(recorded_check).collect();
+    scanner
+        .send(chunked(rebuilt, |part: &mut Part| &mut part.checks))
+        .await?;
+
     let end = *writer.watch_journal().borrow() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
     let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
@@ -130,6 +137,11 @@ fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found
             .into_iter()
             .flat_map(LoanCheckRow::into_checks);
         for check in kept.filter(|it| search.checked_at.insert(it.summary.at)) {
+            let mut rebuilt = search.rebuilt_checks.iter_mut();
+            if let Some(rebuilt) = rebuilt.find(|it| it.summary.at == check.summary.at) {
+                rebuilt.summary = check.summary;
+                continue;
+            }
             checks.push(v1::RecordedCheck {
                 expires_at: loan.expires_at,
                 ..recorded_check(&check)
@@ -378,7 +390,8 @@ impl ReportsService {
         };
 
         let (found, search) = self.person_history(&profile, &person, &all, counted)?;
-        let checks = counted.checks.iter().map(recorded_check).collect();
+        let answered = counted.checks.iter().filter(|it| has_answer(it));
+        let checks = answered.map(recorded_check).collect();
         Ok(PersonFile {
             found: Part {
                 state: Some(state),
@@ -450,10 +463,13 @@ impl ReadContext {
         let cases = flags
             .map(|it| &it.case_ref)
             .chain(found.activities.iter().map(|it| &it.case_ref));
+        let (answered, rebuilt): (Vec<_>, Vec<_>) =
+            counted.checks.iter().partition(|it| has_answer(it));
         let search = Search {
             tags: profile.subjects(),
             running: counted.running.clone(),
-            checked_at: counted.checks.iter().map(|it| it.summary.at).collect(),
+            checked_at: answered.iter().map(|it| it.summary.at).collect(),
+            rebuilt_checks: rebuilt.into_iter().cloned().collect(),
             loan_numbers: cases.map(|case| (loan_key(case), case.clone())).collect(),
             // An answer to the brake applies to the person without naming them.
             actions: person
@@ -464,6 +480,10 @@ impl ReadContext {
         };
         Ok((found, search))
     }
+}
+
+const fn has_answer(check: &CheckRow) -> bool {
+    check.summary.measure.is_some()
 }
 
 fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> {

@@ -1,4 +1,4 @@
-//! A proof shows finality with a hundred members, to today's verifier and to the released ones.
+//! A proof shows finality with a hundred members, to today's verifier and to the released one.
 
 use std::path::Path;
 
@@ -12,11 +12,8 @@ use interlock_trials::network::START_MICROS;
 use interlock_trials::random_statements::{hard_flag, subject};
 use interlock_trials::raw_signer::RawSigner;
 
-use super::releases::{Release, test_each_release};
 use crate::support::governed::{outcome, word};
 use crate::support::node::{program, program_at};
-
-test_each_release!(programs: a_released_verifier_shows_finality);
 
 /// The node of m0, and the keys of all members.
 struct World {
@@ -129,7 +126,7 @@ fn shows_finality(verifier: &Path) {
         let words = [
             "-o",
             "json",
-            "decision",
+            "proof",
             "verify",
             word(&file),
             "--consortium",
@@ -149,11 +146,14 @@ fn current_and_past_decisions_show_finality() {
     shows_finality(Path::new(program().get_program()));
 }
 
-async fn a_released_verifier_shows_finality(release: &Release) {
-    let Some(verifier) = release.program() else {
-        return;
-    };
-    tokio::task::spawn_blocking(move || shows_finality(&verifier))
-        .await
-        .expect("it passes");
+mod ci {
+    use crate::released::releases::NEWEST_RELEASE;
+
+    #[test]
+    #[ignore = "needs the released program"]
+    fn the_released_verifier_shows_finality() {
+        if let Some(verifier) = NEWEST_RELEASE.program() {
+            super::shows_finality(&verifier);
+        }
+    }
 }

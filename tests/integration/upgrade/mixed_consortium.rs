@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::differences;
-use super::versioned_node::{VersionedNode, run};
 use crate::eventually;
+use crate::released::differences;
+use crate::released::releases::NEWEST_RELEASE;
+use crate::released::versioned_node::{VersionedNode, run};
 use crate::support::consortium::{POLICY, found_nodes};
 use crate::support::governed::word;
+use crate::support::node::PROGRAM;
 
 /// Which node runs the released program to the end. The others may answer more than it does, not less.
 const REFERENCE: usize = 1;
@@ -21,23 +23,21 @@ pub(super) struct MixedConsortium {
 }
 
 impl MixedConsortium {
-    /// Founds it with the released program, as a consortium that is older than today's.
-    pub(super) async fn start(released: &Path, today: &Path) -> Self {
-        Self::start_with(released, today, POLICY).await
-    }
-
-    pub(super) async fn start_with(released: &Path, today: &Path, policy: &str) -> Self {
+    /// Founds it with the released program. Without that program, the test is reported as skipped.
+    pub(super) async fn start() -> Option<Self> {
+        let released = &NEWEST_RELEASE.program()?;
+        let today = &PathBuf::from(PROGRAM);
         let dir = tempfile::tempdir().expect("a directory of our own");
         let members = ["acme", "bolt", "coil", "dune"].map(|name| (name, ",governance"));
         let options = ["--name", "mixed", "--max-clock-skew", "50ms"];
         let config = "seen_every = \"36500d\"\n";
-        let mut founded = found_nodes(released, dir.path(), policy, &options, members, config);
+        let mut founded = found_nodes(released, dir.path(), POLICY, &options, members, config);
         let mut nodes = [released, released, today, today]
             .map(|program| VersionedNode::new(founded.remove(0), program));
         nodes.iter_mut().for_each(VersionedNode::start);
         let this = Self { nodes, dir };
         this.connected().await;
-        this
+        Some(this)
     }
 
     pub(super) async fn connected(&self) {
@@ -52,7 +52,7 @@ impl MixedConsortium {
         let tags = expected
             .iter()
             .flat_map(|(subject, _)| ["--tag", subject.as_str()]);
-        let check: Vec<&str> = ["check"].into_iter().chain(tags).collect();
+        let check: Vec<&str> = ["lookup"].into_iter().chain(tags).collect();
         let measures: Vec<&str> = expected.iter().map(|(_, measure)| *measure).collect();
         eventually(&format!("every node applies {measures:?}"), async || {
             let answers = self
@@ -160,7 +160,7 @@ impl MixedConsortium {
     }
 
     /// Has these members sign a charter version, each with its own program; the command that applies it.
-    pub(super) fn signed(&self, version: &Path, signers: [&VersionedNode; 3]) -> Vec<String> {
+    fn signed(&self, version: &Path, signers: [&VersionedNode; 3]) -> Vec<String> {
         let mut apply = vec![
             "charter".to_owned(),
             "apply".to_owned(),
@@ -188,7 +188,7 @@ impl MixedConsortium {
 
 impl VersionedNode {
     /// Waits until version 2 of the charter holds here.
-    pub(super) async fn at_version_2(&self) {
+    async fn at_version_2(&self) {
         eventually(&format!("{} has version 2", self.node.name), async || {
             let shown = self.run(&["charter", "show"]);
             if shown["version"] == 2 {
@@ -210,21 +210,11 @@ pub(super) fn subject(number: u8) -> Subject {
 
 /// Raises a flag that makes a review, and with another member's a lock; its id.
 pub(super) fn raise(node: &VersionedNode, subject: &Subject, rule_version: &str) -> String {
-    raise_with_severity("HIGH", node, subject, rule_version)
-}
-
-/// The same with another severity: a MEDIUM flag alone is only observed.
-pub(super) fn raise_with_severity(
-    severity: &str,
-    node: &VersionedNode,
-    subject: &Subject,
-    rule_version: &str,
-) -> String {
     let flag = [
         "--reason",
         "OVERDUE",
         "--severity",
-        severity,
+        "HIGH",
         "--confidence",
         "100",
     ];

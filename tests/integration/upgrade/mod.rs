@@ -1,0 +1,11 @@
+//! The last release beside today's program: a consortium is upgraded one part at a time, and that release's
+//! command line and clients keep working.
+//!
+//! `tests/released/README.md` says how to get its program.
+
+mod ci;
+mod deployment;
+mod large_proofs;
+mod lending;
+mod mixed_consortium;
+mod released_callers;

@@ -2,7 +2,7 @@
 
 production_complete = { $config } has every production setting
 production_prepare = update your backends before you add the following settings
-production_prepare_why = strict settings refuse calls that work today, and renew_every adds a step to rolling back
+production_prepare_why = strict settings refuse calls that work today
 production_missing = { $setting } is not set for production
 production_set = set { $line } at the top of { $config }, and restart the node
 production_set_in_table = set { $line } under [{ $table }] in { $config }, and restart the node

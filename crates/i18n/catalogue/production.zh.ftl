@@ -2,7 +2,7 @@
 
 production_complete = { $config } 已包含全部生产环境配置
 production_prepare = 添加以下配置前，请先更新业务系统
-production_prepare_why = 严格配置会拒绝目前可用的部分调用；启用 renew_every 后，回滚版本需要多一个步骤
+production_prepare_why = 严格配置会拒绝目前可用的部分调用
 production_missing = { $setting } 未按生产环境要求设置
 production_set = 在 { $config } 的开头设置 { $line }，然后重启节点
 production_set_in_table = 在 { $config } 的 [{ $table }] 下设置 { $line }，然后重启节点

@@ -255,7 +255,7 @@ impl Values {
             // Here such a number is more likely an amount than a spreadsheet's number of days.
             let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
             self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
-            // Released versions import a list whose PANs are unread, so they must not stop it.
+            // A column of PANs that no map assigns does not stop the import.
             let may_be_pan = country == Country::INDIA
                 && text.starts_with(char::is_alphabetic)
                 && text.ends_with(char::is_alphabetic);

@@ -1,7 +1,7 @@
 //! Programs that were written against the last release's API go on working: nothing that it had is gone or means something else.
 //! What it had is in `tests/released`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
@@ -82,5 +82,24 @@ fn nothing_of_the_released_api_is_gone_or_changed() {
         broken.is_empty(),
         "programs may rely on this:\n{}",
         broken.join("\n")
+    );
+}
+
+/// Rust programs match on these enums exhaustively, and generated JSON clients reject unknown values.
+#[test]
+fn only_diagnostic_codes_gain_values() {
+    let released = promises(RELEASED);
+    let enum_of = |name: &str| name.split_once('=').map(|(kind, _)| kind.to_owned());
+    let mut closed: BTreeSet<String> = released.keys().filter_map(|it| enum_of(it)).collect();
+    assert!(closed.remove("DiagnosticCode"));
+
+    let added: Vec<String> = promises(interlock_wire::DESCRIPTORS)
+        .into_keys()
+        .filter(|name| !released.contains_key(name))
+        .filter(|name| enum_of(name).is_some_and(|kind| closed.contains(&kind)))
+        .collect();
+    assert!(
+        added.is_empty(),
+        "use a new field or a diagnostic code instead of {added:#?}"
     );
 }

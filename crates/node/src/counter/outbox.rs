@@ -118,7 +118,7 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
                 if counter.is_new_problem(error, &mut problem) {
                     tracing::warn!(
                         why = problem.as_deref(),
-                        "cannot repeat the erasures of 0.3.0"
+                        "cannot repeat the erasures that only the audit log has"
                     );
                 }
             }

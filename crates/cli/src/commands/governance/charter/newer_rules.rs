@@ -326,7 +326,7 @@ mod tests {
             counter::problems(&next, &status),
             ["the counter at old:1 knows only rules 3"]
         );
-        // An instance that answered earlier may have been rolled back since.
+        // An instance that answered earlier may have been replaced since.
         status
             .configured_counter
             .as_mut()

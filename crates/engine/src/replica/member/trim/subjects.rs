@@ -19,6 +19,7 @@ use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::wrongful::keep_statements;
 use crate::replica::publish::{Publisher, remove_sealed_under};
 use crate::replica::replication::accept::Feeds;
+use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::{ErasedStatement, Work};
 
 const SWEEP: Sweep = Sweep {
@@ -57,6 +58,11 @@ impl Leftovers<'_> {
     pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let erased = std::mem::take(&mut work.erased);
         for ErasedStatement { subject, salt } in &erased {
+            let local = work.draft.row::<LocalRow>(subject.as_bytes())?;
+            if local.is_some_and(|it| !it.cases.is_empty()) {
+                // The row's old versions may have the digest of the erased flag's case.
+                purge(Column::Local, subject.as_bytes(), work);
+            }
             edit_local(*subject, work, |local| remove_sealed_under(salt, local))?;
         }
         for subject in erased.iter().map(|it| it.subject).collect::<BTreeSet<_>>() {

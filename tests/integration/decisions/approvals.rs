@@ -117,7 +117,7 @@ async fn a_request_survives_a_restore_and_only_a_second_token_approves_it() {
 
     let path = |name| acme.path(name).display().to_string();
     let (backup, data) = (path("backup"), path("data"));
-    run(&["backup", "--node", &acme.api(), "--out", &backup]);
+    run(&["store", "backup", "--node", &acme.api(), "--out", &backup]);
     acme.terminate().await;
     let bytes = std::fs::read(&backup).expect("a backup");
     assert!(
@@ -126,7 +126,7 @@ async fn a_request_survives_a_restore_and_only_a_second_token_approves_it() {
             .any(|it| it == &ID_NUMBER.as_bytes()[..17])
     );
     std::fs::remove_dir_all(&data).expect("the store");
-    run(&["restore", "--from", &backup, "--data", &data]);
+    run(&["store", "restore", "--backup", &backup, "--data", &data]);
     acme.start();
     acme.answers().await;
 
@@ -314,7 +314,7 @@ async fn the_command_line_never_reports_a_pending_action_as_done() {
         )
     };
     let exempt = format!(
-        "exempt --tag {} --greatest FREEZE --until 30d --by a --why b",
+        "review exempt --tag {} --greatest FREEZE --until 30d --by a --why b",
         tag(1)
     );
     for (id, answer, left) in [(3, "reject", false), (5, "approve", true)] {

@@ -111,7 +111,7 @@ async fn all_as_before(nodes: &[Node], before: &[Verdict]) {
 
 /// The records of acme's that a node's breaker holds.
 fn held(node: &Node) -> Vec<u64> {
-    let held = said(&["held", "--member", "acme", "--node", &node.api()]);
+    let held = said(&["breaker", "list", "--member", "acme", "--node", &node.api()]);
     let records = held["records"].as_array().expect("a list");
     records
         .iter()
@@ -218,7 +218,8 @@ async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() 
     );
     for sequence in &releasing {
         said(&[
-            "release",
+            "breaker",
+            "accept",
             "acme/1",
             &sequence.to_string(),
             "--node",
@@ -233,7 +234,8 @@ async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() 
     );
     for sequence in &releasing {
         said(&[
-            "release",
+            "breaker",
+            "accept",
             "acme/1",
             &sequence.to_string(),
             "--node",

@@ -157,7 +157,7 @@ async fn a_late_follower_learns_of_a_lift_although_the_identifier_has_left_the_c
         lock(&consortium, name).await;
         applies(acme, name, Measure::Lock).await;
     }
-    let status = said(&["status", "--node", &acme.api()]);
+    let status = said(&["node", "status", "--node", &acme.api()]);
     for node in &consortium.nodes {
         let why = [
             "--by",
@@ -169,7 +169,7 @@ async fn a_late_follower_learns_of_a_lift_although_the_identifier_has_left_the_c
         ];
         said(
             &[
-                &["flag", "recall", "--from", "1h", "--cause", "ERROR"],
+                &["flag", "recall", "--since", "1h", "--cause", "ERROR"],
                 &why[..],
             ]
             .concat(),
@@ -266,7 +266,7 @@ async fn decisions_come_with_the_references_of_customers_and_of_nobody_else() {
     let listed = said(&["customers", "list", "--node", &coil.api()]);
     assert_eq!(listed["customers"].as_array().expect("a list").len(), 1);
     assert_eq!(
-        said(&["status", "--node", &coil.api()])["customers"]["count"],
+        said(&["node", "status", "--node", &coil.api()])["customers"]["count"],
         1
     );
 }
@@ -418,7 +418,7 @@ async fn the_brake_makes_further_customers_wait_until_a_person_answers() {
         .collect();
     let text = format!("reference,device\n{}\n", lines.join("\n"));
     import(coil, "customers.csv", &text, &[]);
-    let status = || said(&["status", "--node", &coil.api()])["brake"].clone();
+    let status = || said(&["node", "status", "--node", &coil.api()])["brake"].clone();
     for name in ["d-1", "d-2"] {
         lock(&consortium, name).await;
         applies(coil, name, Measure::Lock).await;

@@ -190,7 +190,7 @@ async fn flags_over_the_quota_are_told_and_may_be_refused() {
         "no library should hold a call back for an hour"
     );
 
-    // A released program gets an id for each flag, and its operator hears of it.
+    // A caller without `within_quota` gets an id for each flag, and its operator hears of it.
     let held = raise(acme, raising(flag(tag(2), Severity::High))).await;
     assert_eq!(
         (effects(&held), held.statements[0].len()),
@@ -205,7 +205,7 @@ async fn flags_over_the_quota_are_told_and_may_be_refused() {
         held.quota.map(|quota| (quota.flags, quota.used)),
         Some((3, 4))
     );
-    let status = said(&["status", "--node", &acme.api()]);
+    let status = said(&["node", "status", "--node", &acme.api()]);
     assert_eq!(
         status["quota"],
         serde_json::json!({"flags": 3, "window": "1h", "used": 4})

@@ -52,7 +52,7 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         let out = text(&consortium.path(name));
         let event = event.map(|number| number.to_string());
         let mut words = vec![
-            "decision", "export", "--node", &node, "--tag", &tag, "--out", &out,
+            "proof", "export", "--node", &node, "--tag", &tag, "--out", &out,
         ];
         if let Some(event) = &event {
             words.extend(["--event", event]);
@@ -68,9 +68,9 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         files.push(out);
     }
     let unknown = "ff".repeat(32);
-    let (code, _) = ran(&["decision", "export", "--node", &node, "--tag", &unknown]);
+    let (code, _) = ran(&["proof", "export", "--node", &node, "--tag", &unknown]);
     assert_eq!(code, Some(5), "nothing is known on somebody else");
-    let (code, replayed) = ran(&["audit", "replay", "--node", &node]);
+    let (code, replayed) = ran(&["audit", "recompute", "--node", &node]);
     assert_eq!(
         (code, &replayed["differ"]),
         (Some(0), &0.into()),
@@ -82,7 +82,7 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
     }
     let charter = text(&consortium.path("charter.toml"));
     for (file, measure) in files.iter().zip(["LOCK", "NONE", "NONE"]) {
-        let (code, verdict) = ran(&["decision", "verify", file, "--charter", &charter]);
+        let (code, verdict) = ran(&["proof", "verify", file, "--charter", &charter]);
         assert_eq!(
             (code, &verdict["verified"]),
             (Some(0), &true.into()),
@@ -92,11 +92,11 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         assert_eq!(verdict["consortium_checked"], true);
     }
     let id = consortium.id().to_string();
-    let verify = |file: &str, id: &str| ran(&["decision", "verify", file, "--consortium", id]).0;
+    let verify = |file: &str, id: &str| ran(&["proof", "verify", file, "--consortium", id]).0;
     assert_eq!(verify(&files[0], &id), Some(0));
     assert_eq!(verify(&files[0], &unknown), Some(1), "another consortium's");
     let said = program()
-        .args(["decision", "verify", &files[0]])
+        .args(["proof", "verify", &files[0]])
         .output()
         .expect("it starts");
     let said = String::from_utf8(said.stdout).expect("text");
@@ -114,13 +114,13 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
     std::fs::write(&files[1], &bytes).expect("it is ours");
-    let (code, verdict) = ran(&["decision", "verify", &files[1], "--charter", &charter]);
+    let (code, verdict) = ran(&["proof", "verify", &files[1], "--charter", &charter]);
     assert_eq!((code, &verdict["code"]), (Some(1), &"DAMAGED".into()));
     std::fs::write(&files[1], "a letter").expect("it is ours");
     assert_eq!(verify(&files[1], &id), Some(3), "no bundle at all");
 
     let data = text(&consortium.nodes[2].path("data"));
-    let (code, replayed) = ran(&["audit", "replay", "--data", &data, "--charter", &charter]);
+    let (code, replayed) = ran(&["audit", "recompute", "--data", &data, "--charter", &charter]);
     assert_eq!(
         (code, &replayed["differ"]),
         (Some(0), &0.into()),
@@ -134,6 +134,13 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         );
     }
     let nothing = text(&consortium.path("nothing"));
-    let (code, _) = ran(&["audit", "replay", "--data", &nothing, "--charter", &charter]);
+    let (code, _) = ran(&[
+        "audit",
+        "recompute",
+        "--data",
+        &nothing,
+        "--charter",
+        &charter,
+    ]);
     assert_eq!(code, Some(3), "no node's directory");
 }

@@ -170,7 +170,7 @@ async fn a_lock_under_the_reviewed_policy_waits_and_is_confirmed_and_outlives_a_
     );
     let (code, verdict) = operate(coil, &["audit", "--verify"]).await;
     assert!(
-        code == Some(0) && verdict.contains("1 entries, the chain is whole"),
+        code == Some(0) && verdict.contains("1 entry, the chain is intact"),
         "{verdict}"
     );
     let (code, told) = operate(

@@ -327,7 +327,7 @@ async fn a_repeated_close_gets_the_first_answer() {
 #[tokio::test]
 async fn rules_that_do_not_know_applications_are_named() {
     let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
-    let consortium = consortium.rewrite_charter(|text| text.replacen("rules = 3", "rules = 1", 1));
+    let consortium = consortium.with_rules(1);
     let consortium = consortium.run(2).await;
     let acme = &consortium.nodes[0];
     let request = v1::DisputeActivityRequest {

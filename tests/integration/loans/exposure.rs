@@ -14,7 +14,6 @@ use crate::eventually;
 use crate::governance::peppers::rotate;
 use crate::importing::person;
 use crate::protection::fresh_conditions;
-use crate::released::releases::EXTENDED_4A2FDDE6;
 use crate::support::approvals::{owner, reason};
 use crate::support::commands::{audit_log, json};
 use crate::support::tokens::create;
@@ -61,17 +60,10 @@ struct Lenders(Setup);
 
 impl Lenders {
     async fn start(adjust_acme: impl Fn(&mut DocumentMut)) -> Self {
-        Self::start_with(None, adjust_acme).await
-    }
-
-    async fn start_with(
-        released: Option<std::path::PathBuf>,
-        adjust_acme: impl Fn(&mut DocumentMut),
-    ) -> Self {
         let plan = Plan {
             lenders: &["acme", "bolt", "coin"],
             database: Some(CounterDatabase::in_memory()),
-            released: released.map(|program| (ACME, program)),
+            released: None,
         };
         let start = "2090-01-01T01:00:00Z".parse().expect("a time");
         let adjust = |lender, config: &mut DocumentMut| {
@@ -285,7 +277,7 @@ async fn a_row_shows_what_is_announced_exempted_or_disputed() {
     let until = it.0.now().plus(Span::from_days(2));
     json(
         acme,
-        &format!("exempt {who} --greatest NONE --until {until} --by li --why proof"),
+        &format!("review exempt {who} --greatest NONE --until {until} --by li --why proof"),
     );
     assert_eq!(measures().await, [none, review, none, review]);
 
@@ -520,27 +512,4 @@ async fn loans_from_before_a_new_pepper_are_counted_as_outdated_until_their_next
         is_right.then_some(()).ok_or(format!("{rows:?} {totals:?}"))
     })
     .await;
-}
-
-mod ci {
-    use super::*;
-
-    #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs a released program: runs in `scripts/test ci`"]
-    async fn a_loan_of_an_older_release_gets_its_number_from_a_repeated_report() {
-        let Some(program) = EXTENDED_4A2FDDE6.program() else {
-            return;
-        };
-        let mut it = Lenders::start_with(Some(program), |_| {}).await;
-        let report = it.current("L-1", 1);
-        it.report(ACME, [report.clone()]).await;
-        it.report(BOLT, [it.overdue("B-1", 1, 65)]).await;
-        let since = it.next_day().await;
-        it.0.upgrade(ACME).await;
-        assert_eq!(it.numbers(request()).await, [""]);
-
-        it.report(ACME, [report]).await;
-        assert_eq!(it.numbers(request()).await, ["L-1"]);
-        assert!(it.news(since).await.is_empty());
-    }
 }

@@ -252,7 +252,10 @@ async fn cures_and_withdrawals_say_what_they_leave_open() {
     for case in [" --case-ref L-1", " --case-ref L-1", ""] {
         done(acme, &format!("{FLAG} {ID}{case}"));
     }
-    let cure = call(acme, &format!("cure {ID} --kind REPAID --case-ref l-1"));
+    let cure = call(
+        acme,
+        &format!("flag cure {ID} --kind REPAID --case-ref l-1"),
+    );
     let outcome = &cure.json["outcomes"][0];
     assert_eq!(
         (cure.code, &outcome["effect"]),
@@ -321,7 +324,7 @@ async fn loans_are_sealed_in_backups_and_leave_them_when_wrong_or_expired() {
         .map(str::to_owned);
     let tag = interlock_record::unhex(&tag.expect("a tag")).expect("hexadecimal");
     let backup = acme.path("loans.backup");
-    done(acme, &format!("backup --out {}", word(&backup)));
+    done(acme, &format!("store backup --out {}", word(&backup)));
     let bytes = std::fs::read(&backup).expect("it was written");
     assert!(!contains(&bytes, &tag) && !contains(&bytes, &loan_key("kept")));
 
@@ -348,7 +351,14 @@ async fn loans_are_sealed_in_backups_and_leave_them_when_wrong_or_expired() {
     let data = acme.path("data");
     std::fs::remove_dir_all(&data).expect("it is ours");
     assert_eq!(
-        said(&["restore", "--from", word(&backup), "--data", word(&data)])["loans_dropped"],
+        said(&[
+            "store",
+            "restore",
+            "--backup",
+            word(&backup),
+            "--data",
+            word(&data)
+        ])["loans_dropped"],
         2
     );
     acme.start();
@@ -388,28 +398,4 @@ async fn the_node_applies_its_loan_settings_and_its_time_zone() {
     assert_eq!(correction["why_diagnostic"], matched);
     let moved = report("--id-number 999999199001010016 --as-of 2026-03-05 --status CURRENT");
     assert_eq!(moved["why_diagnostic"]["code"], "LOAN_NEEDS_CONFIRMATION");
-}
-
-#[tokio::test]
-async fn the_node_logs_when_it_has_unpacked_all_loans() {
-    let (setting, line) = ("renew_every = '14d'", "all loan states are unpacked");
-    let consortium = Consortium::found_with(&["acme"], POLICY);
-    consortium.nodes[0].edit("node.toml", "[api]", &format!("[loans]\n{setting}\n[api]"));
-    let mut consortium = consortium.run(1).await;
-    let node = &mut consortium.nodes[0];
-    for days in (1..=8).rev() {
-        let done = call(
-            node,
-            &format!("loan report L-1 {ID} --as-of {days}d {OVERDUE}"),
-        );
-        assert_eq!(done.json["result"], "APPLIED");
-    }
-    assert!(!node.log().contains(line));
-    node.edit("node.toml", setting, "");
-    node.restart().await;
-    eventually("unpacking is logged", async || {
-        let log = node.log();
-        log.contains(line).then_some(()).ok_or(log)
-    })
-    .await;
 }

@@ -18,8 +18,8 @@ async fn actions_without_a_person_are_audited_under_the_account() {
         (&*token, &*withdraw),
         (&token, &withdraw),
         ("", "flag recall --reason OVERDUE --cause SYSTEM_FAULT"),
-        (&token, &format!("erase {id} --ground RETENTION")),
-        (&token, "backup --out copy"),
+        (&token, &format!("flag erase {id} --ground RETENTION")),
+        (&token, "store backup --out copy"),
         ("", "token revoke desk"),
         ("", "audit --verify"),
     ] {

@@ -390,17 +390,17 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
 fn by_command_line(node: &Node, told: &mut Responses) {
     for (words, input) in [
         (
-            vec!["check", "--id-number", "-"],
+            vec!["lookup", "--id-number", "-"],
             canaries()[0].given.clone(),
         ),
-        (vec!["check", "--id-number", "-"], WRONG_ID.to_owned()),
-        (vec!["check", "--phone", "-"], canaries()[2].given.clone()),
+        (vec!["lookup", "--id-number", "-"], WRONG_ID.to_owned()),
+        (vec!["lookup", "--phone", "-"], canaries()[2].given.clone()),
         (
             vec!["explain", "--bank-card", "-"],
             canaries()[3].given.clone(),
         ),
         (
-            vec!["-o", "json", "check", "--device", "-"],
+            vec!["-o", "json", "lookup", "--device", "-"],
             canaries()[4].given.clone(),
         ),
     ] {
@@ -457,7 +457,7 @@ async fn identifiers_occur_nowhere() {
     by_command_line(&consortium.nodes[0], &mut told);
     for node in &consortium.nodes {
         let backup = node.path("one.backup").display().to_string();
-        run(&["backup", "--node", &node.api(), "--out", &backup]);
+        run(&["store", "backup", "--node", &node.api(), "--out", &backup]);
         let limits = std::fs::read_to_string(format!("/proc/{}/limits", node.process_id()));
         let limits = limits.expect("it runs");
         let core = limits

@@ -27,7 +27,7 @@ async fn the_journal_does_not_name_who_resolves_or_withdraws_an_application() {
         (acme, format!("dispute resolve {first} --outcome UPHELD")),
         (acme, format!("flag withdraw {second} --cause ERROR")),
         (acme, format!("flag withdraw {flagged} --cause ERROR")),
-        (acme, format!("erase {flagged} --ground RETENTION")),
+        (acme, format!("flag erase {flagged} --ground RETENTION")),
     ] {
         consortium.agreed().await;
         cli(node, "", &line).expect(&line);
@@ -73,7 +73,7 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
     acme.answers().await;
     let review = create(acme, "desk", &["--role", "review"]);
     let disclose = create(acme, "legal", &["--role", "disclose"]);
-    let bare = format!("decision export --tag {} --out - --names-lenders", tag(1));
+    let bare = format!("proof export --tag {} --out - --names-lenders", tag(1));
     let full = format!("{bare} --purpose court --consent K-1");
     cli(acme, &review, &full).expect("unrestricted by default");
 
@@ -82,7 +82,7 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
     let tokens: toml::Table = tokens.parse().expect("TOML");
     assert!(
         !tokens.to_string().contains("DISCLOSE"),
-        "released programs would refuse it"
+        "0.6.0 nodes in the same cluster would refuse it"
     );
     acme.edit("node.toml", "[api]", "[api]\nrestrict_lender_names = true");
     acme.start();
@@ -98,7 +98,7 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
     cli(
         acme,
         &review,
-        &format!("decision export --tag {} --out -", tag(2)),
+        &format!("proof export --tag {} --out -", tag(2)),
     )
     .expect("only flags");
 
@@ -111,7 +111,7 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
             .collect::<Vec<_>>(),
         [("desk", named), ("legal: li", named), ("desk", "proof")]
     );
-    let lookups = cli(acme, "", "lookup-log -o json").expect("the log is on");
+    let lookups = cli(acme, "", "audit lookup-log -o json").expect("the log is on");
     let counts =
         ["\"desk\"", "\"legal\"", "court", "K-1"].map(|text| lookups.matches(text).count());
     assert_eq!(counts, [2, 1, 2, 2], "{lookups}");
@@ -131,7 +131,7 @@ async fn without_tokens_the_restriction_leaves_only_the_socket() {
     cli(
         acme,
         "",
-        &format!("decision export --tag {} --names-lenders", tag(1)),
+        &format!("proof export --tag {} --names-lenders", tag(1)),
     )
     .expect("the owner may");
     let request = v1::ExportDecisionRequest {

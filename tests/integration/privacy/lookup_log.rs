@@ -46,7 +46,11 @@ fn asking(numbers: &[u8], purpose: &str, consent: &str) -> v1::LookupRequest {
 /// The log as the program exports it.
 fn exported(node: &Node, more: &[&str]) -> Vec<Value> {
     let node = node.api();
-    let text = run(&[&["lookup-log", "--node", &node, "-o", "json"][..], more].concat());
+    let text = run(&[
+        &["audit", "lookup-log", "--node", &node, "-o", "json"][..],
+        more,
+    ]
+    .concat());
     text.lines()
         .map(|line| serde_json::from_str(line).expect("a document"))
         .collect()
@@ -153,7 +157,7 @@ async fn who_was_looked_up_by_whom_and_why() {
         expected
     );
     let third = lines[2]["at"].as_str().expect("a time");
-    assert_eq!(exported(acme, &["--to", third]).len(), 2);
+    assert_eq!(exported(acme, &["--until", third]).len(), 2);
     let second = hex(tag(2).as_bytes());
     assert_eq!(exported(acme, &["--tag", &second]), [lines[1].clone()]);
 

@@ -128,8 +128,8 @@ async fn a_possible_victim_is_not_advised_to_repay() {
         "activity record {WHO} --kind GRANTED --case-ref L-2"
     ));
     for (day, command, is_advised) in [
-        ("01-02", format!("protect {WHO}"), false),
-        ("01-03", format!("protect --end {WHO}"), true),
+        ("01-02", format!("flag protect {WHO}"), false),
+        ("01-03", format!("flag protect --end {WHO}"), true),
         (
             "01-04",
             format!("dispute open {flag} --ground NOT_MINE"),
@@ -160,7 +160,7 @@ async fn a_victim_is_told_to_dispute_a_loan_that_is_older_than_every_rule() {
         "activity record {WHO} --kind GRANTED --case-ref L-1"
     ));
     acme.on("02-10").await;
-    let protected = acme.attempt(&format!("protect {WHO}"));
+    let protected = acme.attempt(&format!("flag protect {WHO}"));
     assert!(
         protected.stderr.contains("loans in this name: 1"),
         "{protected:?}"

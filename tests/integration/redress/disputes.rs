@@ -238,14 +238,14 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
     let [withdrawn, cured] = ["L-1", "L-2"].map(|case| acme.flag("OVERDUE", "HIGH", case));
     acme.on("01-05").await;
     acme.run(&format!("flag withdraw {withdrawn} --cause REPAID"));
-    let cure = acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
+    let cure = acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref L-2"));
     acme.on("01-06").await;
     for id in [
         &withdrawn,
         &cured,
         cure["statements"][0].as_str().expect("an id"),
     ] {
-        acme.run(&format!("erase {id} --ground LAW"));
+        acme.run(&format!("flag erase {id} --ground LAW"));
     }
     acme.on("01-08").await;
     assert_eq!(acme.run(&format!("explain {WHO}"))["flags"], json!([]));

@@ -221,7 +221,7 @@ async fn a_loan_that_never_had_a_flag_shows_the_lenders_own_measure_until_it_end
     acme.notice(&[UNLESS, OWN_LOCK], &["no restriction"]);
 
     acme.on("01-05").await;
-    acme.run(&format!("cure {WHO} --kind REPAID"));
+    acme.run(&format!("flag cure {WHO} --kind REPAID"));
     acme.notice(&["no restriction"], &[OWN_LOCK]);
 
     acme.on("01-06").await;

@@ -48,13 +48,10 @@ impl Lender {
 
     async fn with_policy(rules: i64, policy: &str) -> Self {
         let config = "seen_every = \"36500d\"\ntime_zone = \"UTC\"\n";
-        let mut consortium = Consortium::found_fully(&["acme"], policy, config, |_, _| {
+        let consortium = Consortium::found_fully(&["acme"], policy, config, |_, _| {
             ",contact=ops@acme.example,governance".to_owned()
         });
-        if rules < 3 {
-            consortium = consortium
-                .rewrite_charter(|text| text.replacen("rules = 3", &format!("rules = {rules}"), 1));
-        }
+        let consortium = consortium.with_rules(rules.try_into().expect("the rules are positive"));
         let node = &consortium.nodes[0];
         node.edit(
             "node.toml",
@@ -179,7 +176,7 @@ impl Lender {
     /// Restarts with a second pepper on one day, and rotates to it on another.
     async fn rotate(&mut self, restart: &str, day: &str) {
         let pepper = self.0.nodes[0].path("pepper-2.key");
-        run(&["keygen", "--pepper", word(&pepper)]);
+        run(&["key", "generate", "--pepper", word(&pepper)]);
         self.restart(
             restart,
             "\"pepper.key\"",

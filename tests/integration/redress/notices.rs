@@ -29,7 +29,7 @@ async fn dates_do_not_move_with_monthly_reports_a_restart_or_a_rotation() {
         ];
         acme.notice(&says, &[]);
 
-        acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
+        acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref L-1"));
         acme.on("05-01").await;
         acme.notice(
             &["since 2090-04-02: no restriction"],
@@ -94,7 +94,7 @@ async fn a_notice_follows_a_dispute_and_invites_one_only_where_it_would_open() {
         INVITATION,
     );
     acme.run(&format!(
-        "override {WHO} --measure LOCK --until 2090-06-01T00:00:00Z --by li --why review"
+        "review override {WHO} --measure LOCK --until 2090-06-01T00:00:00Z --by li --why review"
     ));
     acme.on("04-26").await;
     acme.notice(
@@ -198,7 +198,7 @@ async fn a_notice_stays_true_when_one_of_two_loans_is_disputed_or_repaid() {
         &["first observed on 2090-01-01", "How to dispute"],
         &["daily limit"],
     );
-    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
+    acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref L-2"));
     acme.on("01-08").await;
     acme.notice(
         &["reported a repayment", "a payment is late"],
@@ -244,7 +244,7 @@ async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
 async fn a_marker_on_a_phone_is_not_attributed_to_the_reader() {
     let acme = Lender::start(3).await;
     acme.import(&format!("C-1,,11010519491231002X,{PHONE}"));
-    acme.run(&format!("protect --phone {PHONE}"));
+    acme.run(&format!("flag protect --phone {PHONE}"));
     acme.on("01-02").await;
     acme.notice(
         &["A phone number linked to you is protected"],
@@ -260,19 +260,19 @@ async fn only_a_measure_that_applied_last_is_said_to_have_ended() {
             "{what} {WHO} --until 2090-{until}T00:00:00Z --by li --why review"
         ))
     };
-    act("exempt --greatest NONE", "01-04");
+    act("review exempt --greatest NONE", "01-04");
     for (case, days, is_told) in [
         ("L-1", ["01-02", "01-05"], false),
         ("L-2", ["01-06", "01-07"], true),
     ] {
         acme.flag("OVERDUE", "HIGH", case);
         acme.on(days[0]).await;
-        acme.run(&format!("cure {WHO} --kind REPAID --case-ref {case}"));
+        acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref {case}"));
         acme.on(days[1]).await;
         let (says, omits) = ["The previous measure ended"].split_at(is_told.into());
         acme.notice(says, omits);
     }
-    act("override --measure LOCK", "01-09");
+    act("review override --measure LOCK", "01-09");
     acme.on("01-10").await;
     acme.notice(&["since 2090-01-09"], &["The previous measure ended"]);
 }
@@ -307,12 +307,12 @@ async fn the_start_after_an_override_survives_a_change_of_tag() {
     acme.flag("OVERDUE", "HIGH", "L-1");
     acme.on("01-02").await;
     acme.run(&format!(
-        "override {WHO} --measure NONE --until 2090-01-04T00:00:00Z --by li --why review"
+        "review override {WHO} --measure NONE --until 2090-01-04T00:00:00Z --by li --why review"
     ));
     acme.rotate("01-05", "01-06").await;
     acme.flag("OVERDUE", "HIGH", "L-2");
     acme.on("01-07").await;
-    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
+    acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref L-1"));
     acme.on("01-08").await;
     acme.notice(&["since 2090-01-04: we ask you"], &[]);
 }
@@ -337,7 +337,7 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
     ];
     acme.notice(&[&own, HISTORY].concat(), &["no restriction", "没有限制"]);
 
-    acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
+    acme.run(&format!("flag cure {WHO} --kind REPAID --case-ref L-1"));
     acme.on("01-03").await;
     acme.notice(&[&["no restriction"], HISTORY].concat(), &own);
 
@@ -411,7 +411,7 @@ async fn the_lenders_own_measure_is_not_attributed_to_the_person_who_lifted_anot
     let acme = Lender::start(3).await;
     acme.flag("OVERDUE", "HIGH", "L-1");
     acme.run(&format!(
-        "override {WHO} --measure NONE --until 2090-01-09T00:00:00Z --by li --why review"
+        "review override {WHO} --measure NONE --until 2090-01-09T00:00:00Z --by li --why review"
     ));
     acme.on("01-02").await;
     acme.notice(
@@ -499,29 +499,34 @@ async fn a_notice_states_the_lenders_receipt_while_it_is_current() {
     for (day, command, says, omits) in [
         (
             "01-02",
-            format!("receipt {WHO} --measure FREEZE"),
+            format!("flag receipt {WHO} --measure FREEZE"),
             FROZEN,
             FREE,
         ),
         (
             "01-03",
-            format!("receipt {WHO} --measure NONE"),
+            format!("flag receipt {WHO} --measure NONE"),
             FREE,
             FROZEN,
         ),
         (
             "01-04",
-            format!("receipt --phone {PHONE} --measure FREEZE"),
+            format!("flag receipt --phone {PHONE} --measure FREEZE"),
             FREE,
             FROZEN,
         ),
         (
             "01-05",
-            format!("receipt {WHO} --measure FREEZE --caused-by {flag}"),
+            format!("flag receipt {WHO} --measure FREEZE --caused-by {flag}"),
             FROZEN,
             FREE,
         ),
-        ("01-06", format!("cure {WHO} --kind REPAID"), FREE, FROZEN),
+        (
+            "01-06",
+            format!("flag cure {WHO} --kind REPAID"),
+            FREE,
+            FROZEN,
+        ),
     ] {
         acme.run(&command);
         acme.on(day).await;

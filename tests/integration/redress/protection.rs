@@ -8,7 +8,7 @@ async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
     for sample in [SAMPLE, REVIEWED] {
         let mut acme = Lender::with_policy(3, sample).await;
         let permit = "--travel-permit H76543210";
-        acme.run(&format!("protect {WHO} {permit}"));
+        acme.run(&format!("flag protect {WHO} {permit}"));
         acme.rotate("01-02", "01-03").await;
         for answer in [
             acme.decision(),
@@ -19,7 +19,7 @@ async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
                 "{answer}"
             );
         }
-        acme.run(&format!("protect {WHO}"));
+        acme.run(&format!("flag protect {WHO}"));
         acme.on("01-04").await;
         acme.notice(
             &[
@@ -30,7 +30,7 @@ async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
             &["reasons", "dispute", "Repaying"],
         );
 
-        let end = format!("protect --end {WHO} --idempotency-key end");
+        let end = format!("flag protect --end {WHO} --idempotency-key end");
         assert_eq!(acme.run(&end)["statements"], acme.run(&end)["statements"]);
         acme.on("01-05").await;
         let answer = acme.decision();
@@ -38,7 +38,7 @@ async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
             answer["apply"] == "NONE" && answer["verify_identity"].is_null(),
             "{answer}"
         );
-        acme.refuses(&format!("protect --end {WHO}"), "no victim marker");
+        acme.refuses(&format!("flag protect --end {WHO}"), "no victim marker");
     }
 }
 
@@ -47,7 +47,7 @@ async fn identity_must_be_verified_whatever_measure_applies() {
     let acme = Lender::start(3).await;
     let flag = acme.flag("FRAUD_SUSPECTED", "CRITICAL", "A-1");
     acme.on("01-02").await;
-    let protected = acme.attempt(&format!("protect {WHO}"));
+    let protected = acme.attempt(&format!("flag protect {WHO}"));
     assert!(
         protected.stderr.contains(&format!("dispute open {flag}")),
         "{protected:?}"
@@ -59,7 +59,7 @@ async fn identity_must_be_verified_whatever_measure_applies() {
         "{answer}"
     );
     acme.run(&format!(
-        "override {WHO} --measure NONE --until 2090-02-01T00:00:00Z --by li --why victim"
+        "review override {WHO} --measure NONE --until 2090-02-01T00:00:00Z --by li --why victim"
     ));
     let answer = acme.decision();
     assert!(
@@ -81,7 +81,7 @@ async fn a_marker_that_would_protect_nobody_is_refused() {
     ] {
         Lender::with_policy(rules, &policy(2))
             .await
-            .refuses(&format!("protect {WHO}"), expected);
+            .refuses(&format!("flag protect {WHO}"), expected);
     }
 }
 
@@ -90,9 +90,9 @@ async fn a_recall_ends_markers_only_if_it_names_their_reason() {
     let acme = Lender::start(3).await;
     acme.flag("OVERDUE", "CRITICAL", "L-1");
     acme.flag("FRAUD_SUSPECTED", "CRITICAL", "A-1");
-    acme.run(&format!("protect {WHO} --travel-permit H76543210"));
+    acme.run(&format!("flag protect {WHO} --travel-permit H76543210"));
     acme.on("01-02").await;
-    let recall = "flag recall --from 2089-12-01T00:00:00Z --cause SYSTEM_FAULT";
+    let recall = "flag recall --since 2089-12-01T00:00:00Z --cause SYSTEM_FAULT";
     let preview = acme.run(&format!("{recall} --dry-run"));
     assert!(
         preview["flags"] == 2 && preview["subjects"] == 1,
@@ -119,11 +119,11 @@ async fn a_recall_ends_markers_only_if_it_names_their_reason() {
 async fn protection_ends_on_all_documents_that_were_marked_together() {
     let acme = Lender::start(3).await;
     let (permit, stranger) = ("--travel-permit H76543210", "--travel-permit H76543299");
-    acme.run(&format!("protect {WHO} {permit}"));
-    acme.run(&format!("protect {stranger}"));
+    acme.run(&format!("flag protect {WHO} {permit}"));
+    acme.run(&format!("flag protect {stranger}"));
     acme.on("01-02").await;
-    acme.run(&format!("protect {WHO}"));
-    acme.run(&format!("protect --end {WHO}"));
+    acme.run(&format!("flag protect {WHO}"));
+    acme.run(&format!("flag protect --end {WHO}"));
     acme.on("01-03").await;
     for (who, expected) in [(WHO, "NONE"), (permit, "NONE"), (stranger, "REVIEW")] {
         assert_eq!(

@@ -124,7 +124,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
         acme.answers().await;
         assert_eq!(acme.status().await.loss, Some(loss));
 
-        let status = run(&["status", "--node", &acme.api()]);
+        let status = run(&["node", "status", "--node", &acme.api()]);
         assert!(
             status.contains("missing: customers, manual actions, audit log"),
             "{status}"
@@ -134,7 +134,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
             "{status}"
         );
         let doctor = program()
-            .args(["doctor", "--config"])
+            .args(["node", "doctor", "--config"])
             .arg(acme.path("node.toml"))
             .output();
         let doctor = String::from_utf8(doctor.expect("the program starts").stdout).expect("UTF-8");
@@ -155,7 +155,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
         run(&[
             "store",
             "acknowledge",
-            "--reason",
+            "--why",
             "entered again",
             "--node",
             &acme.api(),
@@ -178,7 +178,7 @@ async fn a_restore_raises_the_alarm_until_it_is_acknowledged() {
     run(&[
         "store",
         "acknowledge",
-        "--reason",
+        "--why",
         "no backup",
         "--node",
         &acme.api(),
@@ -279,7 +279,7 @@ async fn a_backup_overwrites_nothing_and_is_its_owners_only() {
     assert_eq!(mode & 0o777, 0o600);
     let bytes = std::fs::read(&file).expect("ours");
     let again = program()
-        .args(["backup", "--node", &acme.api(), "--out"])
+        .args(["store", "backup", "--node", &acme.api(), "--out"])
         .arg(&file)
         .output();
     let again = again.expect("the program starts");
@@ -287,7 +287,7 @@ async fn a_backup_overwrites_nothing_and_is_its_owners_only() {
     assert_eq!(std::fs::read(&file).expect("ours"), bytes);
     let out = acme.path("missing/one.backup");
     let missing = program()
-        .args(["backup", "--node", &acme.api(), "--out"])
+        .args(["store", "backup", "--node", &acme.api(), "--out"])
         .arg(out)
         .output();
     let error = String::from_utf8(missing.expect("the program starts").stderr).expect("text");
@@ -296,7 +296,7 @@ async fn a_backup_overwrites_nothing_and_is_its_owners_only() {
         "{error}"
     );
     let lost = program()
-        .args(["backup", "--node", "unix:/nowhere.sock", "--out"])
+        .args(["store", "backup", "--node", "unix:/nowhere.sock", "--out"])
         .arg(acme.path("two.backup"))
         .output()
         .expect("the program starts");

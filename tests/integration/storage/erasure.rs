@@ -235,8 +235,8 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
     assert!(!holders(&data, &SALT).is_empty(), "the flag stays");
 }
 
-/// A released program, which has no purge queue, was killed after it had overwritten erased content
-/// and before it had destroyed it. The node does so after its next start.
+/// A store has erased content that is overwritten, but neither destroyed nor in the purge queue.
+/// The node destroys it after its next start.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
     let mut consortium = Consortium::start(&["acme"], 1).await;
@@ -245,6 +245,7 @@ async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
     consortium.nodes[0].raise(draft).await;
     let backup = consortium.nodes[0].path("old.backup").display().to_string();
     run(&[
+        "store",
         "backup",
         "--node",
         &consortium.nodes[0].api(),
@@ -303,7 +304,9 @@ async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
     .await;
     consortium.nodes[0].terminate().await;
     std::fs::remove_dir_all(&data).expect("ours");
-    let words = ["restore", "-o", "json", "--from", &backup, "--data"];
+    let words = [
+        "store", "restore", "-o", "json", "--backup", &backup, "--data",
+    ];
     let restored = run(&[words.as_slice(), &[&data.display().to_string()]].concat());
     assert!(restored.contains("\"erased_since\":1"), "{restored}");
     assert_eq!(
@@ -340,7 +343,7 @@ async fn an_erasure_that_is_final_leaves_nothing_at_any_node() {
         assert!(!held.is_empty(), "else this test sees nothing");
     }
     let backup = bolt.path("old.backup").display().to_string();
-    run(&["backup", "--node", &bolt.api(), "--out", &backup]);
+    run(&["store", "backup", "--node", &bolt.api(), "--out", &backup]);
     let request = interlock_wire::v1::EraseRequest {
         statement: flag.0.0.to_vec(),
         ground: interlock_wire::v1::EraseGround::Error.into(),
@@ -371,10 +374,11 @@ async fn an_erasure_that_is_final_leaves_nothing_at_any_node() {
     let again = bolt.path("again").display().to_string();
     let keys = bolt.path("content-keys").display().to_string();
     let words = [
+        "store",
         "restore",
         "-o",
         "json",
-        "--from",
+        "--backup",
         &backup,
         "--data",
         &again,

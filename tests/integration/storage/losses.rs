@@ -118,7 +118,7 @@ async fn a_damaged_log_is_refused_and_after_the_repair_nothing_is_written_twice(
 
     let words = [
         "acknowledge",
-        "--reason",
+        "--why",
         "looked at it",
         "--node",
         &acme.api(),
@@ -193,7 +193,7 @@ async fn everything_that_a_node_stores_is_its_owners_only() {
             .collect::<Vec<_>>()
     };
     let acme = &consortium.nodes[0];
-    // As a released program left it, under the usual umask.
+    // As the usual umask leaves it.
     acme.set_mode("data", 0o755);
     acme.set_mode("data/CURRENT", 0o644);
     consortium.nodes[0].start();

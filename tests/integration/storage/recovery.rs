@@ -47,9 +47,9 @@ async fn raises_the_alarm(node: &Node) {
             .ok_or(format!("{found:?}"))
     })
     .await;
-    let status = run(&["status", "--node", &node.api()]);
+    let status = run(&["node", "status", "--node", &node.api()]);
     assert!(
-        status.contains("1 statements, which no reachable member has"),
+        status.contains("1 statement, which no reachable member has"),
         "{status}"
     );
 }
@@ -68,7 +68,7 @@ async fn a_lone_member_is_degraded_until_its_loss_is_acknowledged() {
     run(&[
         "store",
         "acknowledge",
-        "--reason",
+        "--why",
         "entered again",
         "--node",
         &acme.api(),
@@ -140,12 +140,15 @@ async fn restore_many_applications(program_of_peer: Option<&Path>) {
 }
 
 mod full {
-    use crate::released::releases::RELEASE_2D1D4D7F;
+    use crate::released::releases::NEWEST_RELEASE;
 
     #[tokio::test]
     #[ignore = "2,200 writes: scripts/test full"]
-    async fn a_restored_node_fetches_many_applications_from_a_released_or_a_current_peer() {
-        super::restore_many_applications(RELEASE_2D1D4D7F.program().as_deref()).await;
+    async fn a_restored_node_fetches_many_applications_from_a_peer_of_the_last_release() {
+        let Some(program) = NEWEST_RELEASE.program() else {
+            return;
+        };
+        super::restore_many_applications(Some(&program)).await;
     }
 }
 

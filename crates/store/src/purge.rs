@@ -11,10 +11,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{APPLICANT_ROWS, Column, Ledger as _, end_of_prefix};
+use interlock_engine::ledger::{Column, end_of_prefix};
 use rocksdb::properties::NUM_RUNNING_COMPACTIONS;
 use rocksdb::{
-    BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile, WriteBatch,
+    BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile,
 };
 
 use crate::{ContentKeys, Store, StoreError};
@@ -118,31 +118,6 @@ impl Store {
     pub fn cancel_purges(&self, keys: &ContentKeys) {
         self.cancellation.cancel(&self.db);
         keys.cancel_purges();
-    }
-
-    /// Destroys all [`APPLICANT_ROWS`], and returns their number. No node may be using the store.
-    ///
-    /// # Errors
-    /// [`StoreError`]; the caller must try again.
-    pub fn destroy_applicant_rows(&self) -> Result<usize, StoreError> {
-        const PAGE_ROWS: usize = 16_384;
-        self.bury_loans(&self.live_summaries()?.into_iter().collect())?;
-        let mut from = APPLICANT_ROWS.start.to_vec();
-        let mut count = 0;
-        loop {
-            let rows = self.range(Column::Retention, &from, APPLICANT_ROWS.end, PAGE_ROWS);
-            let rows = rows.map_err(StoreError::Unreadable)?;
-            let Some((last, _)) = rows.last() else { break };
-            from.clone_from(last);
-            count += rows.len();
-            let mut batch = WriteBatch::default();
-            for (key, _) in rows {
-                batch.delete_cf(self.handle(Column::Retention), key);
-            }
-            self.write(batch)?;
-        }
-        self.destroy(&[(Column::Retention, Vec::new())])
-            .map(|_| count)
     }
 
     /// Compacts every column, which drops old versions. Takes long.

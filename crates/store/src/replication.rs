@@ -176,11 +176,9 @@ mod tests {
     }
 
     #[test]
-    fn the_key_of_a_summary_is_listed_and_is_destroyed_with_all_checks() {
+    fn the_key_of_a_summary_is_listed() {
         let directory = tempfile::tempdir().unwrap();
         let (store, id) = (copy(directory.path()), StatementId([7; 32]));
-        let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
-        keys.for_backup(&[id]).unwrap();
         let summary = LoanCheckRow {
             content_id: id.0.to_vec(),
             ..LoanCheckRow::default()
@@ -190,9 +188,6 @@ mod tests {
             .apply([(Column::Retention, &*key, Some(&*row))].into_iter())
             .unwrap();
         assert_eq!(store.loan_content_ids().unwrap(), [id].into());
-        assert_eq!(store.destroy_applicant_rows().unwrap(), 1);
-        store.destroy_queued(&keys).unwrap();
-        assert!(matches!(keys.find(&[id]).unwrap()[..], [Found::Destroyed]));
     }
 
     #[test]

@@ -65,7 +65,7 @@ impl Store {
     }
 
     /// The ids of the content keys of the loans' summaries of checks.
-    pub(crate) fn live_summaries(&self) -> Result<Vec<StatementId>, StoreError> {
+    fn live_summaries(&self) -> Result<Vec<StatementId>, StoreError> {
         let mut ids = Vec::new();
         let mut from = Some(LOAN_CHECKS.to_vec());
         while let Some(key) = from {

@@ -48,7 +48,8 @@ pub(super) const JOURNAL: &str = "journal";
 const LOOKUP: &str = "check --id-number";
 /// The queries whose command has another name.
 const RENAMED: [(&str, &str); 6] = [
-    ("audit replay", "audit recompute"),
+    // On a busy machine, the largest store takes longer than the default timeout.
+    ("audit replay", "audit recompute --timeout 1m"),
     ("check", "lookup"),
     ("forks", "node forks"),
     ("held", "breaker list"),
@@ -144,6 +145,10 @@ fn expected(release: &Release, name: &str) -> Answers {
     for log in logs.filter_map(|(_, log)| log.as_array_mut()) {
         log.retain(|entry| entry["at"] != release.now);
     }
+    // This field listed members whose programs could not exchange drafts.
+    if let Some(Value::Object(review)) = answers.get_mut("charter review") {
+        review.remove("members_needing_files");
+    }
     answers
 }
 
@@ -221,8 +226,6 @@ fn of_the_program(path: &str) -> bool {
         || path.ends_with("/hints")
         || path.ends_with("/cannot_show")
         || path.ends_with("/counter/problem")
-        // It listed members whose programs could not exchange drafts.
-        || path == "/charter review/members_needing_files"
         // An upgraded node also queues the dates of its defaults. `counter_data` checks the outbox.
         || path.ends_with("/counter/unsent")
         || path.ends_with("--borrower --lang zh/text")

@@ -70,11 +70,14 @@ pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Resu
     Ok(())
 }
 
-/// Refuses the private half of one of a charter's keys, and its pepper.
+/// Refuses a charter's pepper, the private half of one of its keys, and a key whose private half it has published.
 pub(crate) fn check_key(key: PublicKey, charter: &Charter) -> Result<(), String> {
     let public = public_half(key);
     if keys_of(charter).any(|it| it == public) {
         return Err(format!("{EXPECTED}, got a private key"));
+    }
+    if keys_of(charter).any(|it| public_half(it) == key) {
+        return Err("the charter contains this key's private half: generate a new key".to_owned());
     }
     if Pepper::from_bytes(*key.as_bytes()).check() == charter.pepper_check {
         return Err(format!("{EXPECTED}, got the pepper"));

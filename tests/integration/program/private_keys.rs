@@ -102,3 +102,16 @@ fn a_pepper_is_refused_as_a_public_key() {
     let found = "charter init --name north --policy policy.toml --pepper pepper --out out";
     run_in(at, &format!("{found} --member acme=h:1={pepper}")).failed(3, "got the pepper");
 }
+
+#[test]
+fn a_published_private_key_is_not_replaced_by_its_public_half() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let at = dir.path();
+    let (private, public) = ambiguous_key();
+    write(&at.join("disguised.pub"), &private, 0o644);
+    run_in(at, &format!("{INIT} --governance-key disguised.pub")).warned("too few lenders");
+
+    let propose = "charter propose --base acme/charter.json --out out";
+    run_in(at, &format!("{propose} --governance-key acme={public}"))
+        .failed(3, "generate a new key");
+}

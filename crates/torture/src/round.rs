@@ -17,7 +17,6 @@ use crate::faults::{Fault, Injector, counted, signs};
 use crate::figures::{Figure, Figures};
 use crate::follow::{Entry, FollowedDecisions, FollowedJournal, Follower, JournalEnd};
 use crate::history::{History, Outcome};
-use crate::node::Node;
 use crate::upgrade::upgrade;
 
 /// How many nodes there are.

@@ -209,7 +209,7 @@ async fn an_unknown_loan_costs_one_call_to_the_counter() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_terminal_names_the_threshold_and_piped_output_keeps_its_heading() {
+async fn a_terminal_and_a_pipe_name_the_threshold() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
     report(rig.node(0), 1, "CURRENT");
     report(rig.node(1), 1, "CURRENT");
@@ -227,7 +227,7 @@ async fn a_terminal_names_the_threshold_and_piped_output_keeps_its_heading() {
     let shown = typing(terminal(&words), "").stdout;
     assert!(shown.contains("LENDERS  THRESHOLD  UNTIL"), "{shown}");
     let piped = run(&words);
-    assert!(piped.contains("LENDERS  OF  UNTIL"), "{piped}");
+    assert!(piped.contains("LENDERS  THRESHOLD  UNTIL"), "{piped}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -143,8 +143,8 @@ fn run_pages(pages: &[(&str, String)]) -> Output {
 
 #[test]
 fn every_page_with_examples_is_run() {
-    // `tests/package/compose` runs this one.
-    let run = [PAGES, ci::PAGES, &["guides/containers"]].concat();
+    // `tests/package` runs the last two.
+    let run = [PAGES, ci::PAGES, &["guides/containers", "guides/upgrade"]].concat();
     for directory in ["", "guides/", "reference/", "internals/"] {
         for entry in fs::read_dir(format!("{ROOT}/docs/{directory}")).expect("it exists") {
             let path = entry.expect("the directory is readable").path();

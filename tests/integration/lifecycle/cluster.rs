@@ -260,13 +260,6 @@ impl<'a> Cluster<'a> {
         self.restart(&[lender], 1).await;
     }
 
-    /// The log of a lender's node, unless it runs several.
-    pub(super) fn log(&self, lender: Lender) -> Option<String> {
-        self.siblings_of(lender)
-            .is_none()
-            .then(|| self.nodes[lender as usize].log())
-    }
-
     pub(super) async fn restart_with(&mut self, lender: Lender, settings: String) {
         self.settings.insert(lender, settings);
         self.restart(&[lender], 1).await;

@@ -259,7 +259,7 @@ pub(super) const RARE: &[State] = &[
         |it| matches!(it.op, Op::NextDay(loan) if it.after.account(loan).covered.contains_key(&it.after.now)),
     ),
     (
-        "unpacked loans",
+        "packed loans without renewals",
         |it| matches!(it.op, Op::RenewAlways(at) if it.before.packed_run(at).is_some()),
     ),
     ("an import without its required map", |it| {

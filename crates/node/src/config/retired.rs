@@ -36,7 +36,7 @@ impl RetiredKeys {
         if self.0.is_empty() {
             return None;
         }
-        let keys = Vec::from_iter(self.0.iter().copied()).join(", ");
+        let keys = self.0.iter().copied().collect::<Vec<_>>().join(", ");
         Some(format!(
             "retired settings are ignored, and can be removed: {keys}"
         ))

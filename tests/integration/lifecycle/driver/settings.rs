@@ -9,7 +9,6 @@ use super::books::time;
 use super::loans::status_fields;
 use super::writes::cause;
 use super::{Answer, Check, Driver, Lender, Loan, Op, PEOPLE, Spelling};
-use crate::eventually;
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::model::RENEW_EVERY;
 
@@ -33,7 +32,7 @@ impl Driver<'_> {
         let before = self.states(&loans_of(lender)).await?;
         self.cluster.restart_with(lender, settings.collect()).await;
         if self.op == Op::RenewAlways(lender) {
-            self.check_unpacking(lender).await?;
+            self.check_packed_states(lender).await?;
         }
         let after = self.states(&loans_of(lender)).await?;
         self.compare(
@@ -45,27 +44,20 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// Only a node that had packed something logs that it has unpacked it.
-    async fn check_unpacking(&mut self, lender: Lender) -> tonic::Result<()> {
-        // Loans are scanned when the clock ticks.
+    /// Repeated reports are stored packed, and must read back one by one.
+    async fn check_packed_states(&mut self, lender: Lender) -> tonic::Result<()> {
+        // The scan of loans runs when the clock ticks, and must change no state.
         self.cluster.settle(self.model.now + 1).await?;
         let Some((loan, run)) = self.before.packed_run(lender) else {
             return Ok(());
         };
-        eventually("the loans are unpacked", async || {
-            match self.cluster.log(lender) {
-                Some(log) if !log.contains("all loan states are unpacked") => Err(log),
-                _ => Ok(()),
-            }
-        })
-        .await;
         let states = self.states(&[loan]).await?.into_iter().flat_map(|it| it.1);
         let got = states.map(|it| (time(it.as_of), (it.status(), it.days_overdue)));
         let got: Vec<_> = got.filter(|it| it.0 >= run[0].as_of).collect();
         let expected = run.map(|it| (it.as_of, status_fields(it.status))).to_vec();
         self.compare(
             Check::Loans,
-            format!("the unpacked states of {loan:?}"),
+            format!("the packed states of {loan:?}"),
             &got,
             &expected,
         );

@@ -185,7 +185,7 @@ pub(crate) enum Op {
     UseReports(Lender),
     /// Restarts a node with `[loans] renew_every`.
     RenewEvery(Lender),
-    /// Restarts it without that setting, which unpacks its loans. Covered reports stay covered.
+    /// Restarts it without that setting. Covered reports stay covered.
     RenewAlways(Lender),
     /// Restarts a node with `[imports] require_map`. From then on its lender imports its reports.
     RequireMap(Lender),

@@ -60,7 +60,7 @@ fn required_map(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
     ]
 }
 
-/// Packs a run of reports, unpacks it, uses it, and in half of the cases packs it again.
+/// Packs a run of reports, turns renewals off, uses the run, and in half of the cases turns them on again.
 fn repacking(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
     let report = draw(
         &select(&[1, 60, 90]).prop_map(|it| Op::Report(loan, Overdue(it))),

@@ -527,7 +527,7 @@ fn the_header_of_another_branch_is_waited_for_until_the_branch_is_here() {
         vec![Input::Heard(member(1)), Input::Dialled(member(1))],
     );
     // The header alone does not tell on which branch it is.
-    let step = lone.step(at(201), vec![shows(&lone, member(1), &long[5])]);
+    let step = lone.step(at(201), vec![shows(lone, member(1), &long[5])]);
     assert!(
         why(lone, 201).contains("has signed record 6"),
         "{}",
@@ -555,7 +555,7 @@ fn the_header_of_another_record_in_a_known_place_proves_a_fork() {
     let (short, long) = (forked.short.clone(), forked.long.clone());
     forked.take(&short);
     let lone = &mut forked.lone;
-    let step = lone.step(at(200), vec![shows(&lone, member(1), &long[2])]);
+    let step = lone.step(at(200), vec![shows(lone, member(1), &long[2])]);
     assert!(
         step.effects
             .iter()

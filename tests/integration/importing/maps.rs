@@ -231,11 +231,7 @@ async fn a_stored_map_keeps_its_version_until_a_person_replaces_it() {
         table,
         "- 0 OVERDUE BORROWER y n new.toml",
     );
-    assert_shows(
-        &done,
-        0,
-        &["has a map of version 1", "--map new.toml"],
-    );
+    assert_shows(&done, 0, &["has a map of version 1", "--map new.toml"]);
     assert_eq!(text(), kept);
 }
 

@@ -7,7 +7,6 @@ mod api;
 mod borrowers;
 mod casework;
 mod cluster;
-mod compatibility;
 mod counter;
 mod counter_operator;
 mod decisions;

@@ -187,12 +187,7 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
     }
     assert_eq!(
         site.doctor(&[]),
-        json!([
-            "COUNTER_SYNCHRONOUS",
-            "COUNTER_HISTORY",
-            "COUNTER_GROUPS",
-            0
-        ])
+        json!(["COUNTER_SYNCHRONOUS", "COUNTER_GROUPS", 0])
     );
     counter.signal(Signal::HUP);
 
@@ -201,14 +196,11 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
         .standby(dir.path(), Replication::Synchronous)
         .expect("it follows");
     site.shows("database_synchronous", "1").await;
-    assert_eq!(
-        site.doctor(&[]),
-        json!(["COUNTER_HISTORY", "COUNTER_GROUPS", 0])
-    );
+    assert_eq!(site.doctor(&[]), json!(["COUNTER_GROUPS", 0]));
     postgres.set("fsync", "off").expect("the setting exists");
     assert_eq!(
         site.doctor(&[]),
-        json!(["DATABASE_FSYNC", "COUNTER_HISTORY", "COUNTER_GROUPS", 0])
+        json!(["DATABASE_FSYNC", "COUNTER_GROUPS", 0])
     );
     standby.stop();
     site.shows("database_up", "0").await;
@@ -315,7 +307,6 @@ async fn both_sides_see_a_budget_run_out() {
         .await;
     let expected = json!([
         "COUNTER_SYNCHRONOUS",
-        "COUNTER_HISTORY",
         "COUNTER_GROUPS",
         "COUNTER_BUDGET",
         "COUNTER_MEMBER",

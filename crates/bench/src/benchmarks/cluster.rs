@@ -27,7 +27,7 @@ use crate::harness::samples::Row;
 const FLAGGED: u64 = 10_000;
 /// Flags per second that arrive during look-ups, each in a commit of its own.
 const ARRIVING_FLAGS: u32 = 100;
-/// That of [`POLICY`].
+/// That of the sample policy.
 const NOTICE_DELAY: Duration = Duration::from_secs(2);
 
 /// How many look-ups were answered as degraded, which may have spared them the wait for the database.

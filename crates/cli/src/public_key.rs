@@ -55,12 +55,17 @@ pub(crate) fn read(file: &Path) -> anyhow::Result<PublicKey> {
     Ok(key)
 }
 
-/// Refuses a charter version that would publish a private key or the pepper. Keys that `previous`
-/// has already are accepted, so that a version can replace them.
+/// Refuses a charter version that would publish a private key or the pepper, or that adds a key whose
+/// private half `previous` has. Keys that `previous` has are accepted, so that a version can replace them.
 pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Result<(), Failure> {
     let published: BTreeSet<PublicKey> = previous.into_iter().flat_map(keys_of).collect();
     for (id, member) in &next.members {
         for key in keys_of_member(member).filter(|key| !published.contains(key)) {
+            if published.iter().any(|it| public_half(*it) == key) {
+                return Err(Failure::bad_input(format!(
+                    "a key of {id}: the charter has published its private half, so generate a new key"
+                )));
+            }
             for charter in previous.into_iter().chain([next]) {
                 check_key(key, charter)
                     .map_err(|why| Failure::bad_input(format!("a key of {id}: {why}")))?;
@@ -70,14 +75,11 @@ pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Resu
     Ok(())
 }
 
-/// Refuses a charter's pepper, the private half of one of its keys, and a key whose private half it has published.
+/// Refuses the private half of one of a charter's keys, and its pepper.
 pub(crate) fn check_key(key: PublicKey, charter: &Charter) -> Result<(), String> {
     let public = public_half(key);
     if keys_of(charter).any(|it| it == public) {
         return Err(format!("{EXPECTED}, got a private key"));
-    }
-    if keys_of(charter).any(|it| public_half(it) == key) {
-        return Err("the charter contains this key's private half: generate a new key".to_owned());
     }
     if Pepper::from_bytes(*key.as_bytes()).check() == charter.pepper_check {
         return Err(format!("{EXPECTED}, got the pepper"));

@@ -15,8 +15,6 @@ tokio::task_local! {
 /// Who made a call, as established by [`Access::admit`](super::Access::admit).
 #[derive(Debug, Clone)]
 pub(crate) enum Caller {
-    /// Any client of an open API, one without `api.tokens`. Has every role.
-    Anonymous,
     /// The node's system user on the Unix socket. Has every role.
     Owner,
     /// The holder of a stored token or an ID token. Has the token's roles.
@@ -38,7 +36,7 @@ impl Caller {
     /// `PERMISSION_DENIED` outside [`Self::scope`], and for a guest.
     pub(crate) fn require() -> Result<Self, Status> {
         match CALLER.try_with(Clone::clone) {
-            Ok(caller @ (Self::Anonymous | Self::Owner | Self::Token(_))) => Ok(caller),
+            Ok(caller @ (Self::Owner | Self::Token(_))) => Ok(caller),
             Ok(Self::Guest) | Err(_) => {
                 let why = "the request has no authorised caller";
                 Err(refusal(ErrorReason::NoCaller, why))
@@ -60,7 +58,7 @@ impl Caller {
     pub(crate) const fn token(&self) -> Option<&Arc<Token>> {
         match self {
             Self::Token(token) => Some(token),
-            Self::Anonymous | Self::Owner | Self::Guest => None,
+            Self::Owner | Self::Guest => None,
         }
     }
 
@@ -84,7 +82,7 @@ impl Caller {
     /// Whether the caller has one of these roles.
     pub(crate) fn has_any(&self, roles: &[Role]) -> bool {
         match self {
-            Self::Anonymous | Self::Owner => true,
+            Self::Owner => true,
             Self::Token(token) => token.has_any(roles),
             Self::Guest => false,
         }

@@ -6,14 +6,14 @@ use base64::prelude::BASE64_STANDARD;
 use hyper::HeaderMap;
 use hyper::header::HeaderValue;
 use hyper::http::Extensions;
-use interlock_wire::{ErrorReason, refusal, v1};
+use interlock_wire::v1;
 use prost::Message as _;
 use tonic::Status;
 use tonic::transport::server::UdsConnectInfo;
 
 use super::{Access, Caller, Token, bad_token};
 
-/// `anonymous`, `owner`, the hash of a stored token, or [`PERSON`] and an encoded `v1::Token`.
+/// `owner`, the hash of a stored token, or [`PERSON`] and an encoded `v1::Token`.
 const CALLER: &str = "interlock-caller";
 const PERSON: &str = "person:";
 const SYSTEM_USER: &str = "interlock-system-user";
@@ -47,7 +47,6 @@ impl Caller {
     /// Names this caller in the headers of a forwarded call.
     pub(crate) fn forward(&self, user: Option<SystemUser>, headers: &mut HeaderMap) {
         let name = match self {
-            Self::Anonymous => "anonymous".to_owned(),
             Self::Owner => "owner".to_owned(),
             Self::Token(token) => match token.sha256() {
                 Some(hash) => hash.to_owned(),
@@ -71,21 +70,15 @@ impl Access {
             .get(CALLER)
             .and_then(|name| name.to_str().ok())
             .unwrap_or_default();
-        match (name, &self.tokens) {
-            ("owner", _) => Ok(Caller::Owner),
-            ("anonymous", None) => Ok(Caller::Anonymous),
-            ("anonymous", Some(_)) | (_, None) => Err(refusal(
-                ErrorReason::NoLeader,
-                "the call was not run: api.tokens is set at only one of this node and the leader",
-            )),
-            (name, Some(tokens)) => {
-                let token = match name.strip_prefix(PERSON) {
-                    Some(encoded) => decode(encoded).and_then(Token::unstored),
-                    None => tokens.find_by_hash(name),
-                };
-                token.map(Caller::Token).ok_or_else(bad_token)
-            }
+        if name == "owner" {
+            return Ok(Caller::Owner);
         }
+
+        let token = match name.strip_prefix(PERSON) {
+            Some(encoded) => decode(encoded).and_then(Token::unstored),
+            None => self.tokens.find_by_hash(name),
+        };
+        token.map(Caller::Token).ok_or_else(bad_token)
     }
 }
 

@@ -1,5 +1,5 @@
 //! Who may call the API: the node's own system user at the Unix socket, and whoever has a token with the
-//! right role. Without `api.tokens` in the configuration, whoever reaches the API.
+//! right role.
 
 mod call_body;
 mod caller;
@@ -52,8 +52,7 @@ const PUBLIC_METHODS: [&str; 5] = [
 /// Who may call this node's API. Cheap to clone.
 #[derive(Debug, Clone)]
 pub(crate) struct Access {
-    /// None: everybody may do everything.
-    tokens: Option<Arc<TokenStore>>,
+    tokens: Arc<TokenStore>,
     sso: Option<Arc<Sso>>,
     counts: Arc<CallCounts>,
 }
@@ -69,17 +68,13 @@ pub(crate) struct AdmittedCall {
 }
 
 impl Access {
-    /// Reads the tokens; without a file, everybody may do everything.
+    /// Reads the tokens. A missing file has none.
     ///
     /// # Errors
     /// When the file cannot be read.
-    pub(crate) fn open(file: Option<(&Path, SecretAccess)>) -> anyhow::Result<Self> {
-        let tokens = file
-            .map(|(file, access)| TokenStore::open(file, access))
-            .transpose()?
-            .map(Arc::new);
+    pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         Ok(Self {
-            tokens,
+            tokens: Arc::new(TokenStore::open(file, access)?),
             sso: None,
             counts: Arc::default(),
         })
@@ -99,9 +94,8 @@ impl Access {
         sso.key_reload(bearer(headers.get(AUTHORIZATION)?).filter(|text| sso::is_id_token(text))?)
     }
 
-    /// The tokens; none: the API is open.
-    pub(crate) fn tokens(&self) -> Option<&Arc<TokenStore>> {
-        self.tokens.as_ref()
+    pub(crate) const fn tokens(&self) -> &Arc<TokenStore> {
+        &self.tokens
     }
 
     /// The calls that have ended.
@@ -111,11 +105,8 @@ impl Access {
 
     /// Whether a call has a token that this node does not know. In a cluster, it may be a new one.
     pub(crate) fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
-        let given = self
-            .tokens
-            .as_ref()
-            .zip(headers.get(AUTHORIZATION).and_then(bearer));
-        given.is_some_and(|(tokens, text)| !sso::is_id_token(text) && tokens.find(text).is_none())
+        let given = headers.get(AUTHORIZATION).and_then(bearer);
+        given.is_some_and(|text| !sso::is_id_token(text) && self.tokens.find(text).is_none())
     }
 
     /// Whether a call may be answered. `at_socket`: it came through the Unix socket, which only the node's own
@@ -157,10 +148,6 @@ impl Access {
         (at_socket, now): (bool, Time),
         call: &mut CountedCall,
     ) -> Result<(Caller, Option<OpenStream>), Status> {
-        let Some(tokens) = &self.tokens else {
-            return Ok((Caller::Anonymous, None));
-        };
-
         let roles = match callers {
             Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
             Callers::Anybody => return Ok((Caller::Guest, None)),
@@ -179,7 +166,7 @@ impl Access {
             if at_socket {
                 return Ok((Caller::Owner, None));
             }
-            let why = "expected a token: send the header `authorization: Bearer TOKEN`";
+            let why = "expected a token: send the header `authorization: Bearer TOKEN`. The node's operator creates one with `interlock token create`";
             return Err(refusal(ErrorReason::NoToken, why));
         };
         let Some(text) = bearer(given) else {
@@ -197,7 +184,7 @@ impl Access {
             call.is_watched = false;
             sso.verify(text, now)?
         } else {
-            let token = tokens.find(text).ok_or_else(bad_token)?;
+            let token = self.tokens.find(text).ok_or_else(bad_token)?;
             // People see their errors, and a request for approval is one.
             call.is_watched &= token.shown.person.is_empty();
             if token.expires_at.is_some_and(|end| end <= now) {

@@ -1,7 +1,7 @@
 //! The `[sso]` table: whose ID tokens the API accepts, and with which roles.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
 use interlock_oidc::secure_url;
@@ -64,12 +64,7 @@ impl SsoConfig {
     }
 
     /// `tokens` is the setting `api.tokens`.
-    pub(crate) fn check(&self, tokens: Option<&Path>) -> anyhow::Result<()> {
-        ensure!(
-            tokens.is_some(),
-            "sso: expected api.tokens as well: without it, the API is open to everybody"
-        );
-
+    pub(crate) fn check(&self) -> anyhow::Result<()> {
         secure_url(&self.issuer).context("sso.issuer")?;
         self.keys_url
             .as_deref()

@@ -16,17 +16,15 @@ fn admit(access: &Access, path: &str, listener: (bool, Time)) -> Result<Caller, 
         .map_err(|status| status.code())
 }
 
-#[test]
-fn only_an_open_api_has_anonymous_callers() {
-    let open = Access::open(None).expect("no file to read");
-    assert!(matches!(admit(&open, LOOKUP, TCP), Ok(Caller::Anonymous)));
-
+fn without_tokens() -> Access {
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let access = Access::open(Some((
-        &directory.path().join("tokens.toml"),
-        crate::custody::SecretAccess::Owner,
-    )))
-    .expect("no tokens yet");
+    let file = directory.path().join("tokens.toml");
+    Access::open(&file, SecretAccess::Owner).expect("no tokens yet")
+}
+
+#[test]
+fn only_the_owner_of_the_socket_needs_no_token() {
+    let access = without_tokens();
     assert!(matches!(
         admit(&access, LOOKUP, TCP),
         Err(Code::Unauthenticated)
@@ -37,7 +35,7 @@ fn only_an_open_api_has_anonymous_callers() {
 
 #[test]
 fn a_method_without_an_access_rule_is_refused() {
-    let access = Access::open(None).expect("no file to read");
+    let access = without_tokens();
     let admitted = admit(&access, "/interlock.v1.Platform/Unlisted", TCP);
     assert!(matches!(admitted, Err(Code::Unimplemented)));
 }

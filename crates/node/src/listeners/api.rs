@@ -24,7 +24,7 @@ use crate::system::open_files::OpenFiles;
 use crate::system::private_socket::{self, SocketFile};
 use crate::transport::{Connections, Network};
 
-/// Serves the platform's API at an address and at a Unix socket.
+/// Serves the platform's API at its Unix socket, and at an address if one is configured.
 ///
 /// # Errors
 /// When an address or a socket cannot be listened at.
@@ -35,7 +35,7 @@ pub(super) async fn serve(
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
     let routes = routes(handles, listeners).await.prepare();
-    let count = usize::from(config.listen.is_some()) + usize::from(config.socket.is_some());
+    let count = 1 + usize::from(config.listen.is_some());
     let most = OpenFiles::of_this_process().api_connections(config.max_connections, count);
     let readiness = handles.read.readiness.clone();
     let verdict: probes::VerdictSource = Arc::new(move || readiness.verdict());
@@ -71,18 +71,16 @@ pub(super) async fn serve(
         };
     }
 
-    if let Some(socket) = &config.socket {
-        let listener = private_socket::bind(socket)?;
-        let file = SocketFile::new(socket);
-        listener.set_nonblocking(true)?;
-        let listener = UnixListener::from_std(listener)?;
-        let incoming = UnixListenerStream::new(listener).map(|it| it.map(PathAuthority::new));
-        let served = api("API's socket", true).serve(incoming);
-        listeners.spawn(async move {
-            let _file = file;
-            served.await;
-        });
-    }
+    let listener = private_socket::bind(&config.socket)?;
+    let file = SocketFile::new(&config.socket);
+    listener.set_nonblocking(true)?;
+    let listener = UnixListener::from_std(listener)?;
+    let incoming = UnixListenerStream::new(listener).map(|it| it.map(PathAuthority::new));
+    let served = api("API's socket", true).serve(incoming);
+    listeners.spawn(async move {
+        let _file = file;
+        served.await;
+    });
     Ok(())
 }
 

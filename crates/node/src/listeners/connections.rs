@@ -235,11 +235,7 @@ impl ApiListener {
     }
 
     fn with_json(&self, calls: CountedCalls) -> JsonGateway {
-        JsonGateway::new(
-            calls,
-            self.gate.access.tokens().is_none(),
-            self.verdict.clone(),
-        )
+        JsonGateway::new(calls, self.verdict.clone())
     }
 
     fn refused(&self) -> Status {

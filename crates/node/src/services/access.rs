@@ -1,7 +1,5 @@
 //! Making, listing, marking and revoking the tokens of the API.
 
-use std::sync::Arc;
-
 use interlock_engine::local::Actor;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::access_server::Access as AccessApi;
@@ -31,19 +29,12 @@ impl AccessService {
         detail: String,
         change: impl FnOnce(&TokenStore) -> Result<T, TokenError> + Send + 'static,
     ) -> Result<T, Status> {
-        let store = self.store()?;
+        let store = self.access.tokens().clone();
         let change = TokenChange(origin.entry(act, detail), move || change(&store));
         self.write
             .submit(origin, change)
             .await?
             .map_err(|error| refused(&error))
-    }
-
-    fn store(&self) -> Result<Arc<TokenStore>, Status> {
-        self.access.tokens().cloned().ok_or_else(|| {
-            let why = "whoever reaches this node's API may call all of it: set api.tokens in node.toml to a file, such as \"tokens.toml\", and restart the node. In a cluster, do so on every node";
-            refusal(ErrorReason::ApiIsOpen, why)
-        })
     }
 }
 
@@ -113,10 +104,10 @@ impl AccessApi for AccessService {
         }
 
         let holder = holder(request.backend, &request.person, &mut violations);
-        if self.write.settings.strict_four_eyes && matches!(holder, Holder::Unmarked) {
+        if self.write.settings.four_eyes && matches!(holder, Holder::Unmarked) {
             violations.add(
                 "person",
-                "expected either backend or person, because strict_four_eyes is on",
+                "expected either backend or person, because four eyes is on: pass --backend or --person NAME",
             );
         }
 
@@ -156,7 +147,7 @@ impl AccessApi for AccessService {
     ) -> Reply<v1::ListTokensResponse> {
         Caller::require()?;
         Ok(Response::new(v1::ListTokensResponse {
-            tokens: self.store()?.list(),
+            tokens: self.access.tokens().list(),
         }))
     }
 

@@ -28,7 +28,6 @@ use super::{
     Cursor, ProtectionMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
     shutting_down,
 };
-use crate::access::Access;
 use crate::access::Caller;
 use crate::peers::Links;
 use crate::peers::admission::AccountView;
@@ -51,7 +50,6 @@ pub(crate) struct OperatorService {
     pub read: ReadContext,
     pub write: WriteContext,
     /// Who may call the API.
-    pub access: Access,
     /// The room on the disk that holds the store.
     pub disk: DiskWatch,
     /// The streams to and from peers.
@@ -130,7 +128,7 @@ impl Operator for OperatorService {
                 .unwrap_or_default(),
             clock: Some(responses::clock_status(&report.clock)),
             quota: report.quota.map(responses::quota_use),
-            api_is_open: self.access.tokens().is_none(),
+            api_is_open: false,
             customers: self.customers_status(&report),
             brake: self.brake_status(&report),
             newest_rules: NEWEST_CHARTER_RULES,
@@ -403,7 +401,6 @@ impl OperatorService {
             disk: own.disk,
             missing_pepper: own.missing_pepper,
             missing_old_peppers: own.missing_old_peppers,
-            api_is_open: own.api_is_open,
             newest_rules: own.newest_rules,
             cluster_rules: own.cluster_rules,
             configured_counter: own.configured_counter,

@@ -25,6 +25,7 @@ use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::counter::CounterState;
+use crate::custody::SecretAccess;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::peppers::Peppers;
@@ -35,7 +36,7 @@ use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::storage::destroyer::PurgeHandle;
-use crate::storage::lookup_log::LookupLog;
+use crate::storage::lookup_log::{LookupLog, LookupsConfig};
 use crate::system::clock::Clock;
 use crate::system::shutdown::Shutdown;
 use crate::writer::commit::StoreDisk;
@@ -90,6 +91,11 @@ impl StoppedNode {
             clock: clock.clone(),
             shutdown: shutdown.clone(),
         };
+        let lookups = LookupsConfig {
+            log: directory.join("lookups"),
+            keep: None,
+            require: Vec::new(),
+        };
         let read = ReadState {
             counter_context: counter.into(),
             external_signer: None,
@@ -101,7 +107,7 @@ impl StoppedNode {
             peppers,
             placeholders: Arc::default(),
             store,
-            lookup_log: LookupLog::default(),
+            lookup_log: LookupLog::open(&lookups).expect("it opens"),
             checks,
             writer: WriterView::clone(&writer),
             settings: Arc::default(),
@@ -112,14 +118,13 @@ impl StoppedNode {
             first_record: Arc::default(),
             disputes: Arc::default(),
             country: Country::CHINA,
-            is_country_set: true,
             time_zone: jiff::tz::TimeZone::UTC,
             borrower_contact: None,
-            strict_input: true,
             clock: clock.clone(),
             shutdown,
         };
-        let access = Access::open(None).expect("no file to read");
+        let access = Access::open(&directory.join("tokens.toml"), SecretAccess::Owner)
+            .expect("no tokens yet");
         let handles = NodeHandles {
             protection: super::ProtectionMonitor::new(
                 &access,
@@ -136,8 +141,6 @@ impl StoppedNode {
             links: Arc::default(),
             needs_notice: false,
             loans: crate::config::LoansConfig::default(),
-            imports: crate::config::ImportsConfig::default(),
-            restrict_lender_names: false,
             started_at: clock.now(),
         };
         let directory = directory.to_owned();
@@ -272,7 +275,7 @@ async fn raise(
     handles: NodeHandles,
     number: usize,
 ) -> Result<Response<v1::PublishResponse>, Status> {
-    Caller::Anonymous
+    Caller::Owner
         .scope(handles.platform_service().raise_flags(flag_request(number)))
         .await
 }
@@ -313,11 +316,11 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
         .and_then(|info| info.retry_delay)
         .expect("it is told when");
     assert!(delay > Duration::ZERO);
-    let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
+    let status = unhindered(Caller::Owner.scope(operator.get_status(empty())))
         .await
         .expect("it answers");
     assert_eq!((status.records, status.not_signing.as_str()), (0, ""));
-    let peers = unhindered(Caller::Anonymous.scope(operator.list_peers(empty())))
+    let peers = unhindered(Caller::Owner.scope(operator.list_peers(empty())))
         .await
         .expect("it answers");
     assert_eq!(peers.peers.len(), 3);
@@ -325,7 +328,7 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
         subjects: vec![subject(0)],
         ..Default::default()
     };
-    let lookup = Caller::Anonymous.scope(platform.lookup(Request::new(request)));
+    let lookup = Caller::Owner.scope(platform.lookup(Request::new(request)));
     let found = unhindered(lookup).await.expect("it answers");
     assert_eq!(found.decisions.len(), 1);
 
@@ -336,7 +339,7 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
             .expect("it does not panic")
             .expect("what was queued is written");
     }
-    let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
+    let status = unhindered(Caller::Owner.scope(operator.get_status(empty())))
         .await
         .expect("it answers");
     assert!(status.records > 0, "what was acknowledged is in it");

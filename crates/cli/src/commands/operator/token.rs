@@ -14,7 +14,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::output::Output;
 use crate::screen;
 use crate::table::Table;
-use crate::times::{self, LocalTime, Moment};
+use crate::times::{self, LocalTime, Moment, TypedTime};
 use crate::view::{or_dash, time, timestamp};
 
 /// What can be done about tokens.
@@ -85,14 +85,15 @@ struct Holder {
 
 /// Create an API token. It is shown only once.
 ///
-/// Only the node's system user can create tokens, over the node's Unix socket, and `api.tokens`
-/// must be set.
+/// Only the node's system user can create tokens, over the node's Unix socket. Pass --backend or
+/// --person, unless four eyes is off.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock token create --name loans --role lookup,flag --until 90d --rate 500 \\
+  interlock token create --name loans --backend --role lookup,flag --until 90d --rate 500 \\
       --node unix:/run/interlock/interlock.sock
-  INTERLOCK_TOKEN=ilk_... interlock lookup --node http://127.0.0.1:7200 --device dev-7")]
+  INTERLOCK_TOKEN=ilk_... interlock lookup --node http://127.0.0.1:7200 --device dev-7 \\
+      --purpose application --consent K-7")]
 pub(crate) struct Create {
     /// The token's name, as shown in the audit log.
     #[arg(long, value_name = "NAME")]
@@ -105,7 +106,7 @@ pub(crate) struct Create {
     /// Expiry time, such as 90d (from now) or 2027-06-30 (end of day). Default: valid until
     /// revoked.
     #[arg(long = "until", value_name = "TIME", value_parser = times::until)]
-    expires: Option<Moment>,
+    expires: Option<TypedTime>,
     /// Maximum calls per second. Default: unlimited.
     #[arg(long, value_name = "CALLS", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
@@ -172,7 +173,7 @@ impl TokenCommand {
 
 impl Create {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let expires_at = self.expires.map(Moment::time);
+        let expires_at = times::at(self.expires, &self.node).await?.map(Moment::time);
         let request = v1::CreateTokenRequest {
             name: self.name,
             roles: self

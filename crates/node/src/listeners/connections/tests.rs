@@ -14,6 +14,7 @@ use tonic_types::StatusExt as _;
 
 use super::*;
 use crate::access::Access;
+use crate::custody::SecretAccess;
 use crate::listeners::silent_stream::{PREFACE_TIMEOUT, RefusesSilence, WRITE_TIMEOUT};
 use crate::system::clock::Clock;
 use crate::system::shutdown::ShutdownTrigger;
@@ -25,20 +26,26 @@ struct TestListener {
     _running: ShutdownTrigger,
 }
 
+/// The gate of a node without tokens. At the socket, a health check is the owner's and not a guest's.
+fn gate(at_socket: bool) -> Gate {
+    let directory = tempfile::tempdir().expect("a directory");
+    let tokens = directory.path().join("tokens.toml");
+    Gate {
+        access: Access::open(&tokens, SecretAccess::Owner).expect("no tokens yet"),
+        clock: Clock::system(),
+        cluster: None,
+        at_socket,
+    }
+}
+
 fn listener(
-    access: Access,
+    gate: Gate,
     most: usize,
     incoming: impl Stream<Item = io::Result<DuplexStream>> + Send + 'static,
 ) -> ShutdownTrigger {
     let (trigger, shutdown) = Shutdown::channel();
     let (_, health) = tonic_health::server::health_reporter();
     let routes = Routes::new(health);
-    let gate = Gate {
-        access,
-        clock: Clock::system(),
-        cluster: None,
-        at_socket: false,
-    };
     let verdict = Arc::new(crate::readiness::Verdict::default);
     let listener = ApiListener {
         name: "test",
@@ -55,12 +62,13 @@ fn listener(
 
 impl TestListener {
     fn with_room_for(most: usize) -> Self {
-        Self::guarded_by(Access::open(None).expect("no file to read"), most)
+        Self::behind(gate(true), most)
     }
 
-    fn guarded_by(access: Access, most: usize) -> Self {
+    fn behind(gate: Gate, most: usize) -> Self {
         let (connect, incoming) = mpsc::channel(16);
-        let running = listener(access.clone(), most, ReceiverStream::new(incoming));
+        let access = gate.access.clone();
+        let running = listener(gate, most, ReceiverStream::new(incoming));
         Self {
             access,
             connect,
@@ -133,13 +141,7 @@ async fn an_idle_connection_makes_room_and_one_in_use_does_not() {
 
 #[tokio::test(start_paused = true)]
 async fn who_needs_no_token_keeps_nobody_out() {
-    let directory = tempfile::tempdir().expect("a directory");
-    let access = Access::open(Some((
-        &directory.path().join("tokens.toml"),
-        crate::custody::SecretAccess::Owner,
-    )))
-    .expect("no tokens yet");
-    let listener = TestListener::guarded_by(access, 1);
+    let listener = TestListener::behind(gate(false), 1);
     let mut guest = listener.client().await;
     let _watched = watch(&mut guest).await;
     sleep(2 * IDLE_AFTER).await;
@@ -307,7 +309,7 @@ async fn a_listener_without_open_files_pauses() {
         count.fetch_add(1, Ordering::Relaxed);
         Some(Err(io::Error::from_raw_os_error(24)))
     }));
-    let _running = listener(Access::open(None).expect("no file to read"), 8, incoming);
+    let _running = listener(gate(false), 8, incoming);
     sleep(Duration::from_secs(10)).await;
     let asked = asked.load(Ordering::Relaxed);
     assert!((90..=101).contains(&asked), "{asked} times in ten seconds");

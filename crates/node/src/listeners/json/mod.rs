@@ -35,18 +35,12 @@ use crate::readiness::probes::{self, VerdictSource};
 #[derive(Clone)]
 pub(super) struct JsonGateway {
     calls: CountedCalls,
-    /// Whether callers need no token.
-    is_open: bool,
     verdict: VerdictSource,
 }
 
 impl JsonGateway {
-    pub(super) const fn new(calls: CountedCalls, is_open: bool, verdict: VerdictSource) -> Self {
-        Self {
-            calls,
-            is_open,
-            verdict,
-        }
+    pub(super) const fn new(calls: CountedCalls, verdict: VerdictSource) -> Self {
+        Self { calls, verdict }
     }
 
     async fn answer(mut self, request: Request<Body>) -> Result<Response<Body>, HttpError> {
@@ -59,7 +53,7 @@ impl JsonGateway {
             return Ok(json(openapi::OPENAPI.clone()));
         }
 
-        let Asked { method, deadline } = Asked::read(&head, self.is_open)?;
+        let Asked { method, deadline } = Asked::read(&head)?;
         let request = grpc_request(head, body, method.input());
         let mut warnings = HeaderMap::new();
         let answered = async {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use http_body_util::StreamBody;
 use hyper::body::{Bytes, Frame};
 use hyper::header::{
-    CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue, ORIGIN,
+    CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue,
 };
 use hyper::http::request::Parts;
 use hyper::{Method, Request, StatusCode, Version};
@@ -58,14 +58,7 @@ pub(super) struct Asked {
 }
 
 impl Asked {
-    /// `is_open`: the API needs no tokens.
-    pub(super) fn read(head: &Parts, is_open: bool) -> Result<Self, HttpError> {
-        // A browser names the page that calls. Where anybody may call, only the browser's rules would keep a page of
-        // another site from it.
-        if is_open && head.headers.contains_key(ORIGIN) {
-            let why = "pages in browsers may not call an API without tokens: set api.tokens, or leave the header `origin` out";
-            return Err(refusal(ErrorReason::CrossOrigin, why).into());
-        }
+    pub(super) fn read(head: &Parts) -> Result<Self, HttpError> {
         let path = head.uri.path();
         let Some(method) = descriptors::method(path) else {
             return Err(HttpError::no_method(path));

@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::local::Actor;
 use interlock_record::{StatementId, hex};
 use interlock_wire::v1::{self, HandoverReason, Role};
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp};
@@ -15,7 +14,7 @@ use super::super::approvals::pending_ids;
 use super::super::common::person::Origin;
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, ReadContext, read_store};
-use super::colleagues::{Colleagues, author, caller_name, deciding_role};
+use super::colleagues::{author, caller_name, deciding_role};
 use super::owners::Item;
 use super::records::REFERENCE_BYTES;
 use crate::access::Caller;
@@ -68,7 +67,7 @@ impl CaseworkService {
             }
             if let Some(owner) = current
                 && owner != name
-                && colleagues.may_include(owner)
+                && colleagues.contains(owner)
                 && !previous_owners.iter().any(|it| it == owner)
             {
                 let why = format!(
@@ -99,7 +98,7 @@ impl CaseworkService {
         &self,
         request: &v1::SetOwnerRequest,
         reason: Option<HandoverReason>,
-        colleagues: &Colleagues,
+        colleagues: &BTreeSet<String>,
     ) -> Result<(), Status> {
         let mut violations = Violations::default();
         let counts = (request.disputes.len(), request.approvals.len());
@@ -118,15 +117,11 @@ impl CaseworkService {
             violations.add("reason", "expected the reason for the handover");
         }
 
-        if !request.owner.is_empty() && !colleagues.may_include(&request.owner) {
+        if !request.owner.is_empty() && !colleagues.contains(&request.owner) {
             violations.add(
                 "owner",
                 "expected a person whom ListOwners names for such items",
             );
-        }
-        if !request.owner.is_empty() && self.tokens.is_none() {
-            let name = Actor::new_in(self.country, &request.owner, "-", None);
-            violations.check("owner", name.map_err(|(_, error)| error));
         }
         violations.finish(Some(()))
     }

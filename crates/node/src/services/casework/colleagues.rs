@@ -61,36 +61,20 @@ impl SsoUsers {
     }
 }
 
-/// The names of those who have one role. `None` on an open API, where the node knows nobody.
-pub(super) struct Colleagues(pub Option<BTreeSet<String>>);
-
-impl Colleagues {
-    pub(super) fn may_include(&self, name: &str) -> bool {
-        self.0.as_ref().is_none_or(|names| names.contains(name))
-    }
-
-    pub(super) fn into_names(self) -> Vec<String> {
-        self.0.into_iter().flatten().collect()
-    }
-}
-
 impl CaseworkService {
-    pub(super) fn colleagues(&self, role: Role, sso_users: &SsoUsers) -> Colleagues {
-        let Some(tokens) = &self.tokens else {
-            return Colleagues(None);
-        };
+    /// The names of those who have a role.
+    pub(super) fn colleagues(&self, role: Role, sso_users: &SsoUsers) -> BTreeSet<String> {
         let mut names = sso_users.with(role);
-        for token in tokens.list() {
+        for token in self.tokens.list() {
             let expires_at = token.expires_at.and_then(|at| time(&at).ok());
             let is_valid = expires_at.is_none_or(|at| self.now() < at);
-            // Under strict four eyes, an unmarked token can decide nothing.
-            let is_staff =
-                !token.person.is_empty() || !(token.backend || self.settings.strict_four_eyes);
+            // Under four eyes, an unmarked token can decide nothing.
+            let is_staff = !token.person.is_empty() || !(token.backend || self.settings.four_eyes);
             if is_valid && is_staff && token.roles().any(|it| it == role) {
                 names.insert(name_of(&token).to_owned());
             }
         }
-        Colleagues(Some(names))
+        names
     }
 }
 

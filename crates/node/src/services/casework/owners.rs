@@ -155,19 +155,19 @@ impl CaseworkService {
             match item {
                 Item::Dispute { disputed, .. } => {
                     owner.disputed = disputed;
-                    owner.unavailable = !handlers.may_include(&owner.owner);
+                    owner.unavailable = !handlers.contains(&owner.owner);
                 }
                 Item::Approval(id) if may_review => {
                     owner.approval = id;
-                    owner.unavailable = !approvers.may_include(&owner.owner);
+                    owner.unavailable = !approvers.contains(&owner.owner);
                 }
                 Item::Approval(_) => continue,
             }
             response.owners.push(owner);
         }
-        response.dispute_handlers = handlers.into_names();
+        response.dispute_handlers = handlers.into_iter().collect();
         if may_review {
-            response.approvers = approvers.into_names();
+            response.approvers = approvers.into_iter().collect();
         }
         Ok(response)
     }

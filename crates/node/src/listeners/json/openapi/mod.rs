@@ -56,7 +56,7 @@ fn document() -> Value {
             "securitySchemes": { "token": {
                 "type": "http",
                 "scheme": "bearer",
-                "description": "A token as `interlock token create` shows it. An API without tokens needs none.",
+                "description": "A token as `interlock token create` shows it.",
             } },
         },
     })

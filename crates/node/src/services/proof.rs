@@ -37,8 +37,6 @@ static REPLAYS: Semaphore = Semaphore::const_new(1);
 pub(crate) struct ProofService {
     pub read: ReadContext,
     pub write: WriteContext,
-    /// Whether proofs that name lenders need the role `disclose`.
-    pub restrict_lender_names: bool,
 }
 
 deref_to_read_context!(ProofService);
@@ -54,11 +52,8 @@ impl Proof for ProofService {
     ) -> Reply<Self::ExportDecisionStream> {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        if request.names_lenders
-            && self.restrict_lender_names
-            && !origin.has_role(v1::Role::Disclose)
-        {
-            let why = "a proof that names lenders needs a token with the role disclose, because api.restrict_lender_names is set";
+        if request.names_lenders && !origin.has_role(v1::Role::Disclose) {
+            let why = "a proof that names lenders needs a token with the role disclose";
             return Err(refusal(ErrorReason::MissingRole, why));
         }
 

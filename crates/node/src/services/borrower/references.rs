@@ -2,8 +2,6 @@
 //!
 //! About one in eleven 18-digit loan numbers that contain a date is a valid ID number. So a reference
 //! is compared with the request's identifiers, and judged by its pattern only where those are unknown.
-//!
-//! An identifier that its pattern alone does not reveal only gets a warning, unless `api.strict_input` is set.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,39 +49,31 @@ impl Resolver {
         borrower: Option<&Borrower>,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.find_foreign(text, borrower) {
-            report(
-                field,
-                id_type,
-                self.is_strict || id_type.is_document(),
-                violations,
-            );
-        } else if let Some(id_type) = self.identifier_in(text, borrower) {
-            report(
-                field,
-                id_type,
-                self.is_strict || has_id_number(text),
-                violations,
-            );
+        let found = self
+            .find_foreign(text, borrower)
+            .or_else(|| self.identifier_in(text, borrower));
+        if let Some(id_type) = found {
+            violations.add_coded(field, &ContainsIdentifier(id_type));
         }
     }
 
-    /// Checks the number of an existing case. One that was ever accepted must stay curable.
+    /// Checks the number of an existing case or loan. One that any release has accepted must stay
+    /// usable, so an identifier other than a document only gets a warning.
     pub(in crate::services) fn check_existing_case(
         &self,
+        field: impl Into<String>,
         text: &str,
         borrower: Option<&Borrower>,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.find_foreign(text, borrower) {
-            report("case_ref", id_type, id_type.is_document(), violations);
-        } else if let Some(id_type) = self.identifier_in(text, borrower) {
-            report(
-                "case_ref",
-                id_type,
-                id_type.is_document() && has_id_number(text),
-                violations,
-            );
+        let foreign = self.find_foreign(text, borrower);
+        let Some(id_type) = foreign.or_else(|| self.identifier_in(text, borrower)) else {
+            return;
+        };
+        if id_type.is_document() && (foreign.is_some() || has_id_number(text)) {
+            violations.add_coded(field, &ContainsIdentifier(id_type));
+        } else {
+            warning::note_input(Tolerated::Identifier(id_type));
         }
     }
 
@@ -106,27 +96,15 @@ impl Resolver {
         text: &str,
         violations: &mut Violations,
     ) {
-        if let Some(id_type) = self.find_foreign(text, None) {
-            return report(
-                field,
-                id_type,
-                self.is_strict || id_type.is_document(),
-                violations,
-            );
-        }
-        let found = self.find_given(text).or_else(|| {
+        let found = self.find_foreign(text, None);
+        let found = found.or_else(|| self.find_given(text)).or_else(|| {
             if self.names.has_tag || text.is_empty() {
                 return find_identifier_in(self.country, text);
             }
             self.find_registered(text, &self.all_customers())
         });
         if let Some(id_type) = found {
-            report(
-                field,
-                id_type,
-                self.is_strict || find_identifier_in(self.country, text).is_some(),
-                violations,
-            );
+            violations.add_coded(field, &ContainsIdentifier(id_type));
         }
     }
 
@@ -247,20 +225,6 @@ impl Resolver {
     pub(super) fn belongs_to(&self, value: &Normalised, borrower: &Borrower) -> bool {
         let mut tags = self.peppers.all().map(|(_, pepper)| tag(pepper, value));
         tags.any(|tag| borrower.tags().any(|own| own == tag))
-    }
-}
-
-/// Refuses a field that contains an identifier, or warns about it.
-fn report(
-    field: impl Into<String>,
-    id_type: IdType,
-    is_refused: bool,
-    violations: &mut Violations,
-) {
-    if is_refused {
-        violations.add_coded(field, &ContainsIdentifier(id_type));
-    } else {
-        warning::note_input(Tolerated::Identifier(id_type));
     }
 }
 

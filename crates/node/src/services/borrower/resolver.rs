@@ -6,9 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
 use interlock_engine::replica::CustomerIdentifier;
-use interlock_record::{
-    Country, IdType, Placeholders, SubjectTag, Time, has_misread_label, may_be_foreign_mobile,
-};
+use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, has_misread_label};
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
@@ -40,8 +38,6 @@ pub(in crate::services) struct Resolver {
     /// The version of the rules in force.
     pub rules: u32,
     pub now: Time,
-    /// The setting `api.strict_input`.
-    pub is_strict: bool,
     /// The setting `country`.
     pub country: Country,
     pub(super) peppers: Arc<Peppers>,
@@ -75,13 +71,6 @@ impl ReadContext {
             return Err(refusal(ErrorReason::NoPepper, message));
         }
 
-        let mut phones = names
-            .raw
-            .iter()
-            .filter(|(id_type, _)| *id_type == v1::IdType::Phone);
-        if !self.is_country_set && phones.any(|(_, raw)| may_be_foreign_mobile(raw)) {
-            warning::note_input(Tolerated::LocalPhone);
-        }
         let mut numbers = names
             .raw
             .iter()
@@ -109,7 +98,6 @@ impl ReadContext {
             epoch,
             rules,
             now,
-            is_strict: self.strict_input,
             country: self.country,
             peppers: self.peppers.clone(),
             placeholders: self.placeholders.clone(),
@@ -418,7 +406,6 @@ impl Resolver {
             epoch: peppers.newest_epoch(),
             rules,
             now,
-            is_strict: true,
             country: Country::CHINA,
             peppers: Arc::new(peppers),
             placeholders: Arc::default(),

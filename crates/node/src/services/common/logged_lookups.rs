@@ -10,7 +10,7 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::merged_lookups::{MergedLookups, no_lookup_log};
+use super::merged_lookups::MergedLookups;
 use super::requests;
 use crate::access::Caller;
 use crate::services::borrower::{Applicant, Names, Resolver};
@@ -43,17 +43,13 @@ impl ReadContext {
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
-    /// Validates a purpose and a consent reference, if look-ups are logged.
+    /// Validates a purpose and a consent reference.
     pub(in crate::services) fn check_lookup_texts(
         &self,
         resolver: &Resolver,
         (purpose, consent): &(String, String),
         required: &[RequiredField],
     ) -> Result<(), Status> {
-        if !self.lookup_log.is_on() {
-            return Ok(());
-        }
-
         let mut violations = Violations::default();
         for (field, text, kind, most) in [
             (
@@ -92,7 +88,7 @@ impl ReadContext {
     /// The look-ups of the log that a request asks for.
     ///
     /// # Errors
-    /// When it is malformed, or there is no log.
+    /// When it is malformed.
     pub(in crate::services) async fn logged_lookups(
         &self,
         mut request: v1::ListLookupsRequest,
@@ -144,10 +140,7 @@ impl ReadContext {
             subjects,
             with_since: false,
         };
-        let logs = self
-            .merged_lookups(request)
-            .await?
-            .ok_or_else(no_lookup_log)?;
+        let logs = self.merged_lookups(request).await?;
 
         let this = self.clone();
         Ok(stream(MAX_WAITING, async move |sender| {

@@ -13,8 +13,8 @@ use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 
 use super::journal_stream::{MessageSender, stream};
 use super::responses;
@@ -55,12 +55,12 @@ impl ReadContext {
     /// Streams the matching entries of this node's log. The last message has the coverage.
     ///
     /// # Errors
-    /// If this node has no log, or the request is malformed.
+    /// If the request is malformed.
     pub(crate) fn read_own_lookups(
         &self,
         request: ReadLookupsRequest,
     ) -> Result<ReceiverStream<Result<ReadLookupsResponse, Status>>, Status> {
-        let directory = self.lookup_log.directory().ok_or_else(no_lookup_log)?;
+        let directory = self.lookup_log.directory();
         let ReadLookupsRequest {
             from,
             to,
@@ -109,19 +109,14 @@ impl ReadContext {
         }))
     }
 
-    /// Starts reading every node's log. Returns `None` if there is no log to read.
+    /// Starts reading every node's log.
     pub(in crate::services) async fn merged_lookups(
         &self,
         request: ReadLookupsRequest,
-    ) -> Result<Option<MergedLookups>, Status> {
+    ) -> Result<MergedLookups, Status> {
         let mut merged = MergedLookups::new();
-        if self.lookup_log.is_on() {
-            merged.add(None, self.read_own_lookups(request.clone())?.into_inner());
-        }
+        merged.add(None, self.read_own_lookups(request.clone())?.into_inner());
         if let Some(cluster) = &self.cluster {
-            if !self.lookup_log.is_on() {
-                merged.miss(cluster.status().node);
-            }
             for (name, channel) in cluster.siblings() {
                 merged.add(Some(name), read_sibling(channel, request.clone()));
             }
@@ -131,7 +126,7 @@ impl ReadContext {
             let message = merged.sources[index].messages.recv().await;
             merged.receive(index, message)?;
         }
-        Ok((!merged.sources.is_empty()).then_some(merged))
+        Ok(merged)
     }
 }
 
@@ -188,11 +183,6 @@ impl MergedLookups {
         });
     }
 
-    fn miss(&mut self, node: String) {
-        self.coverage.incomplete = true;
-        self.coverage.missing_nodes.push(node);
-    }
-
     fn receive(
         &mut self,
         index: usize,
@@ -224,24 +214,18 @@ impl MergedLookups {
                 let Some(node) = self.sources.remove(index).sibling else {
                     return Err(status);
                 };
-                if status.code() != Code::FailedPrecondition {
-                    tracing::warn!(
-                        target: LOG_TARGET,
-                        node,
-                        error = status.message(),
-                        "cannot read a look-up log"
-                    );
-                }
-                self.miss(node);
+                tracing::warn!(
+                    target: LOG_TARGET,
+                    node,
+                    error = status.message(),
+                    "cannot read a look-up log"
+                );
+                self.coverage.incomplete = true;
+                self.coverage.missing_nodes.push(node);
             }
         }
         Ok(())
     }
-}
-
-pub(in crate::services) fn no_lookup_log() -> Status {
-    let why = "this node does not log look-ups: set `log` under [lookups] in its configuration";
-    refusal(ErrorReason::NoLookupLog, why)
 }
 
 fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {

@@ -65,27 +65,17 @@ pub(in crate::services) fn note(gap: Option<Gap>) -> Option<Gap> {
 /// each kind is also logged.
 pub(in crate::services) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();
-    static UNSET_TIME: Once = Once::new();
-    static LOCAL_PHONE: Once = Once::new();
     static MISREAD_LABEL: Once = Once::new();
     static HASHED_PLACEHOLDER: Once = Once::new();
     let logged = match input {
         Tolerated::Identifier(_) => &IDENTIFIER,
-        Tolerated::UnsetTime => &UNSET_TIME,
-        Tolerated::LocalPhone => &LOCAL_PHONE,
         Tolerated::MisreadLabel => &MISREAD_LABEL,
         Tolerated::HashedPlaceholder => &HASHED_PLACEHOLDER,
     };
     logged.call_once(|| tracing::warn!(target: LOG_TARGET, "{input} (logged once)"));
-    update(|noted| {
-        // A phone may well be right, so its warning hides no other.
-        let earlier = noted
-            .input
-            .filter(|it| !matches!(it, Tolerated::LocalPhone));
-        Noted {
-            input: earlier.or(Some(input)),
-            ..noted
-        }
+    update(|noted| Noted {
+        input: noted.input.or(Some(input)),
+        ..noted
     });
 }
 

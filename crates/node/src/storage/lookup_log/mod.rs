@@ -39,9 +39,9 @@ const FLUSH_LIMIT: Duration = Duration::from_secs(2);
 /// How often to look for expired files.
 const EXPIRE_EVERY: Duration = Duration::from_secs(10);
 
-/// The log, or none. Cheap to clone.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct LookupLog(Option<Arc<OpenLog>>);
+/// The log. Cheap to clone.
+#[derive(Debug, Clone)]
+pub(crate) struct LookupLog(Arc<OpenLog>);
 
 #[derive(Debug)]
 struct OpenLog {
@@ -134,35 +134,27 @@ impl LookupLog {
     ///
     /// # Errors
     /// When its files cannot be used.
-    pub(crate) fn open(config: Option<&LookupsConfig>) -> anyhow::Result<Self> {
-        let Some(LookupsConfig {
-            log: directory,
-            keep,
-            require,
-        }) = config
-        else {
-            return Ok(Self(None));
-        };
-        let files = LogFiles::open(directory, *keep)?;
+    pub(crate) fn open(config: &LookupsConfig) -> anyhow::Result<Self> {
+        let files = LogFiles::open(&config.log, config.keep)?;
         let (queue, messages) = mpsc::channel(MAX_WAITING);
         let batch = Arc::<Mutex<Batch>>::default();
         let _ended = spawn_thread(
             "lookup-log",
             write::write_forever(files, messages, batch.clone()),
         )?;
-        Ok(Self(Some(Arc::new(OpenLog {
-            directory: directory.clone(),
-            require: require.clone(),
+        Ok(Self(Arc::new(OpenLog {
+            directory: config.log.clone(),
+            require: config.require.clone(),
             queue,
             batch,
             room: Arc::new(Semaphore::new(MAX_WAITING)),
             missing: AtomicU64::new(0),
-        }))))
+        })))
     }
 
     /// Removes expired files until the node shuts down. The time is the writer's, which checks the clock.
     pub(crate) async fn expire_forever(self, writer: WriterHandle, shutdown: Shutdown) {
-        let Some(log) = self.0 else { return };
+        let log = self.0;
         while let Ok(report) = writer.report().await {
             // If the queue is full, the next round makes up for this one.
             if let Ok(room) = log.room.clone().try_acquire_owned() {
@@ -177,18 +169,13 @@ impl LookupLog {
         }
     }
 
-    pub(crate) const fn is_on(&self) -> bool {
-        self.0.is_some()
-    }
-
-    /// Where it is; none: there is no log.
-    pub(crate) fn directory(&self) -> Option<PathBuf> {
-        self.0.as_ref().map(|log| log.directory.clone())
+    pub(crate) fn directory(&self) -> PathBuf {
+        self.0.directory.clone()
     }
 
     /// The fields without which nobody is looked up.
     pub(crate) fn required(&self) -> &[RequiredField] {
-        self.0.as_ref().map_or(&[], |log| &log.require)
+        &self.0.require
     }
 
     /// Finds room for a look-up by `caller`.
@@ -201,10 +188,7 @@ impl LookupLog {
         (purpose, consent): (String, String),
         subjects: impl Iterator<Item = Option<SubjectTag>>,
     ) -> Result<PendingLookup, Status> {
-        let Some(log) = &self.0 else {
-            return Ok(PendingLookup(None));
-        };
-
+        let log = &self.0;
         let answers: Vec<_> = subjects.map(|subject| (subject, 0)).collect();
         let permits = u32::try_from(answers.len()).unwrap_or(u32::MAX);
         let room = match log.room.clone().try_acquire_many_owned(permits) {
@@ -243,10 +227,9 @@ impl LookupLog {
 
     /// Waits until everything that was answered so far is on disk, but not for long.
     pub(crate) async fn flush(&self) {
-        let Some(log) = &self.0 else { return };
         let (done, written) = oneshot::channel();
         let flushed = async {
-            log.queue.send(Message::Flush(done)).await.ok()?;
+            self.0.queue.send(Message::Flush(done)).await.ok()?;
             written.await.ok()
         };
         if timeout(FLUSH_LIMIT, flushed).await.ok().flatten().is_none() {
@@ -258,9 +241,7 @@ impl LookupLog {
     }
 
     pub(crate) fn state(&self) -> LookupLogState {
-        let Some(log) = &self.0 else {
-            return LookupLogState::default();
-        };
+        let log = &self.0;
         let waiting = MAX_WAITING.saturating_sub(log.room.available_permits());
         LookupLogState {
             waiting: u64::try_from(waiting).unwrap_or(u64::MAX),
@@ -286,7 +267,7 @@ impl OpenLog {
 }
 
 impl PendingLookup {
-    /// False if there is no log, or it had no room.
+    /// False if the log had no room.
     pub(crate) const fn will_be_logged(&self) -> bool {
         self.0.is_some()
     }

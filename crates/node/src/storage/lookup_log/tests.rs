@@ -237,7 +237,7 @@ async fn a_full_disk_refuses_or_counts() {
             keep: None,
             require,
         };
-        let log_of_lookups = LookupLog::open(Some(&config)).expect("it opens");
+        let log_of_lookups = LookupLog::open(&config).expect("it opens");
         // Nothing can be written while a directory is in the way.
         let now = Time::from_micros(noon().micros()).expect("a time");
         std::fs::create_dir(path(&log, DAY)).expect("it is ours");

@@ -232,7 +232,7 @@ pub enum ActionError {
     Outdated(u64),
     /// The request would exceed the effect that its approver saw.
     #[error(
-        "request {0} would now move more people into or out of FREEZE or a more severe measure than you approved: review its effect again"
+        "request {0} would now move more people into or out of FREEZE or a more severe measure than you approved, or than when it was requested: review its current effect, and approve that"
     )]
     EffectChanged(u64),
     /// Only a person can be the second person.

@@ -24,10 +24,8 @@ pub struct LocalSettings {
     pub groups: BTreeMap<String, Measure>,
     /// When measures that come to many customers at once wait for a person; none: never.
     pub brake: Option<BrakeSettings>,
-    /// Whether manual actions that can impose or lift FREEZE or more wait for a second person.
+    /// Whether a person's write that can impose, lift or prevent FREEZE or more waits for a second person.
     pub four_eyes: bool,
-    /// Whether the same holds for every write by a person. It implies `four_eyes`.
-    pub strict_four_eyes: bool,
     /// How long the journal and idempotency keys are kept.
     pub retention: RetentionSettings,
     /// Whether activity goes to a counter instead of the feed. A replica updates this at each step,
@@ -63,21 +61,30 @@ impl CounterUse {
 }
 
 /// How loan reports are applied.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LoanSettings {
-    /// For how long a flag covers later reports of the same arrears; `None`: every report signs a flag.
-    pub renew_every: Option<Span>,
-    /// Whether to refuse reports that contradict earlier ones, unless they say that this is intended.
-    pub is_strict: bool,
-    /// Whether an unanswered dispute blocks a loan's reports too, and only a person can reinstate a loan.
-    pub confirm_reinstatement: bool,
-    /// The zone in which a correction is matched by its date; `None`: UTC.
-    pub time_zone: Option<TimeZone>,
+    /// For how long a flag covers later reports of the same arrears.
+    pub renew_every: Span,
+    /// The zone in which a correction is matched by its date.
+    pub time_zone: TimeZone,
     /// Hashes the numbers of refused loans.
     pub refusal_key: RefusalKey,
 }
 
+impl Default for LoanSettings {
+    fn default() -> Self {
+        Self {
+            renew_every: Self::DEFAULT_RENEWAL,
+            time_zone: TimeZone::UTC,
+            refusal_key: RefusalKey::default(),
+        }
+    }
+}
+
 impl LoanSettings {
+    /// `renew_every`, unless the member sets it.
+    pub const DEFAULT_RENEWAL: Span = Span::from_days(14);
+
     /// The cap on `renew_every`: a third of the age at which an OVERDUE flag first loses points.
     pub fn max_renewal(policy: &Policy) -> Span {
         let overdue = policy.reasons.get(&Reason::Overdue);
@@ -87,8 +94,8 @@ impl LoanSettings {
     }
 
     /// `renew_every` within its cap.
-    pub fn renewal(&self, policy: &Policy) -> Option<Span> {
-        self.renew_every.map(|it| it.min(Self::max_renewal(policy)))
+    pub fn renewal(&self, policy: &Policy) -> Span {
+        self.renew_every.min(Self::max_renewal(policy))
     }
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
-use interlock_engine::local::{ActTarget, IdentifierTags, LocalSettings, TagRows};
+use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
 use interlock_engine::replica::{Action, Write, WriteMode};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::methods::Method;
@@ -25,7 +25,7 @@ pub(super) use self::changes::pending_statements;
 use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;
 use super::borrower::{Borrower, MAX_IDENTIFIERS};
-use super::common::{person, requests, responses};
+use super::common::{effect, person, requests, responses};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
 use super::write::Submission;
@@ -187,12 +187,11 @@ impl ApprovalsService {
 
         let borrower = borrower_of_approval(self, request.id).await?;
         // A retry is the same call, even if its sender can no longer find the effect.
-        let approved = request
-            .approved_effect
-            .take()
-            .as_ref()
-            .map(super::common::effect::from_wire);
-        let limit = approved.as_ref().map(EffectLimit::of);
+        let mut approved = request.approved_effect.take();
+        if approved.is_none() && origin.method == Method::Approve {
+            approved = requested_effect(self, request.id).await?;
+        }
+        let limit = approved.map(|it| EffectLimit::of(&effect::from_wire(&it)));
         let write = Write::Action {
             action: action(request.id),
             token: origin.token_name(),
@@ -234,11 +233,6 @@ impl ReadContext {
         let own = approval.own || caller.person() == Some(&entry.person);
         Ok(with_requester(v1::Approval { own, ..approval }, entry))
     }
-}
-
-/// Whether overrides and exemptions wait for a second token.
-pub(super) fn four_eyes(settings: &LocalSettings) -> bool {
-    settings.four_eyes
 }
 
 /// The person whom a request is about, or the first of several. For a closed one, whose answer may
@@ -301,6 +295,15 @@ pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Appr
             .unwrap_or_default()
     };
     Ok(with_requester(approval, entry))
+}
+
+/// The effect that a request had when it was made. Those of early releases have none.
+async fn requested_effect(
+    context: &ReadContext,
+    id: u64,
+) -> Result<Option<v1::EffectSummary>, Status> {
+    let context = context.clone();
+    read_store(move || Ok(context.audit_entry(id)?.effect)).await
 }
 
 /// Whether approving a request signs statements.

@@ -158,8 +158,8 @@ impl WriteContext {
         if matches!(method, Method::Erase) {
             self.checks.flush(&self.writer).await;
         }
-        let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
-        let oversight = if is_strict {
+        let is_overseen = self.settings.four_eyes && spec.effect == Effect::Write;
+        let oversight = if is_overseen {
             origin.oversight()?
         } else {
             Oversight::None

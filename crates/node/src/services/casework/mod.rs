@@ -32,7 +32,6 @@ use self::members::MemberTally;
 use self::untold::Untold;
 use self::views::RecentViews;
 pub(super) use self::views::View;
-use super::approvals::four_eyes;
 use super::common::person;
 use super::reports::audit_page;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context};
@@ -60,8 +59,7 @@ pub(crate) struct CaseworkService {
     pub summaries: Arc<Summaries>,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
-    /// `None` if the API is open.
-    pub tokens: Option<Arc<TokenStore>>,
+    pub tokens: Arc<TokenStore>,
 }
 
 deref_to_read_context!(CaseworkService);
@@ -78,12 +76,12 @@ impl Casework for CaseworkService {
             member_names: members
                 .map(|(id, it)| (id.to_string(), it.name.clone()))
                 .collect(),
-            four_eyes: four_eyes(&self.settings),
-            strict_four_eyes: self.settings.strict_four_eyes,
+            four_eyes: self.settings.four_eyes,
+            strict_four_eyes: self.settings.four_eyes,
             uses_counter: self.uses_counter(),
             consent_required: self.lookup_log.required().contains(&RequiredField::Consent),
             country: self.country.to_string(),
-            lookups_logged: self.lookup_log.is_on(),
+            lookups_logged: true,
         }))
     }
 

@@ -229,7 +229,12 @@ impl CaseworkService {
                 request.idempotency_key.clear();
                 let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
                 let (cure, named) = requests::cure(&self.resolver(names).await?, &mut request)?;
-                (cure, Some(self.with_customer(named).await?))
+                let borrower = self.with_customer(named).await?;
+                let draft = Draft {
+                    terms: requests::cure_terms(&request),
+                    ..Draft::new(0, cure, borrower.identifiers.clone())
+                };
+                return self.signed_write(vec![draft], Some(borrower));
             }
             Asked::DisputeActivity(mut request) => {
                 request.idempotency_key.clear();

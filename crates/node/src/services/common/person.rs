@@ -38,11 +38,9 @@ pub(in crate::services) struct Origin {
 pub(in crate::services) struct ImportId(pub u64);
 
 impl Origin {
-    /// Whether the caller has a token with this role, or needs none because it is on the Unix socket.
+    /// Whether the caller has this role.
     pub(in crate::services) fn has_role(&self, role: Role) -> bool {
-        self.caller
-            .token()
-            .map_or(self.uid.is_some(), |token| token.has_any(&[role]))
+        self.caller.has_any(&[role])
     }
 
     /// The name of the caller's token.
@@ -57,7 +55,7 @@ impl Origin {
             .name()
             .map(str::to_owned)
             .or_else(|| self.uid.map(user_name));
-        let account = Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid);
+        let account = Actor::account(name.unwrap_or_else(|| "(owner)".to_owned()), self.uid);
         let reasoned = self
             .reason
             .as_ref()
@@ -100,20 +98,25 @@ impl Origin {
         }
     }
 
-    /// How `strict_four_eyes` treats this caller's writes.
+    /// How four eyes treats this caller's writes.
     ///
     /// # Errors
     /// When the caller may be a person or a backend.
     pub(in crate::services) fn oversight(&self) -> Result<Oversight, Status> {
-        match (&self.caller, self.person()) {
-            (Caller::Owner, _) => Ok(Oversight::Bypass),
-            (_, Some(_)) if self.has_invalid_items => Ok(Oversight::Refusal),
-            (_, Some(_)) => Ok(Oversight::Approval),
-            (Caller::Token(token), None) if token.shown.backend => Ok(Oversight::None),
-            _ => Err(refusal(
-                ErrorReason::UnmarkedToken,
-                "strict_four_eyes is on, and this token is marked neither as a backend's nor as a person's",
-            )),
+        let Some(token) = self.caller.token() else {
+            return Ok(Oversight::Bypass);
+        };
+        match self.person() {
+            Some(_) if self.has_invalid_items => Ok(Oversight::Refusal),
+            Some(_) => Ok(Oversight::Approval),
+            None if token.shown.backend => Ok(Oversight::None),
+            None => {
+                let name = &token.shown.name;
+                let why = format!(
+                    "four eyes is on, and this token is marked neither as a backend's nor as a person's: on the node, run `interlock token mark {name}` with --backend or --person NAME"
+                );
+                Err(refusal(ErrorReason::UnmarkedToken, why))
+            }
         }
     }
 

@@ -188,7 +188,7 @@ impl WriteContext {
         mode: WriteMode,
         counting: EffectCountMode,
     ) -> Result<Box<WriteRequest>, Status> {
-        let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
+        let may_wait = self.settings.four_eyes && Caller::require()?.person().is_some();
         let oversight = if may_wait {
             Oversight::Approval
         } else {

@@ -13,6 +13,7 @@ use interlock_trials::random_statements::subject;
 
 use crate::network::decisions::simulation::set;
 use crate::network::support::world::{Lone, RawSigner, at, flag};
+use crate::network::writes::four_eyes::named;
 use crate::network::writes::manual_actions::{journal_lines, person, reviewed};
 
 fn replica() -> Lone {
@@ -51,7 +52,7 @@ fn lock(until: Time, key: &str) -> ActRequest {
 fn answer(action: Action) -> ActRequest {
     ActRequest {
         action,
-        person: person(),
+        person: named("wang"),
         token: Some("wang".to_owned()),
         request: None,
     }

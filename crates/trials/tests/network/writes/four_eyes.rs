@@ -47,10 +47,9 @@ fn flag(case: &str, edit: impl FnOnce(&mut Flag)) -> Statement {
 }
 
 impl Lender {
-    pub(crate) fn restart(&mut self, is_strict: bool) {
+    pub(crate) fn restart(&mut self, four_eyes: bool) {
         self.restart_with(LocalSettings {
-            four_eyes: is_strict,
-            strict_four_eyes: is_strict,
+            four_eyes,
             ..LocalSettings::default()
         });
     }

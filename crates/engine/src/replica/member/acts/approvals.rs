@@ -290,7 +290,7 @@ pub(crate) fn check_approver(
     decisions: &Decisions,
 ) -> Result<(), ActionError> {
     match (token, &approver.person) {
-        (Some(_), None) if decisions.settings.strict_four_eyes => Err(ActionError::NotAPerson(id)),
+        (Some(_), None) if decisions.settings.four_eyes => Err(ActionError::NotAPerson(id)),
         (Some(_), Some(_)) if approver.person == requester.person => {
             Err(ActionError::OwnRequest(id))
         }

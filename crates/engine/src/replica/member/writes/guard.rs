@@ -26,7 +26,8 @@ use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
 use crate::replica::member::acts;
 use crate::replica::publish::{reader, with_copies};
 use crate::replica::step::interface::{
-    Action, CustomerDraft, CustomersChange, LoanCaveat, LoanOutcome, Write, WriteOutcome,
+    Action, CustomerDraft, CustomersChange, LoanCaveat, LoanOutcome, StatementOutcome, Write,
+    WriteOutcome,
 };
 use crate::replica::step::work::Work;
 
@@ -61,8 +62,17 @@ impl WriteExecutor<'_, '_> {
         };
 
         Ok(match (write, &trial.result) {
-            (Write::Statements { drafts, .. }, _) => {
-                all(&with_copies(drafts, guard.reader)?, |it| {
+            (Write::Statements { drafts, .. }, result) => {
+                let mut drafts = drafts.clone();
+                // A refused flag is not written, so there is nothing to approve.
+                if let Ok(WriteOutcome::Statements(published)) = result {
+                    let mut refusals = published
+                        .outcomes
+                        .iter()
+                        .map(StatementOutcome::flag_refusal);
+                    drafts.retain(|_| refusals.next().flatten().is_none());
+                }
+                all(&with_copies(&drafts, guard.reader)?, |it| {
                     guard.allows_statement(it)
                 })?
             }
@@ -228,7 +238,7 @@ impl Guard<'_> {
             .filter_map(|it| it.stored_local().refusal.as_ref())
             .any(|it| !it.ended);
         Ok(match act {
-            // These store their own requests, under `four_eyes` too.
+            // These store their own requests.
             ManualAction::Exempt { .. }
             | ManualAction::Override { .. }
             | ManualAction::Lift(ActKind::Exemption | ActKind::Override) => true,

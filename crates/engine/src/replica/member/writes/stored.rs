@@ -40,6 +40,7 @@ impl ChangeRow {
                         notice: draft.notice.clone(),
                         is_new: draft.terms.is_new,
                         within_quota: draft.terms.within_quota,
+                        source: draft.terms.source.into(),
                     });
                 }
             }
@@ -118,6 +119,7 @@ impl ChangeRow {
                     terms: PublishOptions {
                         is_new: it.is_new,
                         within_quota: it.within_quota,
+                        source: it.source(),
                     },
                     notice: it.notice.clone(),
                     borrower: identifiers(&it.borrower),
@@ -236,6 +238,8 @@ fn report_row(report: LoanReport) -> ReportRow {
         granted_at,
         application,
         lost_entry,
+        keep_private,
+        has_entry,
         reinstated_at,
     } = report;
     let borrower = rows(&borrower);
@@ -249,6 +253,8 @@ fn report_row(report: LoanReport) -> ReportRow {
         granted_at,
         application,
         lost_entry,
+        keep_private,
+        has_entry,
         reinstated_at,
     }
 }
@@ -264,6 +270,8 @@ fn loan_report(row: ReportRow) -> LoanReport {
         granted_at,
         application,
         lost_entry,
+        keep_private,
+        has_entry,
         reinstated_at,
     } = row;
     let borrower = identifiers(&borrower);
@@ -277,6 +285,8 @@ fn loan_report(row: ReportRow) -> LoanReport {
         granted_at,
         application,
         lost_entry,
+        keep_private,
+        has_entry,
         reinstated_at,
     }
 }

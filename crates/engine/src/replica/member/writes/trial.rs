@@ -41,6 +41,9 @@ impl TrialWrite {
         match &self.result {
             Err(refused) => Some(refused.clone()),
             Ok(WriteOutcome::Statements(published)) => {
+                if let Some(why) = published.refusal_of_all() {
+                    return Some(PublishRefused::Flags(why).into());
+                }
                 published
                     .outcomes
                     .iter()

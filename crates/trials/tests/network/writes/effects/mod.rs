@@ -45,7 +45,6 @@ fn office(brake: Option<u32>) -> Lender {
     let mut lender = Lender::with(3, None, MEASURES);
     lender.restart_with(LocalSettings {
         four_eyes: true,
-        strict_four_eyes: true,
         groups: [("capped".to_owned(), Freeze)].into(),
         brake: brake.map(|customers| BrakeSettings {
             customers,

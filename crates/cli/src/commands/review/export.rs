@@ -18,7 +18,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExportCommand {
@@ -99,10 +99,10 @@ Example:
 pub(crate) struct PeriodArgs {
     /// Only rows from this time on.
     #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
-    from: Option<Moment>,
+    from: Option<TypedTime>,
     /// Only rows before this time. A date includes that day.
     #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
-    to: Option<Moment>,
+    to: Option<TypedTime>,
 }
 
 #[derive(Debug, Args)]
@@ -112,8 +112,8 @@ pub(crate) struct ExposureArgs {
     min_measure: Option<Measure>,
     /// Only news since this time: a more severe measure, or a newly reported loan.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    since: Option<Moment>,
-    /// The purpose, such as "monitoring". A node that logs look-ups may require it.
+    since: Option<TypedTime>,
+    /// The purpose, such as "monitoring". Required, unless the node has opted out.
     #[arg(long, value_name = "TEXT")]
     purpose: Option<String>,
 }
@@ -163,7 +163,7 @@ impl ExportCommand {
                 Request::Decisions(v1::ExportDecisionsRequest { customers, by, why })
             }
             Self::Flags { period, .. } => {
-                let (from, to) = period.bounds()?;
+                let (from, to) = period.bounds(&common.node).await?;
                 Request::Flags(v1::ExportFlagsRequest { from, to, by, why })
             }
             Self::StaleLoans {
@@ -174,17 +174,19 @@ impl ExportCommand {
                 why,
             }),
             Self::Checks { period, .. } => {
-                let (from, to) = period.bounds()?;
+                let (from, to) = period.bounds(&common.node).await?;
                 Request::Checks(v1::ExportChecksRequest { from, to, by, why })
             }
-            Self::Exposure { selection, .. } => Request::Exposure(selection.request(by, why)?),
+            Self::Exposure { selection, .. } => {
+                Request::Exposure(selection.request(by, why, &common.node).await?)
+            }
             Self::Audit {
                 period,
                 all_columns,
                 ..
             } => {
                 let filter = all_columns.then(v1::AuditFilter::default);
-                let (from, to) = period.bounds()?;
+                let (from, to) = period.bounds(&common.node).await?;
                 Request::Audit(v1::ExportAuditRequest {
                     from,
                     to,
@@ -199,19 +201,26 @@ impl ExportCommand {
 }
 
 impl PeriodArgs {
-    pub(super) fn bounds(&self) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
-        let from = self.from.map(|from| from.come("--since")).transpose()?;
-        Ok((from.map(timestamp), self.to.map(|to| timestamp(to.time()))))
+    pub(super) async fn bounds(
+        &self,
+        node: &NodeArgs,
+    ) -> Result<(Option<Timestamp>, Option<Timestamp>), Failure> {
+        let from = times::at(self.from, node).await?;
+        let to = times::at(self.to, node).await?;
+        let from = from.map(|from| from.come("--since")).transpose()?;
+        Ok((from.map(timestamp), to.map(|to| timestamp(to.time()))))
     }
 }
 
 impl ExposureArgs {
-    pub(super) fn request(
+    pub(super) async fn request(
         &self,
         by: String,
         why: String,
+        node: &NodeArgs,
     ) -> Result<v1::ExportExposureRequest, Failure> {
-        let since = self.since.map(|since| since.come("--since")).transpose()?;
+        let since = times::at(self.since, node).await?;
+        let since = since.map(|since| since.come("--since")).transpose()?;
         Ok(v1::ExportExposureRequest {
             min_measure: self.min_measure.map(wire).unwrap_or_default(),
             news_since: since.map(timestamp),

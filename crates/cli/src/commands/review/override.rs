@@ -9,7 +9,7 @@ use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 
 /// Set the measure for a borrower until a date, at this member only.
@@ -27,7 +27,7 @@ pub(crate) struct Override {
     measure: Measure,
     /// End time: 30d (from now), 2027-06-30 (end of day), "2027-06-30 18:30" or an exact time.
     #[arg(long, value_name = "TIME", value_parser = times::until)]
-    until: Moment,
+    until: TypedTime,
     #[command(flatten)]
     act: ActArgs,
 }
@@ -35,7 +35,8 @@ pub(crate) struct Override {
 impl Override {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let measure = wire(self.measure);
-        let until = Some(timestamp(self.until.told("--until")));
+        let until = self.until.at(&self.act.node).await?;
+        let until = Some(timestamp(until.told("--until")));
         let request = |fields| {
             let ActFields {
                 subject,

@@ -147,7 +147,7 @@ impl ReportCommand {
                 common.write(&report, MonthReport::html, file, output)
             }
             Self::Exposure { selection, .. } => {
-                let request = selection.request(by, why)?;
+                let request = selection.request(by, why, &common.node).await?;
 
                 let node = common.node.connect().await?;
                 let report = ExposureReport::fetch(&node, &request)
@@ -162,7 +162,7 @@ impl ReportCommand {
                 bad_days,
                 ..
             } => {
-                let (from, to) = period.bounds()?;
+                let (from, to) = period.bounds(&common.node).await?;
                 let window_days = *window_days;
                 let bad_days = *bad_days;
                 let request = v1::ReportResultsRequest {

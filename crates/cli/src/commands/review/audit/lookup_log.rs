@@ -12,13 +12,13 @@ use crate::client::{BorrowerArgs, NodeArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::screen;
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::{Render, short, time_or_dash};
 
 /// Export the look-up log: who was looked up, when, by whom and why.
 ///
-/// The node keeps this log only if configured to. Look-ups are printed in the order they were
-/// logged, one per line. Exits with code 4 after printing if the log of a cluster's node is missing.
+/// Look-ups are printed in the order they were logged, one per line. Exits with code 4 after
+/// printing if the log of a cluster's node is missing.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -30,10 +30,10 @@ pub(crate) struct LookupLog {
     /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: the oldest retained
     /// entry.
     #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
-    from: Option<Moment>,
+    from: Option<TypedTime>,
     /// End time (exclusive); a date includes that whole day. Default: now.
     #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
-    to: Option<Moment>,
+    to: Option<TypedTime>,
     #[command(flatten)]
     subject: BorrowerArgs,
     #[command(flatten)]
@@ -43,13 +43,15 @@ pub(crate) struct LookupLog {
 impl LookupLog {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let borrower = self.subject.optional()?;
-        let from = self
-            .from
+        let from = times::at(self.from, &self.node)
+            .await?
             .map(|from| from.come("--since"))
             .transpose()?
             .map(timestamp);
         let node = self.node.connect().await?;
-        let to = self.to.map(|to| timestamp(to.time()));
+        let to = times::at(self.to, &node)
+            .await?
+            .map(|to| timestamp(to.time()));
 
         let (subject, borrower) = borrower
             .map(|it| Borrower::from(it).into_tag_fields())

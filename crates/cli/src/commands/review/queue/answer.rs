@@ -9,7 +9,7 @@ use crate::client::{ActArgs, ActFields};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 
 /// Confirm a measure that is awaiting approval. It applies once it is in force, for as long as the
@@ -43,7 +43,7 @@ struct Answer {
     /// When the measure was announced, as shown by `review list`. Guards against answering a
     /// different proposal.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    since: Option<Moment>,
+    since: Option<TypedTime>,
     #[command(flatten)]
     act: ActArgs,
 }
@@ -56,6 +56,7 @@ impl Confirm {
             act,
         } = self.answer;
         let measure = wire(measure);
+        let since = times::at(since, &act.node).await?;
         let since = since.map(|since| timestamp(since.time()));
         let request = |fields| {
             let ActFields {
@@ -88,6 +89,7 @@ impl Refuse {
             act,
         } = self.answer;
         let measure = wire(measure);
+        let since = times::at(since, &act.node).await?;
         let since = since.map(|since| timestamp(since.time()));
         let request = |fields| {
             let ActFields {

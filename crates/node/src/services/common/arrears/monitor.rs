@@ -194,7 +194,7 @@ async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Stat
         });
     };
     let summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
-    read_for_stream(move || summary.finish()).await
+    Ok(summary.finish())
 }
 
 /// Adds all rows of a scan, a page at a time, so that other readers get their turn.

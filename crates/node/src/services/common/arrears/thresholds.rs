@@ -18,7 +18,7 @@ pub(super) struct FlagAgeThresholds {
     /// The age at which it expires.
     pub max_life: Span,
     /// The longest effective `renew_every`.
-    pub max_renewal: Span,
+    max_renewal: Span,
 }
 
 impl FlagAgeThresholds {

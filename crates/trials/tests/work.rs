@@ -5,9 +5,7 @@ use std::cell::Cell;
 
 use interlock_engine::ledger::rows::{CheckRow, LoanRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
-use interlock_engine::local::{
-    Actor, CounterUse, IdentifierTags, LoanSettings, LocalSettings, RegistrationKind,
-};
+use interlock_engine::local::{Actor, CounterUse, IdentifierTags, LocalSettings, RegistrationKind};
 use interlock_engine::replica::{
     CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
     OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
@@ -116,21 +114,6 @@ fn assert_work_after(earlier: Vec<Input>, (batch, items): (Input, usize), expect
         Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
     let mut replica = replica.without_clock_check();
     let mut today = start();
-    if !earlier.is_empty() {
-        let loans = LoanSettings {
-            renew_every: Some(Span::from_days(14)),
-            ..LoanSettings::default()
-        };
-        replica = replica
-            .with_settings(
-                &ledger,
-                LocalSettings {
-                    loans,
-                    ..LocalSettings::default()
-                },
-            )
-            .expect("it opens");
-    }
     for input in earlier {
         let step = replica
             .step(&ledger, today, vec![input])
@@ -253,6 +236,8 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         state: state.clone(),
         correction: false,
         new_facts: false,
+        keep_private: false,
+        has_entry: false,
         granted_at: None,
         application: None,
         lost_entry: None,

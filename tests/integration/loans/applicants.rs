@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, Measure, Severity, subject::By};
 use tonic::Code;
 
 use crate::eventually;
-use crate::support::calls::{flag, raising};
+use crate::support::calls::{flag, lookup_request, raising};
 use crate::support::consortium::Consortium;
 use crate::support::governed::said;
 
@@ -40,7 +40,7 @@ fn asking(identifiers: Vec<v1::Subject>) -> v1::LookupRequest {
     }];
     v1::LookupRequest {
         applicants,
-        ..Default::default()
+        ..lookup_request()
     }
 }
 
@@ -113,6 +113,8 @@ async fn an_applicant_gets_one_answer_for_all_identifiers() {
         ID_NUMBER,
         "--phone",
         PHONE,
+        "--purpose=test",
+        "--consent=K-1",
         "--node",
         &acme.api(),
     ];
@@ -171,7 +173,7 @@ async fn a_wrong_identifier_costs_its_own_answer_and_a_placeholder_is_nobody() {
     let subjects = vec![named(IdType::Device, NO_DEVICE)];
     let request = v1::LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = acme
         .platform()

@@ -4,8 +4,9 @@ use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, DecisionChange::Applied, Measure, subject::By};
 use tonic::Status;
 
+use crate::counter::fixture::{StoredActivity, applied};
 use crate::eventually;
-use crate::support::calls::tag;
+use crate::support::calls::{check_request, lookup_request, tag};
 use crate::support::consortium::{Consortium, POLICY};
 use crate::support::hostile::reason;
 use crate::support::node::Node;
@@ -35,7 +36,7 @@ pub(crate) async fn check(node: &Node, case: &str) -> v1::CheckApplicationRespon
         }),
         id_type: v1::IdType::IdNumber.into(),
         case_ref: case.to_owned(),
-        ..Default::default()
+        ..check_request()
     };
     node.activities()
         .await
@@ -45,7 +46,16 @@ pub(crate) async fn check(node: &Node, case: &str) -> v1::CheckApplicationRespon
         .into_inner()
 }
 
-/// How many lenders a node has heard of.
+/// Puts an application into a node's feed, as stored data has it.
+async fn store(node: &mut Node, case: &str) {
+    let application = StoredActivity {
+        subject: subject(tag(1)),
+        ..applied("", case)
+    };
+    node.store_activity(&[application]).await;
+}
+
+/// How many lenders a node has heard of in the feeds.
 pub(crate) async fn heard(node: &Node, lenders: u32) {
     eventually("it has heard of them", async || {
         let request = v1::ExplainRequest {
@@ -71,15 +81,13 @@ pub(crate) async fn heard(node: &Node, lenders: u32) {
 #[tokio::test]
 async fn the_third_lender_knows_while_the_form_is_open() {
     let consortium = Consortium::found_with(&["acme", "bolt", "coil"], &patient())
+        .with_counter()
         .run(3)
         .await;
     for (place, lenders) in [(0, 1), (1, 2)] {
         let answer = check(&consortium.nodes[place], "A-1").await;
         assert_eq!(answer.apply(), Measure::None);
         assert_eq!(answer.counts.unwrap_or_default().lenders, lenders);
-        for node in &consortium.nodes {
-            heard(node, lenders).await;
-        }
     }
     let [_, _, coil] = &consortium.nodes[..] else {
         unreachable!("three members")
@@ -95,11 +103,11 @@ async fn the_third_lender_knows_while_the_form_is_open() {
     );
     let again = check(coil, "A-1").await;
     assert_eq!((again.activity, again.known), (third.activity, true));
-    // A look-up goes by what is in force, and that takes an hour here.
+    // A look-up does not ask the counter.
     let subjects = vec![subject(tag(1))];
     let request = v1::LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     };
     let looked_up = coil
         .platform()
@@ -119,7 +127,7 @@ async fn told(node: &Node, since: &str) -> Vec<(&'static str, String)> {
     let subjects = vec![subject(tag(1))];
     let request = v1::LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = platform
         .lookup(request)
@@ -150,7 +158,6 @@ async fn told(node: &Node, since: &str) -> Vec<(&'static str, String)> {
             .into_inner();
         told.push(("a notice", format!("{answer:?}")));
     }
-    told.push(("an application", format!("{:?}", check(node, "A-9").await)));
     for event in node.all_events(tag(1)).await {
         told.push(("an event", format!("{event:?}")));
     }
@@ -184,17 +191,17 @@ async fn no_answer_names_a_lender() {
         consortium.nodes[place].start();
     }
     consortium.connected(4).await;
-    let [acme, bolt, coil, dora] = &consortium.nodes[..] else {
-        unreachable!("four members")
-    };
-    let since = dora
+    let since = consortium.nodes[3]
         .journal_after("")
         .await
         .pop()
         .map_or_else(String::new, |last| last.cursor);
-    for node in [acme, bolt, coil] {
-        check(node, "A-1").await;
+    for node in &mut consortium.nodes[..3] {
+        store(node, "A-1").await;
     }
+    let [acme, .., dora] = &consortium.nodes[..] else {
+        unreachable!("four members")
+    };
     dora.told(tag(1), Applied, Measure::Review).await;
     let request = v1::DisputeActivityRequest {
         subject: Some(subject(tag(1))),
@@ -228,7 +235,7 @@ async fn no_answer_names_a_lender() {
     )
     .await;
     let told = told(dora, &since).await;
-    assert!(told.len() > 7, "{told:?}");
+    assert!(told.len() > 6, "{told:?}");
     for (what, text) in told {
         for member in &members[..3] {
             assert!(!text.contains(member), "{what} names {member}: {text}");
@@ -247,6 +254,8 @@ async fn no_answer_names_a_lender() {
     assert_eq!(reason(&refused), "NAMES_LENDERS");
     let request = v1::ExportDecisionRequest {
         names_lenders: true,
+        purpose: "test".to_owned(),
+        consent: "K-1".to_owned(),
         ..request
     };
     proof.export_decision(request).await.expect("now it was");
@@ -256,11 +265,11 @@ async fn no_answer_names_a_lender() {
 #[tokio::test]
 async fn an_objection_leaves_out_what_this_member_may_not_dispute() {
     for (policy, disputed) in [(POLICY.to_owned(), 1), (policy(), 2)] {
-        let consortium = Consortium::found_with(&["acme", "bolt"], &policy)
+        let mut consortium = Consortium::found_with(&["acme", "bolt"], &policy)
             .run(2)
             .await;
-        for node in &consortium.nodes {
-            check(node, "A-1").await;
+        for node in &mut consortium.nodes {
+            store(node, "A-1").await;
         }
         heard(&consortium.nodes[0], 2).await;
         let request = v1::DisputeActivityRequest {
@@ -297,16 +306,16 @@ async fn close(node: &Node, case: &str, key: &str) -> Result<v1::CloseActivityRe
 
 #[tokio::test]
 async fn a_repeated_close_gets_the_first_answer() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], &policy())
+    let mut consortium = Consortium::found_with(&["acme", "bolt"], &policy())
         .run(2)
         .await;
-    let acme = &consortium.nodes[0];
-    check(acme, "A-1").await;
+    let acme = &mut consortium.nodes[0];
+    store(acme, "A-1").await;
     let answer = |closed, unknown: &[u32]| v1::CloseActivityResponse {
         closed,
         unknown: unknown.to_vec(),
     };
-    for _ in 0..2 {
+    for is_repeat in [false, true] {
         assert_eq!(
             close(acme, "A-1", "one").await.expect("it answers"),
             answer(1, &[0])
@@ -316,7 +325,9 @@ async fn a_repeated_close_gets_the_first_answer() {
             answer(0, &[0, 1])
         );
         // What is recorded in between changes nothing.
-        check(acme, "A-2").await;
+        if !is_repeat {
+            store(acme, "A-2").await;
+        }
     }
     assert_eq!(
         close(acme, "A-2", "three").await.expect("it answers"),
@@ -354,6 +365,7 @@ async fn rules_that_do_not_know_applications_are_named() {
 #[tokio::test]
 async fn errors_name_the_fields_of_the_request() {
     let consortium = Consortium::found_with(&["acme", "bolt"], &policy())
+        .with_counter()
         .run(1)
         .await;
     let acme = &consortium.nodes[0];
@@ -364,7 +376,7 @@ async fn errors_name_the_fields_of_the_request() {
         }),
         id_type: v1::IdType::IdNumber.into(),
         case_ref: "A-1".to_owned(),
-        ..Default::default()
+        ..check_request()
     };
     let of = |identifiers| v1::CheckApplicationRequest {
         applicant: Some(v1::Applicant {

@@ -4,6 +4,7 @@ use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::{self, LoanResult, LoanStatus};
 
 use crate::support::consortium::Consortium;
+use crate::support::tokens::{create, with_token};
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 
@@ -32,6 +33,8 @@ fn report(number: u16, status: LoanStatus) -> v1::LoanReport {
         status: status.into(),
         days_overdue: if is_overdue { 65 } else { 0 },
         applied_measure: is_overdue.then_some(v1::Measure::Freeze.into()),
+        notice_ref: "N-1".to_owned(),
+        keep_private: true,
         ..Default::default()
     }
 }
@@ -45,6 +48,7 @@ async fn parts_keep_related_reports_and_held_flags_together() {
     consortium.nodes[0].edit("node.toml", "[api]", clock);
     let consortium = consortium.run(1).await;
     let node = &consortium.nodes[0];
+    let token = create(node, "job", &["--role", "lookup,flag"]);
     let mut client = LoansClient::new(node.channel().await.expect("the node runs"));
 
     let status = |number| {
@@ -71,7 +75,7 @@ async fn parts_keep_related_reports_and_held_flags_together() {
         .into_inner();
     let records = node.status().await.records;
     let divided = client
-        .report_loans(request)
+        .report_loans(with_token(request, &token))
         .await
         .expect("an answer")
         .into_inner();

@@ -67,8 +67,6 @@ impl Lenders {
         };
         let start = "2090-01-01T01:00:00Z".parse().expect("a time");
         let adjust = |lender, config: &mut DocumentMut| {
-            config["local"]["strict_four_eyes"] = false.into();
-            config["local"]["four_eyes"] = false.into();
             if lender == ACME {
                 adjust_acme(config);
             }
@@ -76,7 +74,7 @@ impl Lenders {
         Self(Setup::start_with(start, plan, adjust).await)
     }
 
-    /// A report on an unshared loan without amounts, as of now.
+    /// A report on a private loan without amounts, as of now.
     fn loan(&self, number: &str, who: usize, status: LoanStatus, days: u16) -> v1::LoanReport {
         let mut loan = Loan::new(who, self.0.now());
         number.clone_into(&mut loan.number);
@@ -84,6 +82,7 @@ impl Lenders {
         loan.due_at = self.0.now().minus(Span::from_days(days));
         v1::LoanReport {
             record_activity: false,
+            keep_private: true,
             ..loan.report(self.0.now())
         }
     }
@@ -495,7 +494,8 @@ async fn loans_from_before_a_new_pepper_are_counted_as_outdated_until_their_next
     let [acme, bolt] = &consortium.nodes[..] else {
         unreachable!("there are two");
     };
-    let arrears = "--as-of 1d --status OVERDUE --days-overdue 65 --applied-measure LOCK";
+    let arrears =
+        "--as-of 1d --status OVERDUE --days-overdue 65 --applied-measure LOCK --notice-ref N-1";
     json(
         bolt,
         &format!("loan report B-1 --id-number {} {arrears}", person(1)),

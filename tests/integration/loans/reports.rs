@@ -4,6 +4,7 @@ use interlock_engine::ledger::loan_key;
 use serde_json::{Value, json};
 
 use crate::eventually;
+use crate::privacy::documented;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, said, say, word};
 use crate::support::needles::{contains, files};
@@ -11,13 +12,13 @@ use crate::support::node::Node;
 use crate::support::stepped_clock::step;
 
 pub(crate) const POLICY: &str = include_str!("../../../node-config/policy.toml");
-const ID: &str = "--id-number 11010519491231002X";
-const OVERDUE: &str = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
+pub(super) const ID: &str = "--id-number 11010519491231002X";
+pub(super) const OVERDUE: &str = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
 const FLAG: &str =
     "flag raise --reason OVERDUE --severity LOW --confidence 100 --applied-measure LOCK";
 
-fn call(node: &Node, line: &str) -> CommandOutput {
-    say(&line
+pub(super) fn call(node: &Node, line: &str) -> CommandOutput {
+    say(&documented(line)
         .split(' ')
         .chain(["--node", &node.api()])
         .collect::<Vec<_>>())
@@ -189,11 +190,7 @@ async fn following_the_advice_restores_a_voided_report() {
 #[tokio::test]
 async fn only_arrears_below_the_minimum_go_unflagged() {
     let consortium = Consortium::found_with(&["acme"], POLICY);
-    consortium.nodes[0].edit(
-        "node.toml",
-        "[api]",
-        "[loans]\nmin_overdue_amount = 100\n[api]",
-    );
+    consortium.nodes[0].set("loans.min_overdue_amount", 100);
     let consortium = consortium.run(1).await;
     let written_off = "--status WRITTEN_OFF --applied-measure LOCK";
     let cases = [
@@ -229,6 +226,49 @@ async fn only_arrears_below_the_minimum_go_unflagged() {
             "{state}: {outcome}"
         );
     }
+}
+
+#[tokio::test]
+async fn arrears_below_one_unit_end_a_flag_unless_the_minimum_is_zero() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
+    consortium.nodes[1].set("loans.min_overdue_amount", 0);
+    let consortium = consortium.run(2).await;
+    for (node, expected) in consortium.nodes.iter().zip(["CURE", "FLAG"]) {
+        let kind = |rest: &str| {
+            let outcome = done(node, &format!("loan report L-1 {ID} {rest}"));
+            outcome["statements"][0]["kind"].clone()
+        };
+        assert_eq!(
+            kind(&format!("--as-of 20d {OVERDUE} --overdue-amount 1")),
+            "FLAG"
+        );
+        assert_eq!(
+            kind(&format!("--as-of 1d {OVERDUE} --overdue-amount 0.99")),
+            expected
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_repayment_under_another_document_is_refused_until_it_names_both() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let acme = &consortium.nodes[0];
+    let [old, renewed] = ["--passport USA910239248", "--passport USA910239249"];
+    done(acme, &format!("loan report L-1 {old} --as-of 3d {OVERDUE}"));
+
+    let repayment = format!("loan report L-1 {renewed} --as-of 1d --status SETTLED");
+    let refused = call(acme, &repayment);
+    assert_eq!(refused.code, Some(5));
+    assert!(
+        refused.stderr.contains("send both documents"),
+        "{refused:?}"
+    );
+
+    let applied = done(acme, &format!("{repayment} {old}"));
+    assert_eq!(
+        (&applied["before"], &applied["after"]),
+        (&json!("REDUCE_LIMIT"), &json!("NONE"))
+    );
 }
 
 #[tokio::test]
@@ -371,15 +411,11 @@ async fn loans_are_sealed_in_backups_and_leave_them_when_wrong_or_expired() {
 }
 
 #[tokio::test]
-async fn the_node_applies_its_loan_settings_and_its_time_zone() {
+async fn a_node_renews_flags_refuses_another_borrower_and_matches_dates_in_its_zone() {
     let consortium = Consortium::found_with(&["acme"], POLICY);
-    let settings = "[loans]\nrenew_every = \"14d\"\nstrict = true\n[clock]\nstands_at = \"2026-03-09T00:00:00Z\"\n[api]";
+    let settings = "[clock]\nstands_at = \"2026-03-09T00:00:00Z\"\n[api]";
     consortium.nodes[0].edit("node.toml", "[api]", settings);
-    consortium.nodes[0].edit(
-        "node.toml",
-        "member = ",
-        "time_zone = \"Asia/Shanghai\"\nmember = ",
-    );
+    consortium.nodes[0].set("time_zone", "Asia/Shanghai");
     let consortium = consortium.run(1).await;
     let report = |rest: &str| call(&consortium.nodes[0], &format!("loan report L-1 {rest}")).json;
     let [first, second] =

@@ -8,7 +8,7 @@ use crate::support::approvals::owner;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dispute_as_repaid_points_to_the_flags_that_stay() {
-    let acme = Lender::start(3).await;
+    let acme = Lender::with_loan_in_feed("L-1").await;
     acme.overdue(
         WHO,
         "2089-12-31",

@@ -13,7 +13,7 @@ async fn a_loan_is_stated_once_with_its_days_overdue_and_its_repayment() {
     acme.overdue(&documents, "2089-12-20", "");
     acme.overdue(&documents, "2089-10-19", "--backfill");
     acme.rotate("01-02", "01-03").await;
-    acme.overdue(&documents, "2090-01-02", "");
+    acme.overdue(&documents, "2090-01-02", "--rule-version v2");
     acme.on("01-04").await;
     let days: &[&str] = &[
         "On 2090-01-02, a loan from acme was 95 days overdue",
@@ -122,11 +122,8 @@ async fn a_report_that_was_withdrawn_as_an_error_is_not_called_confirmed() {
 
 #[tokio::test]
 async fn a_possible_victim_is_not_advised_to_repay() {
-    let acme = Lender::start(3).await;
+    let acme = Lender::with_loan_in_feed("L-2").await;
     let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");
-    acme.run(&format!(
-        "activity record {WHO} --kind GRANTED --case-ref L-2"
-    ));
     for (day, command, is_advised) in [
         ("01-02", format!("flag protect {WHO}"), false),
         ("01-03", format!("flag protect --end {WHO}"), true),
@@ -155,10 +152,7 @@ async fn a_possible_victim_is_not_advised_to_repay() {
 
 #[tokio::test]
 async fn a_victim_is_told_to_dispute_a_loan_that_is_older_than_every_rule() {
-    let acme = Lender::start(3).await;
-    acme.run(&format!(
-        "activity record {WHO} --kind GRANTED --case-ref L-1"
-    ));
+    let acme = Lender::with_loan_in_feed("L-1").await;
     acme.on("02-10").await;
     let protected = acme.attempt(&format!("flag protect {WHO}"));
     assert!(

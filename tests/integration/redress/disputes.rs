@@ -1,8 +1,10 @@
 //! A dispute is about one loan, and answers say what it did.
 
+use interlock_record::ActivityKind;
 use serde_json::{Value, json};
 
-use super::{Lender, WHO};
+use super::{Lender, SAMPLE, WHO, loan, store};
+use crate::counter::fixture::StoredActivity;
 use crate::support::consortium::Consortium;
 
 #[tokio::test]
@@ -86,7 +88,12 @@ async fn a_rejection_holds_across_a_pepper_rotation() {
 
 #[tokio::test]
 async fn a_dispute_that_opens_nothing_says_so_without_failing() {
-    let acme = Lender::start(3).await;
+    let mut acme = Lender::with_policy(3, SAMPLE).await;
+    let application = StoredActivity {
+        kind: ActivityKind::Applied,
+        ..loan("A-1")
+    };
+    store(&mut acme.0.nodes[0], "01-01", application).await;
     acme.amend("01-02", &["--limit", "disputes_a_day=2"]).await;
     let [first, second] = ["L-1", "L-2"].map(|case| acme.flag("OVERDUE", "HIGH", case));
     for (flag, key, code) in [
@@ -101,7 +108,6 @@ async fn a_dispute_that_opens_nothing_says_so_without_failing() {
         assert_eq!(outcome["why_diagnostic"]["code"].as_str(), code);
         assert_eq!(outcome["not_opened"] == true, code.is_some());
     }
-    acme.run(&format!("activity check {WHO} --case-ref A-1"));
     let dispute = format!("activity dispute {WHO} --ground NOT_MINE");
     assert_eq!(acme.run(&dispute)["over_limit"], 1);
     acme.on("01-03").await;
@@ -144,14 +150,7 @@ async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
 
 #[tokio::test]
 async fn a_repaid_loan_leaves_the_history_when_it_is_closed_as_an_error() {
-    let acme = Lender::start(3).await;
-    let record = || {
-        let recorded = acme.run(&format!(
-            "activity record {WHO} --kind GRANTED --case-ref L-1"
-        ));
-        recorded["outcomes"][0]["effect"].clone()
-    };
-    record();
+    let acme = Lender::with_loan_in_feed("L-1").await;
     for (day, cause, closed, lenders) in [
         ("01-02", "REPAID", 1, 1),
         ("01-03", "OTHER", 0, 1),
@@ -169,11 +168,6 @@ async fn a_repaid_loan_leaves_the_history_when_it_is_closed_as_an_error() {
             "{person}"
         );
     }
-    assert_eq!(
-        record(),
-        "IN_EFFECT",
-        "like any mistake, it can be recorded again"
-    );
 }
 
 fn why(written: &Value) -> &str {
@@ -300,7 +294,7 @@ async fn ending_a_loan_corrects_nothing_unless_the_dispute_is_about_its_repaymen
 
 #[tokio::test]
 async fn selling_a_loan_to_a_member_corrects_nothing() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], super::SAMPLE)
+    let consortium = Consortium::found_with(&["acme", "bolt"], SAMPLE)
         .run(2)
         .await;
     let acme = Lender(consortium);

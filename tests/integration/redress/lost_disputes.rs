@@ -2,9 +2,9 @@
 
 use interlock_wire::v1;
 
-use super::{Lender, SAMPLE, WHO};
+use super::{Lender, SAMPLE, WHO, loan, store};
 use crate::eventually;
-use crate::support::approvals::owner;
+use crate::support::approvals::{approval, owner, pending};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
@@ -42,7 +42,7 @@ async fn expect_letter(node: &Node, says: &[&str], omits: &[&str]) {
 /// Reports a loan as of the start of a day, given as `MM-DD`.
 fn report(node: &Node, loan: &str, day: &str, state: &str) -> serde_json::Value {
     node.ask(&format!(
-        "loan report {loan} {WHO} --as-of 2090-{day}T00:00:00Z --status {state}"
+        "loan report {loan} {WHO} --as-of 2090-{day}T00:00:00Z --status {state} --notice-ref N-1"
     ))
     .json
 }
@@ -53,16 +53,20 @@ fn overdue(days: u32, measure: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_member_dates_the_report_that_follows_a_lapse() {
-    let config = "seen_every = \"36500d\"\ntime_zone = \"UTC\"\n";
+    let config = "seen_every = \"36500d\"\n";
     let consortium = Consortium::found_fully(&["acme", "bolt"], SAMPLE, config, |_, _| {
         ",governance".to_owned()
     });
     for node in &consortium.nodes {
         let clock = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n[api]";
         node.edit("node.toml", "[api]", clock);
-        node.reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
     }
-    let consortium = consortium.run(2).await;
+    let mut consortium = consortium.run(2).await;
+    let bolt = &consortium.nodes[1];
+    step(bolt, "2090-01-01T00:00:01Z")
+        .await
+        .expect("a later time");
+    store(&mut consortium.nodes[0], "01-01", loan("L-1")).await;
     let acme = &consortium.nodes[0];
     let bolt = &consortium.nodes[1];
     let on = async |day: &str| {
@@ -107,6 +111,17 @@ async fn every_member_dates_the_report_that_follows_a_lapse() {
     expect_letter(bolt, &[STILL_ENDED, similar], &["However"]).await;
     expect_letter(acme, &[STILL_ENDED], &["However", similar]).await;
 
+    let token = create(acme, "li", &["--role=flag", "--person=li"]);
+    let request = v1::ReportLoansRequest {
+        reinstate: Some(v1::LoanReinstatement {
+            loan: "L-1".into(),
+            notice_ref: "N-2".into(),
+        }),
+        ..Default::default()
+    };
+    let li = owner(acme).with_token(&token).expect("a valid token");
+    let approve = approval(pending(li.call(&request).await));
+    owner(acme).call(&approve).await.expect("it is approved");
     report(acme, "L-1", "01-24", &overdue(118, "LOCK"));
     on("01-25").await;
     for node in [acme, bolt] {
@@ -119,18 +134,19 @@ async fn every_member_dates_the_report_that_follows_a_lapse() {
         assert!(!earlier.contains("However"), "{earlier}");
     }
 
-    // Only the lender can match the loan's new activity with the disputed one.
-    let token = create(acme, "li", &["--role=flag", "--person=li"]);
-    let request = v1::ReportLoansRequest {
-        reinstate: Some(v1::LoanReinstatement {
-            loan: "L-1".into(),
-            notice_ref: "N-2".into(),
-        }),
-        ..Default::default()
+    // Only the lender can match a later activity of the loan with the disputed one.
+    step(bolt, "2090-01-25T00:00:01Z")
+        .await
+        .expect("a later time");
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("there are two")
     };
-    let li = owner(acme).with_token(&token).expect("a valid token");
-    li.call(&request).await.expect("it answers");
-    on("01-26").await;
+    store(acme, "01-25", loan("L-1")).await;
+    for node in [&*bolt, &*acme] {
+        step(node, "2090-01-26T00:00:00Z")
+            .await
+            .expect("a later day");
+    }
     expect_letter(acme, &["reported it again on 2090-01-25"], &[STILL_ENDED]).await;
     let similar = "On 2090-01-25, the lender reported an application or loan with the same date";
     expect_letter(bolt, &[similar], &["reported it again on"]).await;
@@ -194,7 +210,7 @@ async fn a_blocked_loan_shows_the_lenders_own_measure_until_it_is_lifted() {
 
 #[tokio::test]
 async fn a_loan_that_never_had_a_flag_shows_the_lenders_own_measure_until_it_ends() {
-    let acme = Lender::start(3).await;
+    let acme = Lender::with_loan_in_feed("L-1").await;
     let node = &acme.0.nodes[0];
     report(node, "L-1", "01-01", &format!("CURRENT {SHARED}"));
     acme.on("01-02").await;

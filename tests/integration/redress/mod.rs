@@ -11,16 +11,20 @@ mod streams;
 
 use serde_json::Value;
 
+use crate::counter::fixture::{StoredActivity, granted};
+use crate::loans::flags_only;
+use crate::privacy::documented;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, say, word};
+use crate::support::node::Node;
 use crate::support::stepped_clock::step;
 
 const SAMPLE: &str = include_str!("../../../node-config/policy.toml");
 const WHO: &str = "--id-number 11010519491231002X";
 
-/// The sample policy without what later versions added.
+/// The sample policy without activity rules, and without what later versions added.
 fn policy(version: i64) -> String {
-    let mut policy: toml::Table = SAMPLE.parse().expect("TOML");
+    let mut policy: toml::Table = flags_only(SAMPLE).parse().expect("TOML");
     policy["version"] = version.into();
     if version < 3 {
         policy["reason"]
@@ -32,10 +36,23 @@ fn policy(version: i64) -> String {
             .expect("a table")
             .remove("days");
     }
-    if version < 2 {
-        policy.remove("activity");
-    }
     policy.to_string()
+}
+
+/// A loan of the first day.
+fn loan(number: &str) -> StoredActivity {
+    StoredActivity {
+        observed_at: "2090-01-01T00:00:00Z".parse().expect("a time"),
+        ..granted("11010519491231002X", number)
+    }
+}
+
+/// Puts activity into a node's feed, as stored data has it, a second after the start of a day.
+async fn store(node: &mut Node, day: &str, activity: StoredActivity) {
+    let time = format!("2090-{day}T00:00:01Z");
+    node.set("clock.stands_at", &time);
+    node.store_activity_at(time.parse().expect("a time"), &[activity])
+        .await;
 }
 
 struct Lender(Consortium);
@@ -47,7 +64,7 @@ impl Lender {
     }
 
     async fn with_policy(rules: i64, policy: &str) -> Self {
-        let config = "seen_every = \"36500d\"\ntime_zone = \"UTC\"\n";
+        let config = "seen_every = \"36500d\"\n";
         let consortium = Consortium::found_fully(&["acme"], policy, config, |_, _| {
             ",contact=ops@acme.example,governance".to_owned()
         });
@@ -61,6 +78,13 @@ impl Lender {
         Self(consortium.run(1).await)
     }
 
+    /// Starts under the whole sample policy, with a loan in its feed.
+    async fn with_loan_in_feed(number: &str) -> Self {
+        let mut this = Self::with_policy(3, SAMPLE).await;
+        store(&mut this.0.nodes[0], "01-01", loan(number)).await;
+        this
+    }
+
     /// Steps the clock to a day, given as `MM-DD`.
     async fn on(&self, day: &str) {
         step(&self.0.nodes[0], &format!("2090-{day}T00:00:00Z"))
@@ -70,7 +94,7 @@ impl Lender {
 
     fn attempt(&self, command: &str) -> CommandOutput {
         let api = self.0.nodes[0].api();
-        say(&command
+        say(&documented(command)
             .split_whitespace()
             .chain(["--node", &api])
             .collect::<Vec<_>>())

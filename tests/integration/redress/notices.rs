@@ -1,7 +1,8 @@
 //! Notices that a borrower can act on.
 
-use super::{Lender, SAMPLE, WHO};
+use super::{Lender, SAMPLE, WHO, loan, store};
 use crate::eventually;
+use crate::privacy::documented;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{say, word};
 use crate::support::stepped_clock::step;
@@ -323,7 +324,7 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
         "late payment, last observed on 2090-01-01",
         "历史记录中有逾期信息",
     ];
-    let acme = Lender::start(3).await;
+    let mut acme = Lender::with_policy(3, SAMPLE).await;
     acme.notice(&["no restriction"], &["history", "assess"]);
     let raised = acme.run(&format!(
         "flag raise {WHO} --reason OVERDUE --severity LOW --case-ref L-1 --confidence 10 \
@@ -345,9 +346,7 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
         "flag withdraw {} --cause ERROR",
         raised["statements"][0].as_str().expect("an id")
     ));
-    acme.run(&format!(
-        "activity record {WHO} --kind GRANTED --case-ref L-2"
-    ));
+    store(&mut acme.0.nodes[0], "01-03", loan("L-2")).await;
     acme.on("01-04").await;
     acme.notice(&["how many lenders you have recently"], HISTORY);
 }
@@ -456,7 +455,12 @@ async fn another_member_states_the_rejected_dispute_of_a_loan_once() {
             .await,
     );
     let api = acme.0.nodes[1].api();
-    let at_bolt = |line: &str| say(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>());
+    let at_bolt = |line: &str| {
+        say(&documented(line)
+            .split(' ')
+            .chain(["--node", &api])
+            .collect::<Vec<_>>())
+    };
     let documents = format!("{WHO} --passport USA910239248");
     let flag = acme.overdue(&documents, "10d", "");
     acme.overdue(&documents, "70d", "--backfill");

@@ -45,7 +45,7 @@ async fn no_stream_keeps_a_measure_that_was_lifted_ahead_of_the_clock() {
     let (mut person, ..) = node.watch_with_state(by_person.clone()).await;
 
     // The clock stands still, so the second record is a microsecond ahead of it.
-    acme.run("activity record --device dev-1 --kind APPLIED --case-ref A-1");
+    acme.run("flag receipt --device dev-1 --measure NONE");
     acme.run(&format!(
         "loan report L-1 {WHO} --as-of 2090-01-01T12:00:00Z --status SETTLED"
     ));

@@ -11,6 +11,7 @@ use tonic::transport::Channel;
 use super::messages;
 use super::table::{Caller, End, Ground};
 use crate::support::approvals::owner;
+use crate::support::calls::{check_request, lookup_request};
 use crate::support::node::Node;
 use crate::support::tokens::{create, with_token};
 
@@ -116,7 +117,7 @@ impl Member {
             attributes: true,
             allow_unknown_activity: true,
             brief: true,
-            ..Default::default()
+            ..lookup_request()
         };
         let answer = self.socket.call(&request).await.expect("it is answered");
         let applicants = answer.applicants.into_iter();
@@ -130,7 +131,7 @@ impl Member {
         let request = v1::CheckApplicationRequest {
             applicant: Some(messages::applicant(who)),
             case_ref: format!("A-{who}"),
-            ..Default::default()
+            ..check_request()
         };
         let answer = self.socket.call(&request).await.expect("it is answered");
         answer.counts.expect("the counter answered").loans
@@ -140,6 +141,8 @@ impl Member {
         let request = v1::CheckDrawdownRequest {
             applicant: Some(messages::applicant(who)),
             loan: messages::number(who),
+            purpose: "test".to_owned(),
+            consent: "K-1".to_owned(),
             ..Default::default()
         };
         self.socket.call(&request).await.is_ok()

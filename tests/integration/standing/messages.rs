@@ -10,7 +10,7 @@ use crate::importing::person;
 use crate::support::calls::instant;
 
 /// Each warning's code, and words that identify it where it follows another in `why`.
-const WARNINGS: [(Warning, DiagnosticCode, &str); 7] = [
+const WARNINGS: [(Warning, DiagnosticCode, &str); 6] = [
     (
         Warning::FlaggedAtNextReport,
         DiagnosticCode::LoanFlaggedAtNextReport,
@@ -30,11 +30,6 @@ const WARNINGS: [(Warning, DiagnosticCode, &str); 7] = [
         Warning::NotCounted,
         DiagnosticCode::LoanNotCounted,
         "not counted as running",
-    ),
-    (
-        Warning::FlaggedAfterDispute,
-        DiagnosticCode::LoanFlaggedAfterDispute,
-        "flagged again",
     ),
     (
         Warning::NotReinstated,

@@ -1,6 +1,6 @@
 //! Random histories of loans and their disputes on real nodes, compared with the states in `table.rs`.
 //!
-//! acme has `confirm_reinstatement` and bolt does not. coin forwards the disputes, and looks the borrowers up.
+//! acme and bolt renew their flags at different intervals. coin forwards the disputes, and looks the borrowers up.
 //! In each round every loan takes one step, so that many histories share the nodes and the steps of the clock.
 
 mod member;
@@ -16,7 +16,7 @@ use interlock_wire::v1;
 use self::member::Member;
 pub(crate) use self::member::listed;
 use self::steps::{STRIDE, Step, Steps, cells, first_disputes};
-use self::table::{Caller, Loan, Outcome, Report, Settings, Status, Target, View};
+use self::table::{Caller, Loan, Outcome, Report, Status, Target, View};
 use crate::year::setup::{CounterDatabase, Plan, Setup};
 
 const MEMBERS: [&str; 3] = ["acme", "bolt", "coin"];
@@ -34,7 +34,6 @@ const CASES: [&str; 6] = [
     "Activity disputed again",
 ];
 
-/// An even seed has a counter. The next bit decides which lender has `renew_every`.
 #[tokio::test(flavor = "multi_thread")]
 async fn random_histories_follow_the_table() {
     run(crate::seeds().unwrap_or_else(|| vec![0, 3])).await;
@@ -59,10 +58,9 @@ async fn run(seeds: Vec<u64>) {
             reached[case.lender].extend(case.loan.reached);
             if case.has_failed {
                 failures.push(format!(
-                    "L-{} at {}, {:?}\n{}\nrepeat: SEED={seed} scripts/test --test integration standing::random\n",
+                    "L-{} at {}\n{}\nrepeat: SEED={seed} scripts/test --test integration standing::random\n",
                     case.who,
                     MEMBERS[case.lender],
-                    case.loan.settings,
                     case.history.join("\n")
                 ));
             }
@@ -137,21 +135,17 @@ struct Run {
 
 impl Run {
     async fn start(seed: u64) -> Self {
-        let has_counter = seed.is_multiple_of(2);
-        let renewing = usize::from(seed % 4 >= 2);
         let plan = Plan {
             lenders: &MEMBERS,
-            database: has_counter.then(CounterDatabase::in_memory),
+            database: Some(CounterDatabase::in_memory()),
             released: None,
         };
         let setup = Setup::start_with(messages::time(0), plan, |index, config| {
-            config["loans"]["confirm_reinstatement"] = (index == 0).into();
-            if index != renewing {
-                config["loans"]["renew_every"] = toml_edit::Item::None;
+            if index == LENDERS[1] {
+                config["loans"]["renew_every"] = "1d".into();
             }
             // An approval does not return the outcomes of its reports.
             config["local"]["strict_four_eyes"] = false.into();
-            config.remove("lookups");
         });
         let setup = Box::pin(setup).await;
 
@@ -162,14 +156,10 @@ impl Run {
 
         let mut cases = Vec::new();
         for (who, (lender, cell)) in first_disputes(seed).into_iter().enumerate() {
-            let confirms = lender == 0;
             cases.push(Case {
                 who,
                 lender,
-                loan: Loan::new(Settings {
-                    confirms,
-                    has_counter,
-                }),
+                loan: Loan::new(),
                 steps: Steps::new(seed * 1_000 + who as u64, cell),
                 step: Step::Waits,
                 is_counted: false,
@@ -321,9 +311,7 @@ impl Run {
                 Step::Reinstates { .. } | Step::Answers(..) => true,
                 _ => day == (ROUNDS - 1) * STRIDE || case.is_counted != expected.is_running,
             };
-            if !attributes.activity_unknown {
-                case.is_counted = attributes.running_loans == 1;
-            } else if is_checked {
+            if is_checked {
                 case.is_counted = other.running_loans(case.who).await == 1;
             }
 

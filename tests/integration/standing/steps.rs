@@ -58,7 +58,7 @@ pub(super) fn first_disputes(seed: u64) -> Vec<(usize, Cell)> {
     for row in cells().chunks(4) {
         for &cell @ (target, _, end) in row {
             loans.push((lender, cell));
-            // The setting decides what these do, and some of them become moot.
+            // Some of these become moot.
             if (target, end) == (Target::Flag, End::Lapsed) {
                 loans.extend([(0, cell), (1, cell)]);
             }

@@ -90,7 +90,6 @@ pub(super) enum Warning {
     Upheld,
     Lapsed,
     NotCounted,
-    FlaggedAfterDispute,
     NotReinstated,
     Reopened,
     FlaggedAtNextReport,
@@ -133,12 +132,6 @@ pub(super) struct Uncounted {
     pub(super) is_permanent: bool,
 }
 
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Settings {
-    pub(super) confirms: bool,
-    pub(super) has_counter: bool,
-}
-
 #[derive(Clone, Copy)]
 pub(super) struct Dispute {
     pub(super) cell: Cell,
@@ -151,8 +144,6 @@ struct Block {
     since: i64,
     is_denied: bool,
     is_lapse: bool,
-    /// If not, it only shows what `confirm_reinstatement` would have prevented.
-    is_enforced: bool,
     flagged: Option<i64>,
 }
 
@@ -163,9 +154,7 @@ enum Flags {
     Counting,
 }
 
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Loan {
-    pub(super) settings: Settings,
     pub(super) reports: Vec<(i64, Report)>,
     /// The open disputes, at most one of each target.
     pub(super) disputes: BTreeMap<Target, Dispute>,
@@ -184,16 +173,14 @@ pub(super) struct Loan {
     confirmed: Option<i64>,
     /// What the latest report was told.
     was_suppressed: bool,
-    was_uncounted: bool,
     flag_rests_until: i64,
     /// A rejected dispute of the activity is final.
     is_activity_confirmed: bool,
 }
 
 impl Loan {
-    pub(super) const fn new(settings: Settings) -> Self {
+    pub(super) const fn new() -> Self {
         Self {
-            settings,
             reports: Vec::new(),
             disputes: BTreeMap::new(),
             has_lost: false,
@@ -206,7 +193,6 @@ impl Loan {
             uncounted: None,
             confirmed: None,
             was_suppressed: false,
-            was_uncounted: false,
             flag_rests_until: 0,
             is_activity_confirmed: false,
         }
@@ -262,7 +248,6 @@ impl Loan {
                     since: day,
                     is_denied: state == State::Denied,
                     is_lapse: end == End::Lapsed,
-                    is_enforced: end != End::Lapsed || self.settings.confirms,
                     flagged: match target {
                         Target::Flag => dispute.flagged,
                         Target::Activity => self.flagged,
@@ -326,7 +311,7 @@ impl Loan {
             self.flags = Flags::History;
         }
         if self.arrears_since.is_none() {
-            let is_denied = self.enforced().any(|it| it.is_denied);
+            let is_denied = self.blocks.iter().any(|it| it.is_denied);
             if is_denied && report.status == Status::Current {
                 warnings.insert(self.block_warning());
             }
@@ -334,9 +319,7 @@ impl Loan {
             verdict = Verdict::NotInEffect;
             warnings.insert(self.block_warning());
         } else {
-            if self.blocks.iter().any(|it| self.covers_arrears(it)) {
-                warnings.insert(Warning::FlaggedAfterDispute);
-            } else if !self.blocks.is_empty() {
+            if !self.blocks.is_empty() {
                 self.reach("new arrears");
             }
             self.blocks.clear();
@@ -351,7 +334,6 @@ impl Loan {
             warnings.insert(Warning::NotReinstated);
         }
         self.was_suppressed = verdict == Verdict::NotInEffect;
-        self.was_uncounted = self.uncounted.is_some();
         Outcome { verdict, warnings }
     }
 
@@ -394,10 +376,6 @@ impl Loan {
 
         let mut warnings = BTreeSet::new();
         if self.was_suppressed && Some(day) > self.cleared {
-            if !self.blocks.is_empty() {
-                warnings.insert(Warning::FlaggedAfterDispute);
-            }
-            self.blocks.retain(|it| it.since > day);
             self.flags = Flags::Counting;
             self.flagged = Some(day);
         } else if self.arrears_since.is_some() && self.flags != Flags::Counting {
@@ -408,27 +386,22 @@ impl Loan {
         }
 
         self.was_suppressed = false;
-        self.was_uncounted = self.uncounted.is_some();
         let verdict = Verdict::Applied;
         Outcome { verdict, warnings }
     }
 
     pub(super) fn view(&self) -> View {
         let (reported, _) = self.latest();
-        let block = self.enforced().last().map(|last| BlockView {
+        let block = self.blocks.last().map(|last| BlockView {
             since: last.since,
-            is_denied: self.enforced().any(|it| it.is_denied),
+            is_denied: self.blocks.iter().any(|it| it.is_denied),
             is_lapse: last.is_lapse,
             suppresses_arrears: self.was_suppressed,
         });
 
         // A permanent end needs attention only if the lender keeps reporting the loan unconfirmed.
         let needs_count = self.uncounted.is_some_and(|it| {
-            if it.is_permanent {
-                reported > it.since && self.confirmed <= Some(it.since)
-            } else {
-                self.settings.has_counter || self.was_uncounted
-            }
+            !it.is_permanent || (reported > it.since && self.confirmed <= Some(it.since))
         });
         let is_suppressed = block.as_ref().is_some_and(|it| it.suppresses_arrears);
         View {
@@ -441,65 +414,55 @@ impl Loan {
     }
 
     fn apply_new_facts(&mut self, report: Report, day: i64) {
-        let ends_block = self.reinstates(report) && self.enforced().next().is_some();
-        if ends_block {
-            self.reach("block ended");
+        if !self.is_confirmed(report) {
+            return;
         }
 
-        if self.is_confirmed(report) {
-            // Without a dispute to reverse, the notice must differ from all earlier ones.
-            let is_repeated = self
-                .reports
-                .iter()
-                .any(|(_, it)| it.notice == report.notice);
-            if !(self.settings.confirms && is_repeated && self.reversible_since().is_none()) {
-                self.confirmed = Some(day);
-            }
-            self.blocks.clear();
-            if self.uncounted.take_if(|it| !it.is_permanent).is_some() {
-                self.reach("count restored");
-            }
-        } else if ends_block {
-            for block in &mut self.blocks {
-                block.is_enforced = false;
-            }
+        // Without a dispute to reverse, the notice must differ from all earlier ones.
+        let is_repeated = self
+            .reports
+            .iter()
+            .any(|(_, it)| it.notice == report.notice);
+        if !is_repeated || self.reversible_since().is_some() {
+            self.confirmed = Some(day);
+        }
+        if !self.blocks.is_empty() {
+            self.reach("block ended");
+        }
+        self.blocks.clear();
+        if self.uncounted.take_if(|it| !it.is_permanent).is_some() {
+            self.reach("count restored");
         }
     }
 
     /// Whether a report with `new_facts` ends a block or restores the count.
     fn reinstates(&self, report: Report) -> bool {
-        let is_open_to_all = !self.settings.confirms && self.enforced().next().is_some();
-        is_open_to_all || (self.reversible_since().is_some() && self.is_confirmed(report))
+        self.reversible_since().is_some() && self.is_confirmed(report)
     }
 
-    /// Whether a person sends it, with a new notice if the setting requires one.
+    /// Whether a person sends it, with a new notice.
     fn is_confirmed(&self, report: Report) -> bool {
         let lost = self.reversible_since();
         let mut earlier = self.reports.iter().filter(|(day, _)| Some(*day) < lost);
-        let is_new_notice = earlier.all(|(_, it)| it.notice != report.notice);
-        report.caller == Caller::Person && (is_new_notice || !self.settings.confirms)
+        report.caller == Caller::Person && earlier.all(|(_, it)| it.notice != report.notice)
     }
 
     /// The day on which it lost the last dispute that a reinstatement can reverse.
     pub(super) fn reversible_since(&self) -> Option<i64> {
         let uncounted = self.uncounted.filter(|it| !it.is_permanent);
-        let blocks = self.enforced().map(|it| it.since);
+        let blocks = self.blocks.iter().map(|it| it.since);
         blocks.chain(uncounted.map(|it| it.since)).max()
     }
 
-    fn enforced(&self) -> impl Iterator<Item = &Block> {
-        self.blocks.iter().filter(|it| it.is_enforced)
-    }
-
     fn block_warning(&self) -> Warning {
-        match self.enforced().last() {
+        match self.blocks.last() {
             Some(block) if block.is_lapse => Warning::Lapsed,
             _ => Warning::Upheld,
         }
     }
 
     fn suppresses_arrears(&self) -> bool {
-        self.enforced().any(|it| self.covers_arrears(it))
+        self.blocks.iter().any(|it| self.covers_arrears(it))
     }
 
     /// Whether the latest report has arrears that are not new.

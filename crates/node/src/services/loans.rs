@@ -1,6 +1,7 @@
 //! The `Loans` service. It validates loan reports, hands them to the writer, and converts the outcomes.
 //! Which flags a report raises or ends is decided in the engine, not here.
 
+mod entries;
 mod outcome;
 mod parts;
 mod refusals;
@@ -8,7 +9,6 @@ mod reinstate;
 mod repayment;
 mod report;
 mod standing;
-mod unshared;
 
 use std::pin::pin;
 
@@ -32,13 +32,9 @@ use super::common::diagnostics::{Gap, InvalidItem};
 use super::common::person::{self, Origin};
 use super::common::responses;
 use super::write::WritePreview;
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_for_stream,
-    read_store,
-};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
 use crate::access::Caller;
 use crate::config::Amount;
-use crate::counter::NamedLoan;
 use crate::system::threads::run_batch;
 
 /// The most loans in one request.
@@ -106,7 +102,7 @@ pub(crate) struct LoansService {
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
     /// Arrears below this amount raise no flag.
-    pub min_overdue_amount: Option<Amount>,
+    pub min_overdue_amount: Amount,
     /// The setting `loans.report_interval`.
     pub report_interval: Option<Span>,
 }
@@ -190,7 +186,7 @@ impl LoansService {
         // The engine must know of earlier erasures, or a report would share an erased loan again.
         let loans = counted_loans(self, &reports);
         self.write.bar_erased_loans(loans.clone()).await?;
-        self.add_lost_entries(&loans, &mut reports).await?;
+        Box::pin(self.add_entries(&loans, &mut reports)).await?;
 
         // Find the reports that end a loan which is running at the counter. Do it now, because the
         // commit soon closes this node's copies of those entries.
@@ -225,30 +221,10 @@ impl LoansService {
         if let Some((counter, ending)) = counter_and_ending {
             let outcomes = &mut result.reported.outcomes;
             ending.add_withdrawals(outcomes);
-            Box::pin(self.drop_false_warnings(counter, &loans, outcomes, &mut result.effect)).await;
             Box::pin(counter.warn_of_refusals(&self.counter_context, loans, outcomes)).await;
         }
 
         Ok(self.loans_response(result, notes, measures_hidden).await)
-    }
-
-    /// Tells the engine which of the loans have lost a dispute at the counter.
-    async fn add_lost_entries(
-        &self,
-        loans: &[NamedLoan],
-        reports: &mut [LoanReport],
-    ) -> Result<(), Status> {
-        let Ok(Some(counter)) = self.counter() else {
-            return Ok(());
-        };
-        let counter = counter.clone();
-        let context = self.counter_context.clone();
-        let loans = loans.to_vec();
-        let lost = read_for_stream(move || counter.lost_entries(&context, &loans)).await?;
-        for (report, entry) in reports.iter_mut().zip(lost) {
-            report.lost_entry = entry;
-        }
-        Ok(())
     }
 
     /// Validates each item of the request's `list`, and returns the valid reports in their order.

@@ -118,12 +118,18 @@ pub struct LoanRow {
     /// The latest request to record the activity.
     #[prost(message, optional, tag = "5")]
     pub grant: Option<GrantRow>,
+    /// Whether a report has marked the loan as private, and no later one has asked to share it.
+    #[prost(bool, tag = "53")]
+    pub is_private: bool,
     /// The latest `as_of` with the status "reported in error", or with another borrower. Earlier reports are void.
     #[prost(sint64, optional, tag = "6")]
     pub voided_at: Option<i64>,
     /// The latest `as_of` of a report that declared new facts.
     #[prost(sint64, optional, tag = "7")]
     pub new_facts_at: Option<i64>,
+    /// The date of new facts that have lifted a block without a person's confirmation. Only stored data has any.
+    #[prost(sint64, optional, tag = "54")]
+    pub unblocked_at: Option<i64>,
     /// The date of the last reinstatement that a person has confirmed.
     #[prost(sint64, optional, tag = "47")]
     pub reinstated_at: Option<i64>,

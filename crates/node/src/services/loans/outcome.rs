@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{LostActivity, LostDispute};
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, NoEffect, WriteWarning};
-use interlock_record::{Statement, Time};
+use interlock_record::Statement;
 use interlock_wire::counter::time;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{sentence_and_code, timestamp};
@@ -159,13 +159,6 @@ pub(in crate::services) fn describe(
         }
         LoanCaveat::Blocked(block) => blocked(block),
         LoanCaveat::Uncounted(lost) => uncounted(lost),
-        LoanCaveat::Unconfirmed(block) => {
-            let (at, ended) = ending(block);
-            (
-                Code::LoanFlaggedAfterDispute.with("at", at),
-                format!("flagged again, although a dispute {ended} at {at} and no person has reinstated the loan: check the arrears and notify the borrower; [loans] confirm_reinstatement prevents this"),
-            )
-        }
         LoanCaveat::NothingToReinstate => (
             Code::LoanNotReinstated.with("needs", "DISPUTE"),
             "not reinstated: no dispute blocks this loan or keeps it from counting".into(),
@@ -204,7 +197,11 @@ pub(in crate::services) fn describe(
         ),
         LoanCaveat::NotShared => (
             Code::LoanNotShared.into(),
-            "this report does not share the new loan with the counter: for other lenders to count it, send record_activity (--record-activity) and its grant date with a later as_of".into(),
+            "this report does not share the new loan with the counter, or mark it as private: for other lenders to count it, send record_activity (--record-activity) and its grant date, and otherwise keep_private (--keep-private); a report that was stored needs a later as_of".into(),
+        ),
+        LoanCaveat::StaysShared => (
+            Code::LoanStaysShared.into(),
+            "the loan is already shared, and keep_private does not end that: if the borrower has withdrawn consent, erase its activity (interlock flag erase ID --ground CONSENT_WITHDRAWN)".into(),
         ),
         LoanCaveat::Disowned => (
             Code::LoanDisowned.into(),
@@ -378,23 +375,13 @@ pub(in crate::services) fn describe(
     (sentence, Some(code))
 }
 
-/// When a lost dispute ended, and how.
-fn ending(dispute: LostDispute) -> (Time, &'static str) {
-    let ended = if dispute.is_lapse {
-        "went unanswered and lapsed"
-    } else {
-        "was upheld"
-    };
-    (time(dispute.closed_at), ended)
-}
-
 /// The code and the sentence for a loan whose arrears are not flagged.
 fn blocked(block: LostDispute) -> (v1::Diagnostic, String) {
-    let (at, ended) = ending(block);
-    let code = if block.is_lapse {
-        Code::LoanDisputeLapsed
+    let at = time(block.closed_at);
+    let (code, ended) = if block.is_lapse {
+        (Code::LoanDisputeLapsed, "went unanswered and lapsed")
     } else {
-        Code::LoanDisputeUpheld
+        (Code::LoanDisputeUpheld, "was upheld")
     };
     let until = if block.is_denial {
         "no arrears of this loan count until it is reinstated"

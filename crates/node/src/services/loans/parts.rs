@@ -179,6 +179,8 @@ mod tests {
             state: LoanState::default(),
             correction: false,
             new_facts: false,
+            keep_private: false,
+            has_entry: false,
             granted_at: None,
             application: None,
             lost_entry: None,

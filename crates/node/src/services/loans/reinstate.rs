@@ -69,16 +69,14 @@ impl LoansService {
 
         // The state keeps its date. With a later one, it would supersede real reports that are yet to arrive.
         let mut state = row.latest.clone();
-        if self.settings.loans.confirm_reinstatement || notice.is_some() {
-            state.notice = notice;
-        }
+        state.notice = notice;
         let report = LoanReport {
             new_facts: true,
             reinstated_at: Some(self.now().micros()).max(lost_at.map(|at| at + 1)),
             ..LoanReport::repeating(request.loan, &row, state)
         };
 
-        let checked = standing.check_reinstatement(&row, &report, author, &self.settings.loans);
+        let checked = standing.check_reinstatement(&row, &report, author);
         Ok(checked.map(|()| report).map_err(|caveat| {
             let (why, why_diagnostic) = describe(caveat, 0);
             v1::LoanOutcome {

@@ -1,6 +1,7 @@
 //! Validates one loan report.
 
 use interlock_engine::ledger::rows::NamedApplicationRow;
+use interlock_engine::ledger::{Column, Ledger as _, loan_key};
 use interlock_engine::replica::LoanReport;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
 use interlock_types::loans::{LoanState, LoanStatus};
@@ -147,14 +148,14 @@ impl LoansService {
             &mut violations,
         );
 
-        if item.loan.is_empty() || item.loan.trim() != item.loan {
-            violations.add(
-                at("loan"),
-                "expected a loan number without surrounding spaces",
-            );
-        }
+        self.check_number(
+            resolver,
+            at("loan"),
+            &item.loan,
+            borrower.as_ref(),
+            &mut violations,
+        );
         for (name, text, limit) in [
-            ("loan", &item.loan, MAX_CASE_REF_BYTES),
             ("notice_ref", &item.notice_ref, MAX_CASE_REF_BYTES),
             ("rule_version", &item.rule_version, MAX_RULE_VERSION_BYTES),
             ("buyer", &item.buyer, MAX_CASE_REF_BYTES),
@@ -209,6 +210,8 @@ impl LoansService {
             state,
             correction: item.correction,
             new_facts: item.new_facts,
+            keep_private: item.keep_private,
+            has_entry: false,
             granted_at,
             application: non_empty(&item.application)
                 .as_deref()
@@ -221,6 +224,38 @@ impl LoansService {
             gap,
             ignored,
         })
+    }
+
+    /// Validates a loan number. That of a stored loan may contain an identifier, so that the loan
+    /// can be repaid.
+    fn check_number(
+        &self,
+        resolver: &Resolver,
+        field: Field<'_>,
+        number: &str,
+        borrower: Option<&Borrower>,
+        violations: &mut Violations,
+    ) {
+        if number.is_empty() || number.trim() != number {
+            violations.add(field, "expected a loan number without surrounding spaces");
+        }
+
+        let text = (number, MAX_CASE_REF_BYTES);
+        let mut as_new = Violations::default();
+        check_text(resolver, field, text, borrower, &mut as_new);
+        if as_new.finish(Some(())).is_ok() {
+            return;
+        }
+
+        // Few numbers get this far, so the read may block.
+        if matches!(
+            self.store.get(Column::Retention, &loan_key(number)),
+            Ok(Some(_))
+        ) {
+            resolver.check_existing_case(field, number, borrower, violations);
+        } else {
+            check_text(resolver, field, text, borrower, violations);
+        }
     }
 
     /// Validates the loan's state in a report. The result is valid only if no violation was added.
@@ -248,7 +283,7 @@ impl LoansService {
             notice: non_empty(&item.notice_ref),
             rule_version: non_empty(&item.rule_version),
         };
-        Some(state.with_minimum(self.min_overdue_amount.map(|it| it.0)))
+        Some(state.with_minimum(self.min_overdue_amount.0))
     }
 
     /// Calls `refuse` with a field's name and a message for each missing or contradictory field.
@@ -262,7 +297,7 @@ impl LoansService {
         let is_in_arrears = parsed.status.is_some_and(LoanStatus::is_in_arrears);
         let is_paid = parsed.status.is_some_and(LoanStatus::is_paid);
         let is_overdue = parsed.status == Some(LoanStatus::Overdue);
-        let minimum = self.min_overdue_amount.map(|it| it.0);
+        let minimum = self.min_overdue_amount.0;
         let amounts = parsed.amounts().map(|it| it.with_minimum(minimum));
 
         if item.as_of.is_none() {
@@ -273,6 +308,12 @@ impl LoansService {
         }
         if parsed.as_of.is_some() && parsed.granted_at > parsed.as_of {
             refuse("granted_at", "must not be after as_of");
+        }
+        if item.record_activity && item.keep_private {
+            refuse(
+                "keep_private",
+                "not possible with record_activity: send one of them",
+            );
         }
         if item.record_activity && item.granted_at.is_none() {
             refuse("granted_at", "required with record_activity");
@@ -310,8 +351,8 @@ impl LoansService {
         let Some(amounts) = amounts else { return };
         if amounts.has_contradicting_arrears(minimum) {
             let message = match minimum {
-                Some(_) => "expected less than min_overdue_amount for a current or settled loan",
-                None => "expected 0 for a current or settled loan",
+                0 => "expected 0 for a current or settled loan",
+                _ => "expected less than min_overdue_amount for a current or settled loan",
             };
             refuse("overdue_amount", message);
         }
@@ -320,8 +361,8 @@ impl LoansService {
         }
         if amounts.has_contradicting_balance(minimum) {
             let message = match minimum {
-                Some(_) => "expected less than min_overdue_amount for a settled loan",
-                None => "expected 0 for a settled loan",
+                0 => "expected 0 for a settled loan",
+                _ => "expected less than min_overdue_amount for a settled loan",
             };
             refuse("balance", message);
         }

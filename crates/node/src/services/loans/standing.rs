@@ -21,7 +21,7 @@ impl ReadContext {
         let entry = self.lost_entry(number, tags.collect())?;
         let charters = self.charters.now();
         self.evidence_reader(&charters)
-            .loan_standing((number, row), entry, &self.settings.loans)
+            .loan_standing((number, row), entry)
     }
 
     fn lost_entry(

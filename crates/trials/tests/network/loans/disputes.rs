@@ -138,13 +138,14 @@ fn the_ground_outlasts_the_erasure_of_the_dispute() {
 #[test]
 fn an_upheld_repayment_does_not_undo_a_denial() {
     let mut lender = Lender::new(3);
-    let ids = lender.report(with_activity(overdue(40, 5))).ids;
+    let flag = lender.report(with_activity(overdue(40, 5))).ids[0];
+    let activity = lender.share_in_feed();
     lender.publish(Statement::Dispute(Dispute {
-        flag: ids[0],
+        flag,
         ground: Some(Repaid),
     }));
-    lender.dispute(ids[1], Some(Outcome::Upheld));
-    lender.resolve(ids[0], Outcome::Upheld);
+    lender.dispute(activity, Some(Outcome::Upheld));
+    lender.resolve(flag, Outcome::Upheld);
     lender.now = day(100);
     lender.report(report(Current, 22));
     assert!(matches!(
@@ -163,7 +164,8 @@ fn a_disowned_loan_leaves_only_the_flag_on_the_impostors_phone() {
                 with_activity(report),
             )
         };
-        let activity = lender.report(all(report(Current, 1))).ids[0];
+        lender.report(all(report(Current, 1)));
+        let activity = lender.share_in_feed();
         for as_of in [5, 6, 4] {
             lender.report(all(overdue(95, as_of)));
         }
@@ -202,7 +204,8 @@ fn another_ground_or_a_strangers_dispute_leaves_the_history() {
             &[(IdNumber, 1), (Passport, 2)],
             with_activity(overdue(95, 5)),
         );
-        let flag = lender.report(both).ids[2];
+        lender.report(both);
+        let flag = lender.share_in_feed();
         lender.publish(Statement::Dispute(Dispute {
             flag,
             ground: Some(ground),

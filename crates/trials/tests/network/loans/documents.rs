@@ -11,7 +11,8 @@ use interlock_types::loans::LoanStatus::{ReportedInError, Settled};
 
 use crate::network::loans::history::backfill;
 use crate::network::support::lender::{
-    Lender, batch, case_flag, day, kinds, named, numbered, overdue, repaid, report, with_activity,
+    Lender, batch, case_flag, confirmed, day, kinds, named, numbered, overdue, repaid, report,
+    with_activity,
 };
 use crate::network::support::world::withdraw;
 
@@ -124,6 +125,7 @@ fn upholding_a_strangers_dispute_does_not_clear_the_real_borrower() {
         let flag = lender
             .report(named(&[ID, PASSPORT], with_activity(overdue(95, 5))))
             .ids[1];
+        lender.share_in_feed();
         lender.tags = vec![2];
         let ground = (rules == 3).then_some(DisputeGround::NotMine);
         lender.publish(Statement::Dispute(Dispute { flag, ground }));
@@ -364,6 +366,7 @@ fn a_loan_upheld_as_not_mine_stops_running() {
         let flag = lender
             .report(named(&[ID, PASSPORT], with_activity(overdue(95, 5))))
             .ids[1];
+        lender.share_in_feed();
         lender.tags = vec![2];
         lender.publish(Statement::Dispute(Dispute {
             flag,
@@ -382,7 +385,7 @@ fn a_late_link_between_two_passports_lets_the_history_return() {
     lender.report(arrears.clone());
     assert!(
         lender
-            .report(named(&[RENEWED], report(Settled, 9)))
+            .report(named(&[RENEWED], confirmed(report(Settled, 9))))
             .borrower_corrected
     );
     let link = lender.report(named(&[PASSPORT, RENEWED], report(Settled, 5)));

@@ -4,7 +4,7 @@ use interlock_engine::replica::{LoanReport, LoanResult};
 use interlock_types::loans::LoanStatus::{Current, ReportedInError};
 
 use crate::network::loans::history::{corrected, of_other};
-use crate::network::support::lender::{Lender, report};
+use crate::network::support::lender::{Lender, confirmed, report};
 
 fn dated(granted_at: i64, as_of: i64) -> LoanReport {
     LoanReport {
@@ -30,7 +30,11 @@ fn the_latest_report_with_a_date_decides_and_a_repeat_changes_nothing() {
         (report(Current, 5), LoanResult::Stored, Some(2)),
         (report(ReportedInError, 4), LoanResult::Superseded, None),
         (dated(3, 6), LoanResult::Stored, Some(3)),
-        (of_other(report(Current, 7)), LoanResult::Stored, None),
+        (
+            of_other(confirmed(report(Current, 7))),
+            LoanResult::Stored,
+            None,
+        ),
     ] {
         let outcome = lender.report(sent.clone());
         assert_eq!(
@@ -88,6 +92,6 @@ fn a_named_application_stays_until_it_is_replaced_voided_or_undone() {
     assert_eq!(named(&lender), Some(4));
     lender.undo(import);
     assert_eq!(named(&lender), Some(3));
-    lender.report(of_other(report(Current, 8)));
+    lender.report(of_other(confirmed(report(Current, 8))));
     assert_eq!(named(&lender), None);
 }

@@ -13,7 +13,7 @@ use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold
 
 use crate::network::decisions::simulation::set;
 use crate::network::support::lender::{
-    Lender, batch, case_flag, day, kinds, named, numbered, overdue, repaid, report,
+    Lender, batch, case_flag, confirmed, day, kinds, named, numbered, overdue, repaid, report,
 };
 use crate::network::support::world::withdraw;
 
@@ -610,6 +610,27 @@ fn trivial_arrears_raise_no_flag_and_end_an_earlier_one() {
 }
 
 #[test]
+fn a_new_minimum_leaves_the_stored_report_and_ends_its_flag_with_the_next() {
+    let owing = |as_of, minimum| {
+        let mut report = overdue(95, as_of);
+        report.state.overdue_amount = Some(5_000);
+        report.state = report.state.with_minimum(minimum);
+        report
+    };
+    for correction in [false, true] {
+        let mut lender = Lender::new(3);
+        for (minimum, result) in [(0, Stored), (10_000, Unchanged)] {
+            let outcome = lender.report(LoanReport {
+                correction,
+                ..owing(5, minimum)
+            });
+            assert_eq!((outcome.result, lender.flags(1)), (result, vec![Critical]));
+        }
+        assert_eq!(kinds(&lender.report(owing(6, 10_000))), "cure");
+    }
+}
+
+#[test]
 fn a_loan_keeps_its_latest_400_states() {
     let mut lender = lender_on(3, 500);
     lender.submit(batch(
@@ -629,7 +650,10 @@ fn a_loan_keeps_its_latest_400_states() {
 #[test]
 fn arrears_after_a_sale_to_a_member_get_a_warning_in_any_order() {
     let sale = |as_of| sold_to(feed(1, 1).member.as_str(), as_of);
-    for [first, second] in [[sale(5), overdue(95, 9)], [overdue(95, 9), sale(5)]] {
+    for [first, second] in [
+        [sale(5), confirmed(overdue(95, 9))],
+        [overdue(95, 9), sale(5)],
+    ] {
         let mut lender = Lender::new(3);
         lender.report(first);
         assert_eq!(

@@ -1,6 +1,6 @@
 //! The node does not guess what a report corrects.
 
-use interlock_engine::local::{ActionError, LoanSettings};
+use interlock_engine::local::ActionError;
 use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{Action, EffectWarning, Input, LoanCaveat, LoanReport, Write};
 use interlock_record::IdType;
@@ -9,19 +9,13 @@ use interlock_trials::consortium::{Consortium, feed, member};
 use interlock_types::loans::LoanStatus::{Current, ReportedInError};
 
 use crate::network::loans::history::{backfill, corrected, of_other, sold_to};
+use crate::network::loans::renewals::every;
 use crate::network::support::lender::{
-    Lender, batch, day, identifier, kinds, named, numbered, overdue, repaid, report,
+    Lender, batch, confirmed, day, identifier, kinds, named, numbered, overdue, repaid, report,
 };
 use crate::network::writes::four_eyes;
 
 const HOUR: i64 = 3_600_000_000;
-
-fn strict() -> Lender {
-    Lender::new(3).configured(LoanSettings {
-        is_strict: true,
-        ..LoanSettings::default()
-    })
-}
 
 /// Moves a report to this hour of its date in UTC.
 fn at_hour(hour: i64, mut report: LoanReport) -> LoanReport {
@@ -31,36 +25,38 @@ fn at_hour(hour: i64, mut report: LoanReport) -> LoanReport {
 
 #[test]
 fn a_late_row_for_another_person_changes_nothing_and_warns() {
-    for stray in [report(Current, 5), overdue(35, 5), report(Current, 1)] {
+    for (stray, result, caveat) in [
+        (report(Current, 5), Superseded, LoanCaveat::OtherBorrower),
+        (overdue(35, 5), Superseded, LoanCaveat::OtherBorrower),
+        (report(Current, 1), Refused, LoanCaveat::Conflict),
+    ] {
         let mut lender = Lender::new(3);
         lender.import(vec![overdue(95, 1), overdue(5, 9)]);
         let before = lender.loan("L-1").map(|it| it.row);
         let outcome = lender.report(of_other(stray));
-        assert_eq!((outcome.result, outcome.ids), (Superseded, vec![]));
-        assert!(matches!(
-            outcome.caveat,
-            Some(LoanCaveat::OtherBorrower | LoanCaveat::Conflict)
-        ));
+        assert_eq!(
+            (outcome.result, outcome.caveat, outcome.ids),
+            (result, Some(caveat), vec![])
+        );
         assert_eq!(lender.loan("L-1").map(|it| it.row), before);
     }
 }
 
 #[test]
-fn a_late_contradiction_is_refused_only_in_strict_mode() {
-    for (mut lender, result) in [(Lender::new(3), Superseded), (strict(), Refused)] {
-        lender.report(overdue(95, 1));
-        lender.report(overdue(5, 9));
-        let outcome = lender.report(overdue(35, 1));
-        assert_eq!(
-            (outcome.result, outcome.caveat, outcome.ids),
-            (result, Some(LoanCaveat::Conflict), vec![])
-        );
-    }
+fn a_late_contradiction_is_refused() {
+    let mut lender = Lender::new(3);
+    lender.report(overdue(95, 1));
+    lender.report(overdue(5, 9));
+    let outcome = lender.report(overdue(35, 1));
+    assert_eq!(
+        (outcome.result, outcome.caveat, outcome.ids),
+        (Refused, Some(LoanCaveat::Conflict), vec![])
+    );
 }
 
 #[test]
 fn a_report_without_a_document_keeps_the_borrower() {
-    let mut lender = strict();
+    let mut lender = Lender::new(3).configured(every(1));
     lender.report(overdue(5, 1));
     for (as_of, identifier) in [
         (2, (IdType::Phone, 2)),
@@ -80,7 +76,7 @@ fn a_report_without_a_document_keeps_the_borrower() {
 }
 
 #[test]
-fn moving_a_loan_or_flagging_a_sold_one_warns_and_must_be_confirmed_in_strict_mode() {
+fn moving_a_loan_or_flagging_a_sold_one_must_be_confirmed() {
     use LoanCaveat::{BorrowerChanged, FlaggedAfterSale, UnconfirmedBorrower, UnconfirmedBuyBack};
     let sale = sold_to(feed(1, 1).member.as_str(), 1);
     for (first, second, warning, refusal) in [
@@ -97,31 +93,42 @@ fn moving_a_loan_or_flagging_a_sold_one_warns_and_must_be_confirmed_in_strict_mo
             UnconfirmedBuyBack(day(1)),
         ),
     ] {
-        let mut lender = Lender::new(3);
-        lender.report(first.clone());
-        let outcome = lender.report(second.clone());
-        assert_eq!((outcome.result, outcome.caveat), (Stored, Some(warning)));
-        for confirmed in [
-            corrected(second.clone()),
-            LoanReport {
-                new_facts: true,
-                ..second.clone()
-            },
-        ] {
-            let mut lender = strict();
+        for is_correction in [false, true] {
+            let mut lender = Lender::new(3);
             lender.report(first.clone());
             let outcome = lender.report(second.clone());
             assert_eq!(
                 (outcome.result, outcome.caveat, outcome.ids),
                 (Refused, Some(refusal), vec![])
             );
-            assert_eq!(lender.report(confirmed).result, Stored);
+
+            let confirm = if is_correction { corrected } else { confirmed };
+            let outcome = lender.report(confirm(second.clone()));
+            assert_eq!(outcome.result, Stored);
+            assert!(is_correction || outcome.caveat == Some(warning));
             let next_night = LoanReport {
-                state: overdue(96, 3).state,
+                state: overdue(65, 3).state,
                 ..second.clone()
             };
-            assert_eq!(kinds(&lender.report(next_night)), "CRITICAL");
+            assert_eq!(kinds(&lender.report(next_night)), "HIGH");
         }
+    }
+}
+
+#[test]
+fn a_flag_that_was_stored_after_a_sale_ends_without_confirmation() {
+    let sale = |as_of| sold_to(member(1).as_str(), as_of);
+    let mut trivial = overdue(96, 3);
+    (trivial.state.overdue_amount, trivial.state.is_trivial) = (Some(1), true);
+    for end in [report(Current, 3), trivial, sale(3)] {
+        let mut lender = Lender::new(3);
+        lender.report(sale(1));
+        lender.report(confirmed(overdue(95, 2)));
+        lender.edit_row(|row| row.new_facts_at = None);
+        assert_eq!(lender.report(overdue(96, 3)).result, Refused);
+
+        assert_eq!(lender.report(end).result, Stored);
+        assert_eq!(lender.flags(1), []);
     }
 }
 
@@ -130,7 +137,7 @@ fn following_the_warning_repairs_a_loan_that_was_moved_by_mistake() {
     let mut lender = Lender::new(3);
     for report in [
         overdue(95, 1),
-        of_other(overdue(5, 2)),
+        confirmed(of_other(overdue(5, 2))),
         corrected(overdue(5, 2)),
     ] {
         lender.report(report);
@@ -243,7 +250,7 @@ fn an_earlier_hour_matches_an_error_or_a_change_of_borrower() {
 fn a_correction_warns_if_its_date_has_reports_on_both_borrowers() {
     let mut lender = Lender::new(3);
     lender.report(at_hour(10, overdue(95, 5)));
-    lender.report(at_hour(12, of_other(overdue(95, 5))));
+    lender.report(at_hour(12, confirmed(of_other(overdue(95, 5)))));
     let outcome = lender.report(at_hour(9, corrected(of_other(overdue(5, 5)))));
     assert!(
         matches!(outcome.caveat, Some(LoanCaveat::NothingCorrected(_))),
@@ -258,7 +265,7 @@ fn a_held_flag_hides_no_warning() {
     for (first, second, warning) in [
         (
             report(Current, 1),
-            of_other(overdue(95, 2)),
+            confirmed(of_other(overdue(95, 2))),
             BorrowerChanged,
         ),
         (
@@ -268,7 +275,7 @@ fn a_held_flag_hides_no_warning() {
         ),
         (
             sold_to(member(1).as_str(), 1),
-            overdue(95, 2),
+            confirmed(overdue(95, 2)),
             FlaggedAfterSale(day(1)),
         ),
     ] {

@@ -13,5 +13,6 @@ mod recalls;
 mod renewals;
 mod reports;
 mod restores;
+mod sharing;
 mod standing;
 mod steady;

@@ -1,7 +1,7 @@
 //! The number in a loan's row, and since when the loan has been monitored.
 
+use interlock_engine::ledger::row;
 use interlock_engine::ledger::rows::LocalRow;
-use interlock_engine::ledger::{Draft, loan_key, row};
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_trials::random_statements::subject;
 use interlock_types::loans::LoanStatus::{Current, Settled};
@@ -10,13 +10,11 @@ use crate::network::support::lender::{Lender, day, overdue, report};
 
 /// Makes the row of L-1 one that was stored without its number. Returns when the loan was first reported.
 fn forget_number(lender: &mut Lender) -> Option<i64> {
-    let mut row = lender.loan("L-1").expect("it is stored").row;
-    assert_eq!(row.number.take().as_deref(), Some("L-1"));
-    let first_reported_at = row.monitored_since.take();
-    let mut draft = Draft::new(&lender.lone.ledger);
-    draft.put(loan_key("L-1"), &row);
-    let changes = draft.into_changes();
-    lender.lone.ledger.take(changes);
+    let mut first_reported_at = None;
+    lender.edit_row(|row| {
+        assert_eq!(row.number.take().as_deref(), Some("L-1"));
+        first_reported_at = row.monitored_since.take();
+    });
     first_reported_at
 }
 

@@ -2,7 +2,6 @@
 
 use interlock_engine::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, LOANS, Ledger as _};
-use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{Input, LoanBatch, LoanReport};
 use interlock_record::{IdType, Outcome};
 use interlock_trials::dice::Dice;
@@ -77,11 +76,7 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
             ""
         };
         let quota = (seed % 4 == 3).then_some((4, "24h"));
-        let settings = if seed % 3 == 2 {
-            LoanSettings::default()
-        } else {
-            every(6)
-        };
+        let settings = if seed % 3 == 2 { every(1) } else { every(6) };
         let mut lenders =
             [(); 2].map(|()| Lender::with(3, quota, limits).configured(settings.clone()));
         let (mut sent, mut imports) = (vec![overdue(80, 20)], Vec::new());
@@ -155,8 +150,8 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
 }
 
 #[test]
-fn states_are_packed_without_any_setting_also_those_of_an_unpacked_row() {
-    let mut lender = Lender::new(3);
+fn states_with_their_own_flags_are_packed_also_those_of_an_unpacked_row() {
+    let mut lender = Lender::new(3).configured(every(1));
     for as_of in 1..20 {
         lender.report(overdue(95, as_of));
     }

@@ -1,7 +1,6 @@
 //! A full quota keeps nobody locked, and the node signs the flags that had to wait.
 
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::LoanResult::{Held, Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{Input, LoanBatch, LoanCaveat};
 use interlock_record::Severity::{Critical, Low};
@@ -21,9 +20,9 @@ use crate::network::support::lender::{
 };
 use crate::network::support::world::withdraw;
 
-/// A CRITICAL flag as of day 1 has used up the quota.
+/// A CRITICAL flag as of day 1 has used up the quota. It is due for renewal after a day.
 pub(super) fn at_quota() -> (Lender, StatementId) {
-    let mut lender = Lender::with(3, Some((1, "1h")), "").configured(LoanSettings::default());
+    let mut lender = Lender::with(3, Some((1, "1h")), "").configured(every(1));
     let flag = lender.report(overdue(95, 1)).ids[0];
     (lender, flag)
 }
@@ -65,7 +64,7 @@ fn an_easing_takes_effect_at_once_and_is_signed_later_even_after_a_restart() {
                 );
             }
             let reported_at = lender.loan("L-1").map(|it| it.row.reported_at);
-            let mut lender = lender.configured(LoanSettings::default());
+            let mut lender = lender.configured(every(1));
             wait(&mut lender, 1);
             assert_eq!(lender.flags(1), [Low]);
             wait(&mut lender, 3);
@@ -139,8 +138,8 @@ fn a_waiting_renewal_does_not_undo_what_has_happened_since() {
         (|it, _| drop(it.report(report(Settled, 3))), 0, 1),
     ];
     for (index, (event, counting, signed)) in events.into_iter().enumerate() {
-        let mut lender = Lender::with(3, Some((1, "1h")), "min_keep = \"1ms\"")
-            .configured(LoanSettings::default());
+        let mut lender =
+            Lender::with(3, Some((1, "1h")), "min_keep = \"1ms\"").configured(every(1));
         let (flag, mut renewal) = (lender.report(overdue(95, 1)).ids[0], overdue(96, 2));
         renewal.state.rule_version = recall().rule_version;
         assert_eq!(kinds(&lender.report(renewal.clone())), "");
@@ -222,7 +221,7 @@ fn renewals_that_are_due_together_leave_room_for_a_new_write_off() {
 fn improving_arrears_are_never_overstated_and_end_as_without_a_quota() {
     for seed in 0..100 {
         let (mut dice, mut days) = (Dice::new(seed), 95_u32);
-        let (mut limited, mut free) = (at_quota().0, Lender::new(3));
+        let (mut limited, mut free) = (at_quota().0, Lender::new(3).configured(every(1)));
         free.report(overdue(days, 1));
         let mut reports = Vec::new();
         for as_of in 2..10 {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::{
     EvidenceReader, Input, LoanCaveat, LoanReport, LoanResult, RecallPreview, SaltedDraft, Seed,
     preview_recall,
@@ -19,6 +18,7 @@ use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold
 
 use crate::network::loans::history::{corrected, of_other, sold_to};
 use crate::network::loans::quota::{at_quota, wait};
+use crate::network::loans::renewals::every;
 use crate::network::support::lender::{Lender, batch, day, named, numbered, overdue, report};
 use crate::network::support::world::{Lone, withdraw};
 
@@ -158,7 +158,7 @@ fn the_node_finishes_a_recall_of_late_flags_after_a_restart() {
     // Without a seed, the write itself adds no withdrawals.
     let draft = SaltedDraft::new([9; 16], Statement::Recall(recall));
     lender.step(vec![Input::publish(1, vec![draft], None)]);
-    let mut lender = lender.configured(LoanSettings::default());
+    let mut lender = lender.configured(every(1));
     wait(&mut lender, 1);
     assert_eq!(lender.flags(1), []);
 }
@@ -248,7 +248,7 @@ fn a_recall_withdraws_several_pages_of_late_flags() {
         rule_version: None,
         ..recall()
     };
-    lender = lender.configured(LoanSettings::default());
+    lender = lender.configured(every(1));
     wait(&mut lender, 30);
     assert_eq!(flags(&lender), 400);
     lender.publish(Statement::Recall(recall));
@@ -279,7 +279,7 @@ fn a_restore_yields_to_a_true_renewal_that_waits() {
 #[test]
 fn withdrawing_a_recalled_late_flag_still_cancels_its_successor() {
     for (withdraws, expected) in [(false, vec![Low]), (true, vec![])] {
-        let mut lender = Lender::with(3, Some((1, "1h")), "").configured(LoanSettings::default());
+        let mut lender = Lender::with(3, Some((1, "1h")), "").configured(every(1));
         lender.report(overdue(95, 1));
         let recall = faulty_easing(&mut lender);
         wait(&mut lender, 1);
@@ -323,8 +323,7 @@ fn erasing_a_flag_removes_its_delay() {
 
 #[test]
 fn a_recall_on_another_feed_signs_nothing_here() {
-    let mut lender =
-        Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(LoanSettings::default());
+    let mut lender = Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(every(1));
     lender.report(overdue(95, 1));
     let recall = faulty_easing(&mut lender);
     wait(&mut lender, 1);
@@ -347,8 +346,7 @@ fn a_recall_on_another_feed_signs_nothing_here() {
 #[test]
 fn a_void_recall_does_not_cancel_a_waiting_flag() {
     for (is_void, expected) in [(false, vec![]), (true, vec![Low])] {
-        let mut lender =
-            Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(LoanSettings::default());
+        let mut lender = Lender::with_feeds(2, 3, Some((1, "1h")), "").configured(every(1));
         lender.report(overdue(95, 1));
         let recall = faulty_easing(&mut lender);
         // Two different first records make the other feed void.

@@ -1,4 +1,4 @@
-//! With `renew_every`, reports without news sign nothing.
+//! Reports without news sign nothing until a renewal is due.
 
 use interlock_engine::local::LoanSettings;
 use interlock_engine::replica::LoanCaveat;
@@ -14,13 +14,9 @@ use crate::network::support::world::withdraw;
 
 pub(super) fn every(days: u16) -> LoanSettings {
     LoanSettings {
-        renew_every: Some(Span::from_days(days)),
+        renew_every: Span::from_days(days),
         ..LoanSettings::default()
     }
-}
-
-fn renewing() -> Lender {
-    Lender::new(3).configured(every(14))
 }
 
 #[test]
@@ -67,12 +63,12 @@ fn any_news_signs_a_flag() {
         overdue(96, 2),
     );
     for news in [overdue(65, 2), measure, version, passport] {
-        let mut lender = renewing();
+        let mut lender = Lender::new(3);
         lender.report(overdue(95, 1));
         assert!(!lender.report(news.clone()).ids.is_empty(), "{news:?}");
     }
     for event in 0..3 {
-        let mut lender = renewing();
+        let mut lender = Lender::new(3);
         let flag = lender.report(overdue(95, 19)).ids[0];
         match event {
             0 => lender.dispute(flag, None),
@@ -90,7 +86,7 @@ fn any_news_signs_a_flag() {
 
 #[test]
 fn a_covered_report_shares_the_fate_of_its_flag() {
-    let mut lender = renewing();
+    let mut lender = Lender::new(3);
     let flag = lender.report(overdue(95, 1)).ids[0];
     for (as_of, result) in [
         (3, Stored),
@@ -101,7 +97,7 @@ fn a_covered_report_shares_the_fate_of_its_flag() {
         let outcome = lender.report(overdue(95, as_of));
         assert_eq!((outcome.result, outcome.ids), (result, vec![]));
     }
-    let mut lender = lender.configured(LoanSettings::default());
+    let mut lender = lender.configured(every(1));
     assert_eq!(lender.report(overdue(95, 3)).standing_flag, Some(flag));
     lender.publish(withdraw(flag));
     for as_of in 1..=3 {
@@ -118,7 +114,7 @@ fn later_reports_get_their_own_flag_when_the_covering_report_was_wrong() {
         Some(report(ReportedInError, 1)),
         None,
     ] {
-        let mut lender = renewing();
+        let mut lender = Lender::new(3).configured(every(14));
         let imports = [1, 2].map(|as_of| lender.import(vec![overdue(95, as_of)]));
         if let Some(wrong) = wrong {
             let refused = backfill(&mut lender, vec![wrong.clone()]).remove(0);
@@ -137,21 +133,20 @@ fn later_reports_get_their_own_flag_when_the_covering_report_was_wrong() {
 }
 
 #[test]
-fn the_same_flags_count_as_without_the_setting() {
+fn the_same_flags_count_as_with_daily_renewals() {
     compare_settings(0..50);
 }
 
 #[test]
 #[ignore = "more seeds: scripts/test full"]
-fn the_same_flags_count_as_without_the_setting_with_more_seeds() {
+fn the_same_flags_count_as_with_daily_renewals_with_more_seeds() {
     compare_settings(50..200);
 }
 
 fn compare_settings(seeds: std::ops::Range<u64>) {
     for seed in seeds {
         let (mut dice, mut log) = (Dice::new(seed), Vec::new());
-        let mut lenders =
-            [LoanSettings::default(), every(6)].map(|it| Lender::new(3).configured(it));
+        let mut lenders = [every(1), every(6)].map(|it| Lender::new(3).configured(it));
         let mut imports = Vec::new();
         for today in 21..45 {
             let as_of = today - i64::try_from(dice.below(2) * dice.below(6)).expect("small");
@@ -199,7 +194,7 @@ fn compare_settings(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn an_undo_does_not_revive_a_covering_flag_that_the_lender_has_ended() {
-    let mut lender = renewing();
+    let mut lender = Lender::new(3).configured(every(14));
     let import = lender.import(vec![overdue(95, 1)]);
     let statement = lender
         .report(overdue(96, 2))

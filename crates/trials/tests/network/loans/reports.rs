@@ -16,27 +16,29 @@ use interlock_trials::dice::Dice;
 use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold, WrittenOff};
 
 use crate::network::decisions::simulation::set;
+use crate::network::loans::standing::{by_person, with_new_facts};
 use crate::network::support::lender::{
-    Lender, batch, case_flag, day, identifier, kinds, named, numbered, overdue, repaid, report,
-    with_activity,
+    Lender, batch, case_flag, confirmed, day, identifier, kinds, named, numbered, overdue, repaid,
+    report, with_activity,
 };
 use crate::network::support::world::withdraw;
 
 #[test]
 fn each_status_derives_its_statements() {
     let mut lender = Lender::new(3);
+    lender.report(with_activity(report(Current, 1)));
+    lender.share_in_feed();
     for (report, derived, after) in [
-        (report(Current, 1), "", Measure::None),
-        (with_activity(report(Current, 2)), "activity", Measure::None),
+        (with_activity(report(Current, 2)), "", Measure::None),
         (overdue(29, 3), "LOW", Measure::None),
         (overdue(60, 4), "HIGH", Measure::Review),
         (report(Current, 5), "cure", Measure::None),
         (report(Settled, 6), "REPAID", Measure::None),
-        (report(WrittenOff, 7), "CRITICAL activity", Measure::Review),
-        (report(Sold, 8), "OTHER", Measure::Review),
+        (report(WrittenOff, 7), "CRITICAL", Measure::Review),
+        (report(Sold, 8), "", Measure::Review),
         (
             report(ReportedInError, 9),
-            "ERROR ERROR ERROR ERROR ERROR ERROR",
+            "ERROR ERROR ERROR ERROR ERROR",
             Measure::None,
         ),
     ] {
@@ -95,7 +97,7 @@ fn compare_deliveries(seeds: std::ops::Range<u64>) {
             let documents = [(IdType::IdNumber, person), (IdType::Passport, person + 2)];
             reports.push(named(
                 &documents[..if dice.below(3) == 0 { 2 } else { 1 }],
-                report,
+                confirmed(report),
             ));
         }
         let (mut ordered, mut shuffled) = (Lender::new(3), Lender::new(3));
@@ -140,7 +142,7 @@ fn other_content_for_the_same_time_needs_a_correction() {
     lender.report(overdue(95, 5));
     for other in [
         overdue(35, 5),
-        named(&[(IdType::IdNumber, 2)], overdue(95, 5)),
+        named(&[(IdType::IdNumber, 2)], confirmed(overdue(95, 5))),
     ] {
         let refused = lender.report(other);
         assert_eq!(
@@ -191,15 +193,12 @@ fn a_correction_to_a_sale_restores_the_report_before() {
 fn every_document_that_led_a_report_is_flagged_in_any_order() {
     let (id, permit) = ((IdType::IdNumber, 1), (IdType::TravelPermit, 2));
     let both = named(&[id, permit], overdue(95, 1));
-    let one = named(&[permit], with_activity(overdue(96, 2)));
+    let one = named(&[permit], overdue(96, 2));
     for [first, second] in [[both.clone(), one.clone()], [one, both]] {
         let mut lender = Lender::new(3);
         lender.report(first);
         assert_eq!(lender.report(second).after, Measure::Review);
-        assert_eq!(
-            [1, 2].map(|tag| lender.counting(tag)),
-            [(vec![Critical], 1), (vec![Critical], 0)]
-        );
+        assert_eq!([1, 2].map(|tag| lender.flags(tag)), [[Critical]; 2]);
         let renewal = named(&[id, permit], overdue(65, 3));
         let renewed = lender.report(renewal.clone());
         assert_eq!(kinds(&renewed), "HIGH HIGH");
@@ -277,7 +276,8 @@ fn a_repeat_finds_a_flag_whose_pepper_was_missing() {
 #[test]
 fn an_upheld_dispute_of_the_activity_keeps_the_loan_unflagged() {
     let mut lender = Lender::new(3);
-    let activity = lender.report(with_activity(report(Current, 1))).ids[0];
+    lender.report(with_activity(report(Current, 1)));
+    let activity = lender.share_in_feed();
     lender.dispute(activity, Some(Outcome::Upheld));
     lender.now = day(30);
     assert!(matches!(
@@ -343,7 +343,10 @@ fn more_identifiers_are_the_same_borrower_but_another_document_is_not() {
         (3, vec![phone], false, 1),
         (4, vec![other, phone], true, 2),
     ] {
-        let outcome = lender.report(named(&borrower, overdue(70, as_of)));
+        let outcome = lender.report(LoanReport {
+            new_facts: is_corrected,
+            ..named(&borrower, overdue(70, as_of))
+        });
         assert_eq!(outcome.borrower_corrected, is_corrected);
         let tags: Vec<u8> = (1..=3)
             .filter(|tag| !lender.flags(*tag).is_empty())
@@ -389,13 +392,19 @@ fn a_repeat_revives_no_recalled_or_lapsed_flag() {
             more,
         ] {
             let outcome = lender.report(repeat);
-            assert_eq!(
-                (outcome.result, outcome.caveat),
-                (LoanResult::NotInEffect, Some(LoanCaveat::FlagEnded))
-            );
+            assert_eq!(outcome.result, LoanResult::NotInEffect);
+            match outcome.caveat {
+                Some(LoanCaveat::FlagEnded) => assert!(is_recalled),
+                Some(LoanCaveat::Blocked(block)) => assert!(block.is_lapse),
+                other => panic!("{other:?}"),
+            }
         }
         assert_eq!(lender.flags(1), []);
-        assert_eq!(kinds(&lender.report(overdue(110, 45))), "CRITICAL");
+        lender.report(overdue(110, 45));
+        assert_eq!(
+            lender.flags(1),
+            Vec::from_iter(is_recalled.then_some(Critical))
+        );
     }
 }
 
@@ -407,20 +416,20 @@ fn only_the_loan_with_an_upheld_dispute_needs_new_facts() {
         lender.report(numbered("L-2", overdue(35, 5)));
         lender.dispute(flag, Some(Outcome::Upheld));
         lender.now = day(40);
-        let new = |report| LoanReport {
-            new_facts: true,
-            ..report
-        };
-        for report in [new(overdue(75, 10)), overdue(95, 30)] {
+        for report in [with_new_facts("N-2", overdue(75, 10)), overdue(95, 30)] {
             assert!(matches!(
-                lender.report(report).caveat,
+                by_person(&mut lender, report).caveat,
                 Some(LoanCaveat::Blocked(_))
             ));
         }
         lender.report(numbered("L-2", overdue(60, 30)));
         assert_eq!(lender.flags(1), [High]);
-        assert_eq!(kinds(&lender.report(new(overdue(95, 30)))), "CRITICAL");
-        assert_eq!(kinds(&lender.report(overdue(96, 31))), "CRITICAL");
+        let reinstated = by_person(&mut lender, with_new_facts("N-3", overdue(95, 30)));
+        assert_eq!(kinds(&reinstated), "CRITICAL");
+        assert_eq!(
+            lender.report(overdue(96, 31)).standing_flag,
+            Some(reinstated.ids[0])
+        );
     }
 }
 
@@ -467,10 +476,7 @@ fn a_clock_that_is_slightly_ahead_still_flags_once() {
     let mut ahead = overdue(70, 0);
     ahead.state.as_of = lender.now.plus(Span::from_millis(200)).micros();
     lender.report(ahead);
-    assert_eq!(
-        kinds(&lender.report(with_activity(report(Current, 1)))),
-        "activity"
-    );
+    assert_eq!(kinds(&lender.report(with_activity(report(Current, 1)))), "");
     assert_eq!(lender.flags(1), [High]);
 }
 
@@ -521,7 +527,7 @@ fn a_simulated_report_is_published_when_it_is_repeated_for_real() {
             ..LocalSettings::default()
         },
     );
-    let report = with_activity(overdue(95, 5));
+    let report = overdue(95, 5);
     assert_eq!(
         lender.report(report.clone()).caveat,
         Some(LoanCaveat::Simulated)
@@ -530,7 +536,7 @@ fn a_simulated_report_is_published_when_it_is_repeated_for_real() {
     set(&mut lender.lone, LocalSettings::default());
     lender.step(vec![Input::Tick]);
     lender.report(report);
-    assert_eq!(lender.counting(1), (vec![Critical], 1));
+    assert_eq!(lender.flags(1), [Critical]);
 }
 
 #[test]

@@ -8,20 +8,17 @@ use interlock_engine::replica::{
     EffectWarning, Input, LoanBatch, LoanCaveat, LoanReport, Write, WriteOutcome, WriteRequest,
 };
 use interlock_record::Severity::{Critical, Low};
-use interlock_record::{Activity, ActivityKind, Erase, EraseGround, IdType, Recall, Statement};
+use interlock_record::{Erase, EraseGround, Recall, Statement};
 use interlock_trials::checks::records;
 use interlock_trials::consortium::feed;
-use interlock_trials::random_statements::subject;
-use interlock_types::effects::{ImportFile, ImportKind};
+use interlock_types::effects::ImportFile;
 use interlock_types::loans::LoanStatus::{Current, Sold};
 use interlock_types::loss::LossRow;
 
 use crate::network::loans::history::{corrected, of_other, sold_to};
 use crate::network::loans::recalls::recall;
 use crate::network::loans::renewals::every;
-use crate::network::support::lender::{
-    Lender, batch, day, kinds, numbered, overdue, report, with_activity,
-};
+use crate::network::support::lender::{Lender, batch, day, kinds, numbered, overdue, report};
 use crate::network::support::world::withdraw;
 
 /// A day later, on a backup from before the first report, with the records that a peer has returned.
@@ -99,7 +96,7 @@ fn resending_all_reports_never_changes_what_counts() {
         ],
         (1..20).map(|as_of| overdue(95, as_of)).collect(),
     ];
-    for settings in [LoanSettings::default(), every(14)] {
+    for settings in [every(1), every(14)] {
         for reports in &histories {
             let mut lost = Lender::new(3).configured(settings.clone());
             for report in reports {
@@ -130,55 +127,20 @@ fn an_easing_that_no_peer_had_received_is_not_withheld() {
 #[test]
 fn the_undo_of_a_resent_import_lifts_the_flag_or_says_what_it_leaves() {
     for has_later_report in [false, true] {
-        let (mut lost, list) = (Lender::new(3), vec![with_activity(overdue(95, 1))]);
+        let (mut lost, list) = (Lender::new(3), vec![overdue(95, 1)]);
         lost.import(list.clone());
         if has_later_report {
-            lost.report(overdue(96, 2));
+            lost.report(overdue(110, 16));
         }
         let mut lender = restored(&lost, LoanSettings::default());
         let import = lender.import(list);
-        let left = has_later_report.then(|| EffectWarning::Loan(LoanCaveat::FlagLeft(day(2))));
+        let left = has_later_report.then(|| EffectWarning::Loan(LoanCaveat::FlagLeft(day(16))));
         assert_eq!(undo_warnings(&mut lender, import), Vec::from_iter(left));
         lender.undo(import);
         assert_eq!(
-            lender.counting(1),
-            (Vec::from_iter(has_later_report.then_some(Critical)), 0)
+            lender.flags(1),
+            Vec::from_iter(has_later_report.then_some(Critical))
         );
-    }
-}
-
-#[test]
-fn the_undo_of_resent_activity_withdraws_it() {
-    let activity = Statement::Activity(Activity {
-        subject: subject(1),
-        id_type: IdType::IdNumber,
-        kind: ActivityKind::Granted,
-        observed_at: day(1),
-        case_ref: Some("L-1".to_owned()),
-        journey: None,
-    });
-    let mut lost = Lender::new(3);
-    lost.publish(activity.clone());
-    for (mut lender, running) in [
-        (restored(&lost, LoanSettings::default()), 0),
-        (lost.configured(LoanSettings::default()), 1),
-    ] {
-        let (file, mut author) = (
-            ImportFile {
-                kind: ImportKind::Activity.into(),
-                ..ImportFile::default()
-            },
-            Actor::node(),
-        );
-        let WriteOutcome::Import(id) =
-            lender.unsupervised(Write::StartImport(file), author.clone())
-        else {
-            unreachable!()
-        };
-        author.import = Some(id);
-        lender.unsupervised(lender.by_li(activity.clone()).write, author);
-        lender.undo(id);
-        assert_eq!(lender.counting(1).1, running);
     }
 }
 

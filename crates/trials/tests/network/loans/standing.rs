@@ -1,6 +1,6 @@
 //! Lapsed disputes, reinstatements, and the warnings about a loan's standing.
 
-use interlock_engine::local::{Actor, LoanSettings};
+use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, listed_loans,
 };
@@ -9,14 +9,9 @@ use interlock_record::Severity::Critical;
 use interlock_record::{Dispute, Erase, EraseGround, Outcome, Statement, StatementId};
 use interlock_types::loans::LoanStatus::{Current, Settled, Sold};
 
-use crate::network::support::lender::{Lender, batch, day, overdue, report, with_activity};
-
-fn confirming() -> Lender {
-    Lender::new(3).configured(LoanSettings {
-        confirm_reinstatement: true,
-        ..LoanSettings::default()
-    })
-}
+use crate::network::support::lender::{
+    Lender, batch, confirmed, day, overdue, report, with_activity,
+};
 
 /// Opens a dispute on day 20, and goes on to day 100, when it has lapsed.
 fn ignore_dispute(lender: &mut Lender, flag: StatementId, ground: DisputeGround) {
@@ -30,14 +25,14 @@ fn with_notice(notice: &str, mut report: LoanReport) -> LoanReport {
     report
 }
 
-fn with_new_facts(notice: &str, report: LoanReport) -> LoanReport {
+pub(super) fn with_new_facts(notice: &str, report: LoanReport) -> LoanReport {
     LoanReport {
         new_facts: true,
         ..with_notice(notice, report)
     }
 }
 
-fn by_person(lender: &mut Lender, report: LoanReport) -> LoanOutcome {
+pub(super) fn by_person(lender: &mut Lender, report: LoanReport) -> LoanOutcome {
     let mut author = Actor::account("li".to_owned(), None);
     author.person = Some("Li Na".to_owned());
     let batch = LoanBatch {
@@ -69,21 +64,30 @@ fn arrears_that_begin_during_a_dispute_count_after_it_is_upheld() {
 }
 
 #[test]
-fn without_the_setting_the_report_after_a_lapse_flags_and_warns() {
-    let mut lender = Lender::new(3);
-    let flag = lender.report(overdue(95, 5)).ids[0];
-    ignore_dispute(&mut lender, flag, NotMine);
+fn new_facts_that_have_lifted_a_block_in_stored_data_keep_it_lifted() {
+    for had_lifted in [false, true] {
+        let mut lender = Lender::new(3);
+        let flag = lender.report(overdue(95, 5)).ids[0];
+        lender.dispute(flag, Some(Outcome::Upheld));
+        lender.now = day(40);
+        lender.report(confirmed(report(Current, 25)));
+        if had_lifted {
+            lender.edit_row(|row| row.cleared_until = Some(day(25).micros() - 1));
+        }
 
-    let outcome = lender.report(overdue(185, 95));
-    assert_eq!(outcome.result, LoanResult::Stored);
-    assert!(matches!(outcome.warnings[..], [LoanCaveat::Unconfirmed(it)] if it.is_lapse));
-    assert_eq!(lender.flags(1), [Critical]);
-    assert_eq!(lender.report(overdue(186, 96)).warnings, []);
+        // Further unconfirmed new facts change neither case.
+        lender.report(confirmed(report(Current, 26)));
+        lender.report(overdue(95, 30));
+        assert_eq!(
+            lender.flags(1),
+            Vec::from_iter(had_lifted.then_some(Critical))
+        );
+    }
 }
 
 #[test]
-fn with_the_setting_only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() {
-    let mut lender = confirming();
+fn only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() {
+    let mut lender = Lender::new(3);
     let flag = lender.report(with_notice("N-1", overdue(95, 5))).ids[0];
     ignore_dispute(&mut lender, flag, NotMine);
 
@@ -120,10 +124,7 @@ fn with_the_setting_only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() 
 fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
     let is_suppressed = |lender: &Lender| {
         let row = lender.loan("L-1").expect("a loan").row;
-        let settings = LoanSettings::default();
-        let standing = lender
-            .reader()
-            .loan_standing(("L-1", &row), None, &settings);
+        let standing = lender.reader().loan_standing(("L-1", &row), None);
         standing.expect("memory does not fail").is_suppressed
     };
     let mut lender = Lender::new(3);
@@ -143,7 +144,7 @@ fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
 
 #[test]
 fn reinstating_an_old_report_supersedes_no_later_one() {
-    let mut lender = confirming();
+    let mut lender = Lender::new(3);
     let flag = lender.report(with_notice("N-1", overdue(95, 5))).ids[0];
     ignore_dispute(&mut lender, flag, NotMine);
 
@@ -167,7 +168,8 @@ fn reinstating_an_old_report_supersedes_no_later_one() {
 #[test]
 fn a_loan_whose_activity_was_corrected_during_its_dispute_still_counts() {
     let mut lender = Lender::new(3);
-    let activity = lender.report(with_activity(report(Current, 3))).ids[0];
+    lender.report(with_activity(report(Current, 3)));
+    let activity = lender.share_in_feed();
     let granted_later = |as_of| {
         let mut report = report(Current, as_of);
         report.state.granted_at = Some(day(2).micros());
@@ -175,6 +177,7 @@ fn a_loan_whose_activity_was_corrected_during_its_dispute_still_counts() {
     };
     lender.dispute(activity, None);
     lender.report(granted_later(4));
+    lender.share_in_feed();
 
     lender.now = day(100);
     assert_eq!(lender.report(granted_later(95)).warnings, []);
@@ -183,7 +186,7 @@ fn a_loan_whose_activity_was_corrected_during_its_dispute_still_counts() {
 
 #[test]
 fn a_lapse_outlasts_its_erasure_and_is_not_stored_as_upheld() {
-    let mut lender = confirming();
+    let mut lender = Lender::new(3);
     let statement = lender.report(overdue(95, 5)).ids[0];
     ignore_dispute(&mut lender, statement, NotMine);
     lender.report(overdue(185, 95));
@@ -199,7 +202,7 @@ fn a_lapse_outlasts_its_erasure_and_is_not_stored_as_upheld() {
 
 #[test]
 fn a_dispute_that_was_moot_blocks_nothing_when_it_lapses() {
-    let mut lender = confirming();
+    let mut lender = Lender::new(3);
     let flag = lender.report(overdue(95, 5)).ids[0];
     let ground = Some(NotMine);
     lender.publish(Statement::Dispute(Dispute { flag, ground }));
@@ -214,26 +217,16 @@ fn a_dispute_that_was_moot_blocks_nothing_when_it_lapses() {
 }
 
 #[test]
-fn only_a_person_restores_the_count_in_the_feeds() {
+fn a_count_that_is_lost_in_the_feeds_does_not_return_there() {
     let mut lender = Lender::new(3);
     let current = |as_of| with_activity(report(Current, as_of));
-    let activity = lender.report(current(1)).ids[0];
+    lender.report(current(1));
+    let activity = lender.share_in_feed();
     ignore_dispute(&mut lender, activity, NotMine);
 
-    let by_job = lender.report(with_new_facts("N-2", current(95)));
-    assert!(matches!(by_job.warnings[0], LoanCaveat::Uncounted(_)));
-    assert_eq!(lender.counting(1).1, 0);
-
-    let reinstated = by_person(&mut lender, with_new_facts("N-2", current(96)));
-    assert_eq!(lender.counting(1).1, 1);
-    let next = lender.report(current(97));
-    assert!(next.statements.is_empty() && next.warnings.is_empty());
-
-    // It can be disputed again, and an upheld denial is final.
-    lender.dispute(reinstated.ids[0], Some(Outcome::Upheld));
-    lender.now = day(110);
-    by_person(&mut lender, with_new_facts("N-3", current(105)));
-    assert_eq!(lender.counting(1).1, 0);
+    let outcome = by_person(&mut lender, with_new_facts("N-2", current(96)));
+    assert!(matches!(outcome.warnings[..], [LoanCaveat::Uncounted(it)] if it.is_permanent));
+    assert_eq!((outcome.statements, lender.counting(1).1), (vec![], 0));
 }
 
 #[test]

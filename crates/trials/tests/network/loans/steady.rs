@@ -289,8 +289,11 @@ fn next_report(last: &LoanReport, today: i64, dice: &mut Dice) -> LoanReport {
             });
         }
         21 => state.days_overdue += 5 * u32::from(state.days_overdue > 0),
+        22 => next.keep_private = !next.keep_private,
+        23 => next.has_entry = !next.has_entry,
         _ => {}
     }
+    next.keep_private &= next.state.granted_at.is_none();
     next.borrower.sort_by_key(IdentifierTags::rank);
     next.borrower.dedup();
 
@@ -313,6 +316,7 @@ fn the_shortcut_changes_no_row_outcome_or_statement() {
         let mut book = [overdue(80, 20), numbered("L-2", report(Current, 20))].map(|mut it| {
             it.granted_at = Some(granted_at);
             it.state.granted_at = (seed % 8 < 6).then_some(granted_at);
+            it.keep_private = it.state.granted_at.is_none();
             it
         });
         let mut source = pick(&mut dice, &[Source::Backend, Source::Import]);

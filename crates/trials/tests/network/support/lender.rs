@@ -1,5 +1,7 @@
 //! One member's replica, driven as a lender would: by borrower and loan, on a clock that counts days.
 
+use interlock_engine::ledger::rows::LoanRow;
+use interlock_engine::ledger::{Draft, loan_key};
 use interlock_engine::local::{ActionError, Actor, IdentifierTags, LoanSettings, LocalSettings};
 use interlock_engine::replica::{
     Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
@@ -7,8 +9,8 @@ use interlock_engine::replica::{
     WriteRequest, WriteResponse, subject_evidence,
 };
 use interlock_record::{
-    Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve, Severity, Span, Statement,
-    StatementId, Time,
+    Activity, ActivityKind, Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve,
+    Severity, Span, Statement, StatementId, Time,
 };
 use interlock_rules::evidence::Evidence;
 use interlock_rules::timeline::{
@@ -28,11 +30,6 @@ max_life = "180d"
 ceiling = "LOCK"
 [[policy.measure.REVIEW.rule]]
 points = 40
-[[policy.activity]]
-kind = "GRANTED"
-within = "30d"
-lenders = 2
-measure = "OBSERVE"
 [policy.cure.REPAID]
 reasons = ["OVERDUE"]
 scope = "own"
@@ -68,6 +65,8 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         },
         correction: false,
         new_facts: false,
+        keep_private: false,
+        has_entry: false,
         granted_at: None,
         application: None,
         lost_entry: None,
@@ -84,6 +83,14 @@ pub(crate) fn overdue(days: u32, as_of: i64) -> LoanReport {
 pub(crate) fn with_activity(mut report: LoanReport) -> LoanReport {
     report.state.granted_at = Some(day(0).micros());
     report
+}
+
+/// Confirms a change of borrower, or a buy-back.
+pub(crate) fn confirmed(report: LoanReport) -> LoanReport {
+    LoanReport {
+        new_facts: true,
+        ..report
+    }
 }
 
 pub(crate) fn numbered(loan: &str, report: LoanReport) -> LoanReport {
@@ -241,6 +248,36 @@ impl Lender {
 
     pub(crate) fn report(&mut self, report: LoanReport) -> LoanOutcome {
         self.submit(batch(vec![report])).remove(0)
+    }
+
+    /// Changes the stored row of L-1.
+    pub(crate) fn edit_row(&mut self, edit: impl FnOnce(&mut LoanRow)) {
+        let mut row = self.loan("L-1").expect("it is stored").row;
+        edit(&mut row);
+        let mut draft = Draft::new(&self.lone.ledger);
+        draft.put(loan_key("L-1"), &row);
+        let changes = draft.into_changes();
+        self.lone.ledger.take(changes);
+    }
+
+    /// Puts L-1 into the feed under tag 1, as stored reports have done. Returns the activity's id.
+    pub(crate) fn share_in_feed(&mut self) -> StatementId {
+        let row = self.loan("L-1").expect("it is stored").row;
+        let granted_at = row.grant.expect("a report shares it").granted_at;
+        let activity = Statement::Activity(Activity {
+            subject: subject(1),
+            id_type: IdType::IdNumber,
+            kind: ActivityKind::Granted,
+            observed_at: Time::from_micros(granted_at).expect("a valid time"),
+            case_ref: Some("L-1".to_owned()),
+            journey: None,
+        });
+        let id = self.lone.sign_activity(self.now, vec![activity])[0];
+        self.now = self.now.plus(Span::from_secs(1));
+
+        let prefix = u64::from_be_bytes(*id.0.first_chunk().expect("an id has 32 bytes"));
+        self.edit_row(|row| row.derived.push(prefix));
+        id
     }
 
     pub(crate) fn request(&self, ticket: u64, statement: Statement) -> Input {

@@ -28,8 +28,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// repeats that report, and the borrower can dispute it again. `interlock export stale-loans` lists
 /// the loans that may need this.
 ///
-/// Use your own token: only a person restores a loan's count, or reinstates a loan at all on a node
-/// with `confirm_reinstatement`. After an upheld `NOT_MINE` the loan is flagged again, but never counted.
+/// Use your own token: only a person can reinstate a loan. After an upheld `NOT_MINE` the loan is
+/// flagged again, but never counted.
 ///
 /// Exits with code 1 if the loan is reinstated but its flag or count has not returned yet, and with
 /// code 5 if it was not reinstated.
@@ -40,8 +40,8 @@ Example:
 pub(crate) struct Reinstate {
     /// This platform's loan number.
     loan: String,
-    /// This platform's reference for the new notice to the borrower. Required with the node's
-    /// `confirm_reinstatement`. It never leaves this node.
+    /// This platform's reference for the new notice to the borrower. The node requires it, and it
+    /// never leaves this node.
     #[arg(long, value_name = "TEXT")]
     notice_ref: Option<String>,
     /// Show the outcome without writing anything.

@@ -14,7 +14,7 @@ use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::term::{term, wire};
-use crate::times::{self, LocalTime, Moment, localised};
+use crate::times::{self, LocalTime, TypedTime, localised};
 use crate::view::timestamp;
 
 /// Report the state of a loan; the node derives flags and cures from it.
@@ -39,7 +39,7 @@ pub(crate) struct Report {
     status: Status,
     /// When the loan had this status, such as 2026-12-24 (start of day), "2026-12-24 18:30" or 2h (ago).
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    as_of: Moment,
+    as_of: TypedTime,
     /// Days past due; required with OVERDUE.
     #[arg(long, value_name = "DAYS")]
     days_overdue: Option<u32>,
@@ -49,7 +49,7 @@ pub(crate) struct Report {
     /// The outstanding balance, such as 12500.50. It never leaves this node.
     #[arg(long, value_name = "AMOUNT")]
     balance: Option<String>,
-    /// The amount past due. Below the node's minimum, the arrears raise no flag.
+    /// The amount past due. Below the node's minimum, 1 by default, the arrears raise no flag.
     #[arg(long, value_name = "AMOUNT")]
     overdue_amount: Option<String>,
     /// With SOLD: the buyer. If it is a member's id, the loan's flags end.
@@ -61,6 +61,10 @@ pub(crate) struct Report {
     /// Let other members count the loan while it runs.
     #[arg(long, requires = "granted_at")]
     record_activity: bool,
+    /// Do not let other members count the loan, for example without the borrower's consent. With a
+    /// counter, a new CURRENT loan needs this or --record-activity.
+    #[arg(long, conflicts_with = "record_activity")]
+    keep_private: bool,
     /// When the loan was granted. The node uses it to find the loan's application check.
     #[arg(long, value_name = "TIME")]
     granted_at: Option<String>,
@@ -132,7 +136,7 @@ impl Report {
         } else {
             &mut request.loans
         };
-        reports.push(self.item()?);
+        reports.push(self.item().await?);
 
         let node = self.audit.attach(&self.node.connect().await?);
         let response = if self.dry_run {
@@ -150,7 +154,7 @@ impl Report {
     }
 
     /// Parses `--granted-at`. A repayment or withdrawal is sent without an unreadable date.
-    fn grant_date(&self) -> Result<Option<Moment>, Failure> {
+    fn grant_date(&self) -> Result<Option<TypedTime>, Failure> {
         let ends_flag = matches!(
             self.status,
             Status::Current | Status::Settled | Status::ReportedInError
@@ -164,7 +168,7 @@ impl Report {
         }
     }
 
-    fn item(&self) -> anyhow::Result<v1::LoanReport> {
+    async fn item(&self) -> anyhow::Result<v1::LoanReport> {
         let status = match self.status {
             Status::Current => v1::LoanStatus::Current,
             Status::Overdue => v1::LoanStatus::Overdue,
@@ -182,17 +186,18 @@ impl Report {
             );
         }
 
+        let granted_at = times::at(self.grant_date()?, &self.node).await?;
+        let as_of = self.as_of.at(&self.node).await?;
         Ok(v1::LoanReport {
             loan: self.loan.clone(),
             borrower: Some(borrower),
-            as_of: Some(timestamp(self.as_of.told("--as-of"))),
+            as_of: Some(timestamp(as_of.told("--as-of"))),
             status: status.into(),
             days_overdue: self.days_overdue.unwrap_or_default(),
             applied_measure: self.applied_measure.map(wire),
             record_activity: self.record_activity,
-            granted_at: self
-                .grant_date()?
-                .map(|at| timestamp(at.told("--granted-at"))),
+            keep_private: self.keep_private,
+            granted_at: granted_at.map(|at| timestamp(at.told("--granted-at"))),
             application: self.application.clone().unwrap_or_default(),
             correction: self.correction,
             new_facts: self.new_facts,

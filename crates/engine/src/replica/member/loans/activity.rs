@@ -1,8 +1,7 @@
-//! Derives the statements that record and end a loan's activity, which tells other members that the
-//! borrower has a running loan. With a counter, the planner drops new activity, and `counter` sends
-//! the loan there instead.
+//! Ends the activity that the feeds already have of a loan. A loan never enters the feeds: `counter`
+//! shares it instead.
 
-use interlock_record::{Activity, ActivityKind, Statement, StatementId, Time, WithdrawCause};
+use interlock_record::{ActivityKind, StatementId, Time, WithdrawCause};
 use interlock_rules::limits::activity_kept;
 use interlock_rules::{evidence, timeline};
 use interlock_types::loans::LoanStatus;
@@ -13,23 +12,6 @@ use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::time;
 use crate::replica::publish::{activities_of_case, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
-
-/// The signed activities of a loan that are not being retracted.
-struct LoanActivities<'a> {
-    /// The oldest first.
-    known: Vec<(StatementId, &'a evidence::Activity)>,
-    /// The grant date of the activity that a reinstatement must record again.
-    reinstated_grant: Option<Time>,
-}
-
-impl<'a> LoanActivities<'a> {
-    /// Those that are not withdrawn.
-    fn running(&self) -> impl Iterator<Item = &(StatementId, &'a evidence::Activity)> {
-        self.known
-            .iter()
-            .filter(|(_, it)| it.withdrawn_at.is_none())
-    }
-}
 
 /// This member's GRANTED activities with a loan number on one tag.
 pub(super) fn grants<'a>(
@@ -97,21 +79,26 @@ fn has_run(row: &LoanRow) -> bool {
 }
 
 impl<'a> Derivation<'a> {
-    /// Brings the loan's activity in line with its latest state.
+    /// Ends the loan's activity if its latest state requires that, and warns if a loan that is to be
+    /// shared cannot count.
     pub(super) fn follow_activity(&mut self) {
-        let activities = self.retract_mistaken_activities();
+        let known = self.retract_mistaken_activities();
+        let mut running = known.iter().filter(|(_, it)| it.withdrawn_at.is_none());
 
-        let Some(cause) = self.end_or_replace_activity(&activities) else {
-            return;
-        };
-        let ends = activities.running().map(|(id, _)| withdrawal(*id, cause));
-        self.derived.statements.extend(ends);
-
-        self.record_ended_loan(&activities, cause);
+        if let Some(cause) = self.end_of_activity() {
+            let ends = running.map(|(id, _)| withdrawal(*id, cause));
+            self.derived.statements.extend(ends);
+        } else if running.next().is_none()
+            && self.derived.standing.uncounted.is_none()
+            && self.cannot_count(known.last().map(|(id, _)| *id))
+        {
+            self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
+        }
     }
 
-    /// Retracts the activities whose reports had a wrong grant date or are void, and returns the others.
-    fn retract_mistaken_activities(&mut self) -> LoanActivities<'a> {
+    /// Retracts the activities whose reports had a wrong grant date or are void. Returns the others,
+    /// the oldest first.
+    fn retract_mistaken_activities(&mut self) -> Vec<(StatementId, &'a evidence::Activity)> {
         let loan = self.loan;
         let mut known = self.grants();
 
@@ -128,106 +115,51 @@ impl<'a> Derivation<'a> {
         known.retain(|(id, _)| !self.is_retracted(*id));
         known.sort_by_key(|(_, it)| it.position);
 
-        // Once the loan is reinstated, an activity that a dispute has ended no longer stands for it.
-        let mut reinstated_grant = None;
+        // An activity that a dispute has ended no longer stands for a loan that counts again.
         if self.derived.standing.uncounted.is_none() {
-            let last_grant = known.last().map(|(_, it)| it.observed_at);
             known.retain(|(_, it)| !is_disproved(self.history, it));
-            if known.is_empty() {
-                reinstated_grant = last_grant;
+        }
+        known
+    }
+
+    /// Why the loan no longer runs, if it does not.
+    fn end_of_activity(&self) -> Option<WithdrawCause> {
+        match self.loan.row.latest.status() {
+            LoanStatus::Settled => Some(WithdrawCause::Repaid),
+            LoanStatus::Sold => Some(WithdrawCause::Other),
+            _ => {
+                let is_disowned = self.all_flags().iter().any(KnownFlag::is_disowned);
+                is_disowned.then_some(WithdrawCause::DisputeUpheld)
             }
         }
-        LoanActivities {
-            known,
-            reinstated_grant,
-        }
     }
 
-    /// Records a running loan's activity if that is missing or has to move. Returns the cause with which
-    /// to withdraw the earlier activities, or `None` if they stay.
-    fn end_or_replace_activity(
-        &mut self,
-        activities: &LoanActivities<'a>,
-    ) -> Option<WithdrawCause> {
+    /// Whether the latest report asks in vain to share the loan: the grant is too old, or a dispute or
+    /// a later call has ended its `last` activity.
+    fn cannot_count(&self, last: Option<StatementId>) -> bool {
         let row = &self.loan.row;
-        match row.latest.status() {
-            LoanStatus::Settled => return Some(WithdrawCause::Repaid),
-            LoanStatus::Sold => return Some(WithdrawCause::Other),
-            _ => {}
-        }
-        if self.all_flags().iter().any(KnownFlag::is_disowned) {
-            return Some(WithdrawCause::DisputeUpheld);
-        }
-        if self.derived.standing.uncounted.is_some() {
-            return None;
-        }
-
-        // An activity moves to a more preferred identifier, unless that would escape a dispute.
-        let requested = requested_grant(row);
-        let preferred = self.loan.borrower.first().and_then(|it| it.id_type);
-        let stays = |activity: &evidence::Activity| {
-            requested.is_none()
-                || Some(activity.id_type) == preferred
-                || !activity.disputes.is_empty()
-        };
-        if activities.running().any(|(_, it)| stays(it)) {
-            return None;
-        }
-
-        let granted_at = requested.or(activities.reinstated_grant);
-        if let Some(new) = self.activity(granted_at, activities.known.last().copied()) {
-            self.derived.statements.push(Statement::Activity(new));
-            return Some(WithdrawCause::ExpiredEarly);
-        }
-        if row.latest.granted_at.and(requested).is_some() && !was_already_too_old(row) {
-            self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
-        }
-        None
-    }
-
-    /// Records a loan that has already ended but has no activity, to be withdrawn at once for `cause`.
-    /// Had its reports come in order, it would have been recorded, and would still count as granted.
-    fn record_ended_loan(&mut self, activities: &LoanActivities<'a>, cause: WithdrawCause) {
-        let history = self.history;
-        let row = &self.loan.row;
-        let was_voided = |id| {
-            history
-                .withdrawals(id)
-                .any(|(end, cause)| cause == WithdrawCause::Error && row.has_derived(end.id))
+        let Some(granted_at) = row.latest.granted_at.and(requested_grant(row)) else {
+            return false;
         };
 
-        if row.latest.status().has_ended()
-            && activities.known.iter().all(|(id, _)| was_voided(*id))
-            && has_run(row)
-            && let Some(activity) = self.activity(requested_grant(row), None)
-        {
-            self.derived.statements.push(Statement::Activity(activity));
-            self.derived.activity_ended = Some(cause);
-        }
+        let kept_until = granted_at.plus(activity_kept(ActivityKind::Granted));
+        let end = last.and_then(|id| self.history.withdrawals(id).last());
+        let has_ended = end.is_some_and(|(end, cause)| {
+            let is_later = end.position.time >= time(row.latest.as_of);
+            cause == WithdrawCause::DisputeUpheld || (is_later && self.overrules_report(end.id))
+        });
+        (has_ended || kept_until <= self.history.reader.now) && !was_already_too_old(row)
     }
 
     /// For a loan that an undo leaves without a current state: withdraws the activity that the import
-    /// recorded, or records again the one from another call that it ended.
+    /// recorded.
     pub(super) fn undo_activity(&mut self) {
-        let loan = self.loan;
-        let known = self.grants();
-        let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else {
-            return;
-        };
-
-        if loan.row.has_derived(id) {
-            if loan.stored.grant.is_some() {
-                self.withdraw_as_error(id);
-            }
-        } else if self
-            .history
-            .withdrawals(id)
-            .any(|(end, _)| loan.is_undone_end(end.id))
+        let last = self.grants().into_iter().max_by_key(|(_, it)| it.position);
+        if let Some((id, _)) = last
+            && self.loan.row.has_derived(id)
+            && self.loan.stored.grant.is_some()
         {
-            self.derived.statements.extend(
-                self.activity(None, Some((id, last)))
-                    .map(Statement::Activity),
-            );
+            self.withdraw_as_error(id);
         }
     }
 
@@ -235,41 +167,5 @@ impl<'a> Derivation<'a> {
         self.borrower_tags()
             .flat_map(|on| grants(self.history, on, self.number))
             .collect()
-    }
-
-    /// The activity to sign for a running loan, if a report has asked to share it, or an earlier
-    /// report has withdrawn its `last` activity. `None` if a dispute or a later call has ended that
-    /// one, or the grant is too old.
-    fn activity(
-        &self,
-        mut granted_at: Option<Time>,
-        last: Option<(StatementId, &evidence::Activity)>,
-    ) -> Option<Activity> {
-        if let Some((id, activity)) = last
-            && let Some((end, cause)) = self.history.withdrawals(id).last()
-        {
-            let is_later = end.position.time >= time(self.loan.row.latest.as_of);
-            if cause == WithdrawCause::DisputeUpheld || (is_later && self.overrules_report(end.id))
-            {
-                return None;
-            }
-            if cause != WithdrawCause::Error && self.loan.row.has_derived(end.id) {
-                granted_at = granted_at.or(Some(activity.observed_at));
-            }
-        }
-
-        let kind = ActivityKind::Granted;
-        let now = self.history.reader.now;
-        let identifier = self.loan.borrower.first()?;
-        Some(Activity {
-            observed_at: granted_at
-                .filter(|at| at.plus(activity_kept(kind)) > now)?
-                .min(now),
-            subject: self.history.tag_for_activity(identifier, kind),
-            id_type: identifier.id_type?,
-            kind,
-            case_ref: Some(self.number.to_owned()),
-            journey: None,
-        })
     }
 }

@@ -1,6 +1,6 @@
 //! Keeps the counter's entries in line with this member's loans.
 //!
-//! With a counter, a loan's activity is not signed. Instead, the loan's key is queued in the outbox
+//! A loan's activity is not signed. Instead, the loan's key is queued in the outbox
 //! whenever its entry may change, and the node later sends the loan's state as it is by then.
 
 use interlock_record::{

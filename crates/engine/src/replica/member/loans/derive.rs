@@ -18,7 +18,7 @@ use interlock_rules::timeline::FlagStatus;
 use interlock_types::loans::{LoanState, LoanStatus};
 
 use crate::ledger::rows::{DatedState, measure};
-use crate::local::{IdentifierTags, LoanSettings};
+use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::easing::FlagTrend;
@@ -73,8 +73,6 @@ pub(super) struct Derived {
     pub cleared_until: Option<i64>,
     /// Whether a dispute keeps the current flag off one of the documents.
     pub has_waiting_document: bool,
-    /// Why the activity among the statements has already ended.
-    pub activity_ended: Option<WithdrawCause>,
     /// Whether the loan is flagged once the statements are signed.
     pub is_flagged: bool,
     /// The additions to `LoanRow::undone`.
@@ -83,12 +81,7 @@ pub(super) struct Derived {
 
 /// Derives what is missing from the evidence. `history` must cover the borrower's tags and the
 /// retracted ones.
-pub(super) fn derive(
-    number: &str,
-    loan: &MergedLoan,
-    history: &History<'_>,
-    settings: &LoanSettings,
-) -> Derived {
+pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
     let mut this = Derivation::new(number, loan, history);
 
     // The flags are the former member's, so a trustee's mistaken report says nothing against them.
@@ -99,7 +92,7 @@ pub(super) fn derive(
     this.withdraw_corrected_states();
 
     // Mistakes were withdrawn first, so the steps from here on ignore those flags.
-    this.find_standing(settings);
+    this.find_standing();
     if loan.is_current() {
         if loan.row.latest.status() == LoanStatus::Sold {
             this.follow_sale();

@@ -4,7 +4,7 @@ use interlock_record::{Flag, Outcome, WithdrawCause};
 use interlock_rules::timeline::DisputeState;
 
 use crate::ledger::rows::LoanRow;
-use crate::local::{IdentifierTags, LoanSettings};
+use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::standing::standing;
@@ -31,7 +31,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// Finds the loan's standing. A flag that is being retracted or undone no longer ends a block.
-    pub(super) fn find_standing(&mut self, settings: &LoanSettings) {
+    pub(super) fn find_standing(&mut self) {
         let mut disputes = self.loan.disputes.clone();
         let undone = &self.derived.undone;
         disputes.flags.retain(|(id, _)| {
@@ -39,7 +39,7 @@ impl<'a> Derivation<'a> {
         });
 
         let policy = self.history.reader.policy();
-        self.derived.standing = standing(&self.loan.row, &disputes, policy, settings);
+        self.derived.standing = standing(&self.loan.row, &disputes, policy);
     }
 
     /// Refuses a flag that a closed dispute rules out. If the loan is blocked, this also withdraws

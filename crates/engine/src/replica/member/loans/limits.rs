@@ -89,12 +89,8 @@ impl<'a> Budget<'a> {
         };
 
         let total = self.statements + statements.len() as u64;
-        let limit = match statements.iter().find(|it| is_activity(it)) {
-            Some(_) => limits.activities_a_day(),
-            None => limits.statements_a_day,
-        };
         let is_flooded = |on| self.flags_today(on) >= MAX_FLAGS_ON_SUBJECT_A_DAY;
-        if (total > limit && !statements.is_empty())
+        if (total > limits.statements_a_day && !statements.is_empty())
             || flagged().filter_map(|tag| history.tag(tag)).any(is_flooded)
         {
             return Err(LoanCaveat::OverDailyLimit);
@@ -210,8 +206,4 @@ impl<'a> Budget<'a> {
 
 pub(super) const fn is_flag(statement: &Statement) -> bool {
     matches!(statement, Statement::Flag(_))
-}
-
-pub(super) const fn is_activity(statement: &Statement) -> bool {
-    matches!(statement, Statement::Activity(_))
 }

@@ -50,12 +50,7 @@ impl History<'_> {
 
         let tags = self.tags.iter().filter(|on| is_borrower(on.tag));
         let in_feeds = self.lost_activities(tags.clone(), ActivityKind::Granted, number);
-        // Activity that is lost in the feeds reaches the counter as upheld, which is final there.
-        let uses_counter = Feature::Counter.is_used_by(self.reader.ledger)?;
         let mut activities: Vec<_> = in_feeds.into_iter().map(|(_, it)| it).collect();
-        for activity in &mut activities {
-            activity.is_permanent |= uses_counter;
-        }
 
         // The marker and the entry date the same answer by different clocks. Only the entry
         // outlasts a restore of the node.
@@ -84,10 +79,17 @@ impl History<'_> {
             dispute.disputed_at = last_observed(&flags, time(dispute.closed_at));
         }
 
-        // A correction during the dispute may have replaced the activity by one that still counts.
+        // A correction during the dispute may have replaced the activity by one that still counts,
+        // except at a counter, which the loan reaches as upheld.
         let mut recorded = tags.flat_map(|on| grants(self, on, number));
-        if recorded.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(self, it)) {
+        if recorded.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(self, it))
+            && !Feature::Counter.is_used_by(self.reader.ledger)?
+        {
             activities.retain(|it| it.is_permanent);
+        }
+        // Activity that is lost in the feeds cannot be recorded there again.
+        for activity in &mut activities {
+            activity.is_permanent = true;
         }
         activities.extend(entry);
         if row.grant.is_some() {

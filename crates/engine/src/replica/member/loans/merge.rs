@@ -106,9 +106,9 @@ impl Merged {
 
     /// Why a late report is left out of the history.
     pub(super) fn dropped(self) -> Option<LoanCaveat> {
-        use LoanCaveat::{AlreadyCorrected, Conflict, OtherBorrower, Voided};
+        use LoanCaveat::{OtherBorrower, Voided};
         self.caveat
-            .filter(|it| matches!(it, AlreadyCorrected | Conflict | OtherBorrower | Voided(_)))
+            .filter(|it| matches!(it, OtherBorrower | Voided(_)))
     }
 }
 
@@ -387,7 +387,9 @@ impl MergedLoan {
         row.applications.clear();
         row.previous = None;
         row.grant = None;
+        row.is_private = false;
         row.new_facts_at = None;
+        row.unblocked_at = None;
         row.reinstated_at = None;
         row.reinstatement_notice = None;
         row.remember_disputes(Vec::new());
@@ -408,6 +410,7 @@ impl MergedLoan {
         row.grant_dates.retain(|it| it.as_of >= as_of);
         row.applications.retain(|it| it.as_of >= as_of);
         row.new_facts_at.take_if(|it| *it < as_of);
+        row.unblocked_at.take_if(|it| *it < as_of);
         row.reinstated_at.take_if(|it| *it < as_of);
         self.remove_documents(|_, named_at| named_at <= as_of);
     }
@@ -434,10 +437,13 @@ impl MergedLoan {
         {
             row.previous = Some(state.clone());
         }
+        // A late report does not share a loan that is private by now.
         if let Some(granted_at) = state.granted_at
             && wins(row.grant.map(|it| it.as_of))
+            && (!row.is_private || as_of >= row.latest.as_of)
         {
             row.grant = Some(GrantRow { as_of, granted_at });
+            row.is_private = false;
         }
         row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
 

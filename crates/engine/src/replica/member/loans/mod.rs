@@ -17,16 +17,17 @@
 //!   or device. A loan is flagged under each of its documents.
 //! - The **current flag** is the OVERDUE flag of the deciding state, and can lead to a measure. A
 //!   **history flag** records past arrears, and cannot. A flag is **open** until it ends or is cured
-//!   as repaid. With `renew_every`, a recent flag **covers** later states that would only repeat it.
+//!   as repaid. A recent flag **covers** later states that would only repeat it.
 //! - To **retract** a statement is to withdraw it as a mistake. A flag that ends in another way
 //!   remains a true record of past arrears.
 //! - A flag over the quota is either **held**, which means signed but not counted, or **waiting**,
 //!   which means that the node signs it later.
-//! - A loan is **shared** if a report asks to record it as activity, in the feed or at the counter.
+//! - A loan is **shared** if a report asks to record it as activity at the counter, and **private** if
+//!   a report rules that out. The feeds may have stored activity, but get no new one.
 //! - **Other calls** are those that sign statements directly. The loan's number is their case
 //!   number. `row.has_derived(id)` tells the statements of reports from theirs.
-//! - A loan's **standing** says whether a dispute keeps it from being flagged or counted. A report
-//!   with `new_facts` can **reinstate** it.
+//! - A loan's **standing** says whether a dispute keeps it from being flagged or counted. A person's
+//!   report with `new_facts` can **reinstate** it.
 //! - A **caveat** tells the sender why a report was refused, or has less effect than expected.
 //!
 //! # Steps
@@ -38,7 +39,8 @@
 //! 2. `read_history` reads the evidence, and `lost` the disputes that the loan has lost.
 //! 3. `derive` finds its `standing`, compares the row with the evidence, and lists the statements
 //!    that are missing.
-//! 4. `limits` applies the quota and the daily limits to them.
+//! 4. `limits` applies the quota and the daily limits to them, and `plan/sharing` refuses a new loan
+//!    that is neither shared nor private.
 //! 5. `outcome` chooses each report's result and caveat.
 //!
 //! A report that only continues a *steady* loan skips these steps, and is just recorded (`plan/steady`).
@@ -110,13 +112,10 @@ use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::loans::activity::{grants, is_disproved};
-use crate::replica::member::loans::limits::is_activity;
 use crate::replica::member::loans::merge::upgrade;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
 use crate::replica::member::loans::repeats::RepeatFilter;
-use crate::replica::publish::{
-    Publisher, drop_simulated_case, keep_known_case, reader, withdrawal,
-};
+use crate::replica::publish::{Publisher, drop_simulated_case, keep_known_case, reader};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
@@ -259,11 +258,7 @@ pub(crate) fn report_loans(
     // The breaker holds whole records, so flags over the quota get records of their own.
     let held = writes.extract_if(.., |write| write.is_held).collect();
     for mut writes in [writes, held] {
-        let ends = match executor.sign_statements(&mut writes)? {
-            Ok(ends) => ends,
-            Err(refused) => return Ok(Err(refused)),
-        };
-        if let Err(refused) = executor.withdraw_ended_activities(&ends, &mut writes)? {
+        if let Err(refused) = executor.sign_statements(&mut writes)? {
             return Ok(Err(refused));
         }
         if let Err(refused) = executor.store_loans(&mut writes)? {
@@ -309,12 +304,11 @@ struct PlanExecutor<'a, 'w> {
 }
 
 impl PlanExecutor<'_, '_> {
-    /// Signs the loans' statements. Returns the withdrawals of the activities among them that have
-    /// already ended. Those need the activities' ids, so they go into a later record.
+    /// Signs the loans' statements.
     fn sign_statements(
         &mut self,
         writes: &mut [LoanWrite],
-    ) -> Result<Result<Vec<SaltedDraft>, PublishRefused>, LedgerError> {
+    ) -> Result<Result<(), PublishRefused>, LedgerError> {
         let mut drafts = Vec::new();
         let mut atomic = Vec::new();
         for write in &*writes {
@@ -334,7 +328,6 @@ impl PlanExecutor<'_, '_> {
             Err(refused) => return Ok(Err(refused)),
         };
 
-        let mut ends = Vec::new();
         for write in writes {
             let statements = std::mem::take(&mut write.statements);
             for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
@@ -346,35 +339,7 @@ impl PlanExecutor<'_, '_> {
                 if write.is_held && matches!(statement, Statement::Flag(_)) {
                     self.answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
                 }
-                if is_activity(statement)
-                    && let Some(cause) = write.derived.activity_ended
-                {
-                    ends.push(SaltedDraft::new(self.seed.bytes(), withdrawal(id, cause)));
-                }
             }
-        }
-        Ok(Ok(ends))
-    }
-
-    /// Signs the withdrawals that [`Self::sign_statements`] has returned.
-    fn withdraw_ended_activities(
-        &mut self,
-        ends: &[SaltedDraft],
-        writes: &mut [LoanWrite],
-    ) -> Result<Result<(), PublishRefused>, LedgerError> {
-        let signed = self
-            .publisher
-            .sign_derived(ends, Vec::new(), self.feeds, self.work)?;
-        let signed = match signed {
-            Ok(signed) => signed,
-            Err(refused) => return Ok(Err(refused)),
-        };
-
-        let ended = writes
-            .iter_mut()
-            .filter(|write| write.derived.activity_ended.is_some());
-        for (write, signed) in ended.zip(signed) {
-            self.note_signed(write, write.report, signed);
         }
         Ok(Ok(()))
     }

@@ -9,7 +9,6 @@ use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
@@ -170,9 +169,6 @@ pub(super) fn loan_warnings(
     {
         warnings.push(why);
     }
-    if derived.statements.iter().any(is_flag) {
-        warnings.extend(standing.unconfirmed.map(LoanCaveat::Unconfirmed));
-    }
 
     // A payment can bounce, but an outdated extract is the likelier cause.
     let before = row.history.iter().rfind(|it| it.state.as_of < state.as_of);
@@ -279,8 +275,6 @@ const fn result_with_caveat(result: LoanResult, caveat: LoanCaveat, is_repeat: b
         | It::LaterReportsVoided(_)
         | It::Voided(_)
         | It::OtherBorrower
-        | It::Conflict
-        | It::AlreadyCorrected
         | It::FlagWaits(_)
         | It::DisputeMoot(_)
         | It::FlaggedAfterSale(_)

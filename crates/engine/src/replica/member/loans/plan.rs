@@ -1,6 +1,7 @@
 //! Plans a batch of loan reports without writing. `Planner::add` has the steps for one loan.
 
 mod row;
+mod sharing;
 mod statements;
 mod steady;
 
@@ -25,7 +26,6 @@ use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
 use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::publish::import_claims::UndoScope;
-use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
@@ -317,9 +317,7 @@ impl<'a> Planner<'a> {
                 continue;
             }
 
-            let policy = self.reader.policy();
-            let author = &self.batch.author;
-            let result = loan.reinstate(report, author, policy, &self.settings.loans);
+            let result = loan.reinstate(report, &self.batch.author, self.reader.policy());
             merged.reinstatement = Some(result);
             // A person may confirm the very report that a backend has sent before.
             if merged.result == LoanResult::Unchanged && loan.is_changed() {
@@ -356,7 +354,12 @@ impl<'a> Planner<'a> {
         let numbered = loan.numbered(number, history);
         self.plan.numbered.extend(numbered.map(|id| (id, main)));
 
-        let admission = self.admit(&mut derived, history);
+        let admission = if self.lacks_sharing_choice(&reports, &loan, &derived, history) {
+            derived = Derived::default();
+            Err(LoanCaveat::NotShared)
+        } else {
+            self.admit(&mut derived, history)
+        };
         let is_accepted = admission.is_ok() && !reports.accepted.is_empty();
         if is_accepted {
             loan.mark_waiting(&derived, self.next_record_time());
@@ -368,6 +371,10 @@ impl<'a> Planner<'a> {
         let is_stored = is_accepted && loan.is_changed();
         if !is_stored {
             simulated = None;
+        }
+        // The mark does not make a repeated report a new one.
+        if is_accepted {
+            self.mark_private(&reports, &mut loan, history);
         }
         let statements = self.attribute(&derived, main, &reports.accepted);
         let is_counted = is_accepted && self.sends_to_counter();
@@ -447,8 +454,7 @@ impl<'a> Planner<'a> {
             derived,
             ..
         } = planned;
-        let is_unshared =
-            self.sends_to_counter() && loan.starts_unshared() && !self.reader.is_trustee();
+        let sharing_warning = self.sharing_warning(reports, loan, history);
 
         for (index, merged) in &reports.accepted {
             let report = &self.reports[*index];
@@ -461,8 +467,8 @@ impl<'a> Planner<'a> {
                 outcome.warnings.extend(about_loan);
                 outcome.is_reinstatement = merged.reinstatement == Some(Ok(()));
             }
-            if is_unshared && is_main && outcome.result != LoanResult::Refused {
-                outcome.warnings.push(LoanCaveat::NotShared);
+            if is_main && outcome.result != LoanResult::Refused {
+                outcome.warnings.extend(sharing_warning);
             }
 
             outcome.is_already_signed =
@@ -482,12 +488,15 @@ impl<'a> Planner<'a> {
         self.batch.author.import.is_some() || self.batch.author.person.is_none()
     }
 
-    /// Whether a repeat confirms an imported state, or has the number that the stored row lacks.
+    /// Whether a repeat marks the loan as private, confirms an imported state, or has the number that
+    /// the stored row lacks.
     fn completes_row(&self, planned: &PlannedLoan<'_>) -> bool {
         let stored = &planned.loan.stored;
         let is_accepted = planned.admission.is_ok() && !planned.reports.accepted.is_empty();
         let adds_number = is_accepted && stored.number.is_none() && stored.is_running();
-        self.may_confirm_import() && (adds_number || planned.loan.confirms_import())
+        let marks_private = planned.loan.row.is_private && !stored.is_private;
+        marks_private
+            || (self.may_confirm_import() && (adds_number || planned.loan.confirms_import()))
     }
 
     /// Completes a loan's row and its main outcome, and adds its write to the plan.
@@ -503,14 +512,7 @@ impl<'a> Planner<'a> {
             ..
         } = planned;
 
-        let outcome = &mut self.plan.outcomes[reports.main];
-        outcome.borrower_corrected = loan.borrower_corrected;
-        if let Some(cause) = derived.activity_ended {
-            // The activity has no id yet.
-            outcome
-                .statements
-                .push(withdrawal(StatementId([0; 32]), cause));
-        }
+        self.plan.outcomes[reports.main].borrower_corrected = loan.borrower_corrected;
 
         let import = self.batch.author.import;
         if !is_change && let Some(id) = import {

@@ -1,10 +1,10 @@
-//! Reinstates a loan: a report with `new_facts` lifts the block of a lost dispute, and a person's
-//! report also makes the loan count as running again.
+//! Reinstates a loan: a person's report with `new_facts` lifts the block of a lost dispute, and makes
+//! the loan count as running again.
 
 use interlock_rules::policy::Policy;
 
 use crate::ledger::rows::LoanRow;
-use crate::local::{Actor, LoanSettings};
+use crate::local::Actor;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::{LoanStanding, standing};
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
@@ -26,16 +26,13 @@ impl LoanStanding {
         row: &LoanRow,
         report: &LoanReport,
         author: &Actor,
-        settings: &LoanSettings,
     ) -> Result<(), LoanCaveat> {
         let Some(lost_at) = self.reversible_since() else {
             let permanent = self.uncounted.map(LoanCaveat::Uncounted);
             return Err(permanent.unwrap_or(LoanCaveat::NothingToReinstate));
         };
 
-        if settings.confirm_reinstatement || self.block.is_none() {
-            check_confirmation(row, report, lost_at, author, settings)?;
-        }
+        check_confirmation(row, report, lost_at, author)?;
         if date_of(report) <= lost_at {
             return Err(LoanCaveat::ReinstatementTooEarly(time(lost_at)));
         }
@@ -48,14 +45,13 @@ fn date_of(report: &LoanReport) -> i64 {
     report.reinstated_at.unwrap_or(report.state.as_of)
 }
 
-/// Checks that a person sends the report and, if the setting requires it, that its notice was not
-/// used up to `lost_at`. A later report may have it: the lender's system can learn of the notice first.
+/// Checks that a person sends the report, and that its notice was not used up to `lost_at`.
+/// A later report may have it: the lender's system can learn of the notice first.
 fn check_confirmation(
     row: &LoanRow,
     report: &LoanReport,
     lost_at: i64,
     author: &Actor,
-    settings: &LoanSettings,
 ) -> Result<(), LoanCaveat> {
     // Whoever starts an import does not decide about each of its loans.
     if author.person.is_none() || author.import.is_some() {
@@ -66,7 +62,7 @@ fn check_confirmation(
     let mut earlier = row.history.iter().filter(|it| it.state.as_of <= lost_at);
     let was_used = earlier.any(|it| it.state.notice == *notice)
         || (row.reinstated_at <= Some(lost_at) && row.reinstatement_notice == *notice);
-    if settings.confirm_reinstatement && (notice.is_none() || was_used) {
+    if notice.is_none() || was_used {
         return Err(LoanCaveat::ReinstatementNeedsNotice);
     }
     Ok(())
@@ -82,18 +78,16 @@ impl MergedLoan {
         report: &LoanReport,
         author: &Actor,
         policy: &Policy,
-        settings: &LoanSettings,
     ) -> Result<(), LoanCaveat> {
-        let before = standing(&self.stored, &self.disputes, policy, settings);
-        let checked = before.check_reinstatement(&self.stored, report, author, settings);
-        // This alone lifts a block, unless `confirm_reinstatement` is set.
+        let before = standing(&self.stored, &self.disputes, policy);
+        let checked = before.check_reinstatement(&self.stored, report, author);
         self.row.new_facts_at = self.row.new_facts_at.max(report.reinstated_at);
 
         // A confirmation is noted even if no dispute is known, because a counter with schema 1
         // shows none.
         let lost_at = before.reversible_since().unwrap_or(date_of(report) - 1);
         if date_of(report) > lost_at
-            && check_confirmation(&self.stored, report, lost_at, author, settings).is_ok()
+            && check_confirmation(&self.stored, report, lost_at, author).is_ok()
         {
             self.note_confirmation(report, lost_at);
         }
@@ -110,7 +104,7 @@ impl MergedLoan {
         let reinstated_at = report.reinstated_at.unwrap_or(dated.observed_at());
 
         // The report may repeat a suppressed state, whose flag must still get the new notice.
-        if state.notice.is_some() && state.as_of > lost_at {
+        if state.as_of > lost_at {
             dated.state.notice.clone_from(&state.notice);
             if row.latest.as_of == state.as_of {
                 row.latest.notice.clone_from(&state.notice);

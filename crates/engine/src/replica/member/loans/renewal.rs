@@ -1,4 +1,4 @@
-//! With `renew_every`, a flag covers the later reports of the same arrears, which then sign nothing.
+//! A recent flag covers the later reports of the same arrears, which then sign nothing.
 //!
 //! When a flag ends, the states that it covers get no new one. The exception is a flag whose own
 //! report turns out to be wrong: that says nothing about the later reports, so they get flags of
@@ -8,19 +8,19 @@ use interlock_record::{Flag, Span, Time};
 use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::{DatedState, measure};
-use crate::local::{IdentifierTags, LoanSettings};
+use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::derive::{Derivation, Derived, derive};
 use crate::replica::member::loans::easing::overstates;
 use crate::replica::member::loans::merge::MergedLoan;
 
-/// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`.
+/// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`, or
+/// `None` if no flag covers another.
 pub(super) fn derive_with_renewals(
     number: &str,
     loan: &mut MergedLoan,
     history: &History<'_>,
     interval: Option<Span>,
-    settings: &LoanSettings,
 ) -> Derived {
     loan.unpack_incomplete();
     if let Some(interval) = interval {
@@ -32,7 +32,7 @@ pub(super) fn derive_with_renewals(
         }
     }
 
-    let derived = derive(number, loan, history, settings);
+    let derived = derive(number, loan, history);
     if derived.uncovered.is_empty() {
         return derived;
     }
@@ -47,7 +47,7 @@ pub(super) fn derive_with_renewals(
         loan.row.flagged_as_of.take_if(|it| *it == as_of);
         loan.due.push(as_of);
     }
-    derive(number, loan, history, settings)
+    derive(number, loan, history)
 }
 
 impl Derivation<'_> {

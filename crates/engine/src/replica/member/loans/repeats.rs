@@ -1,5 +1,4 @@
-//! With `renew_every`, keeps a report from the counter if it only repeats what the counter has,
-//! unless a renewal is due.
+//! Keeps a report from the counter if it only repeats what the counter has, unless a renewal is due.
 //!
 //! Later reports are skipped only once the counter has applied the earlier one. The node checks
 //! that in its copy of the entry, before it acknowledges the outbox's item.
@@ -24,14 +23,7 @@ pub(super) struct RepeatFilter {
 
 impl RepeatFilter {
     /// `None` if every report must be sent. `interval` is `renew_every`.
-    pub(super) fn read(
-        interval: Option<Span>,
-        work: &Work<'_>,
-    ) -> Result<Option<Self>, LedgerError> {
-        let Some(interval) = interval else {
-            return Ok(None);
-        };
-
+    pub(super) fn read(interval: Span, work: &Work<'_>) -> Result<Option<Self>, LedgerError> {
         // A counter with schema 1 returns no copies of its entries. If it loses data, only the
         // next reports repair that, so none may be skipped.
         let has_copies = work.uses_counter

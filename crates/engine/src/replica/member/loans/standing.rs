@@ -4,7 +4,7 @@
 //! | --- | --- | --- |
 //! | Blocked | A dispute on the ground `REPAID`, `WRONG_DETAILS` or `OTHER` | New arrears, or reinstatement |
 //! | Denied | A dispute on the ground `NOT_MINE`, or without one | Reinstatement |
-//! | Uncounted | A dispute of its activity, or an upheld `NOT_MINE` | Reinstatement by a person |
+//! | Uncounted | A dispute of its activity, or an upheld `NOT_MINE` | Reinstatement |
 //!
 //! Any later flag ends a block too. `lost` lists the disputes, and `reinstatement` applies a report's
 //! `new_facts`.
@@ -15,7 +15,6 @@ use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
-use crate::local::LoanSettings;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::member::loans::merge::time;
@@ -29,8 +28,6 @@ pub struct LoanStanding {
     pub uncounted: Option<LostActivity>,
     /// Whether its latest report has arrears that the block keeps from being flagged.
     pub is_suppressed: bool,
-    /// The block that it would have with `confirm_reinstatement`, if it has none without.
-    pub(super) unconfirmed: Option<LostDispute>,
     /// No arrears up to this time may be flagged, even as history.
     pub(super) cleared_until: Option<i64>,
     /// The disputes that its row must remember.
@@ -71,36 +68,25 @@ impl EvidenceReader<'_> {
         self,
         (number, row): (&str, &LoanRow),
         entry: Option<LostActivity>,
-        settings: &LoanSettings,
     ) -> Result<LoanStanding, LedgerError> {
         let borrower = row.borrower();
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
         let disputes = history.loan_disputes((number, row), &borrower, entry)?;
-        Ok(standing(row, &disputes, self.policy(), settings))
+        Ok(standing(row, &disputes, self.policy()))
     }
 }
 
 /// The standing of the loan with this row.
-pub(super) fn standing(
-    row: &LoanRow,
-    disputes: &LoanDisputes,
-    policy: &Policy,
-    settings: &LoanSettings,
-) -> LoanStanding {
-    let flagged = || disputes.flags.iter().map(|(_, observed_at)| *observed_at);
-    let resumptions = || flagged().chain(row.reinstated_at);
+pub(super) fn standing(row: &LoanRow, disputes: &LoanDisputes, policy: &Policy) -> LoanStanding {
+    let flagged = disputes.flags.iter().map(|(_, observed_at)| *observed_at);
+    let resumptions = flagged.chain(row.reinstated_at).chain(row.unblocked_at);
+    let last = LastBlock::find(&disputes.lost, resumptions, row, policy);
 
-    // With the setting, every lost dispute blocks, and only a person's reinstatement counts.
-    let confirmed = LastBlock::find(&disputes.lost, resumptions(), row, policy);
-    let applied = if settings.confirm_reinstatement {
-        confirmed.clone()
-    } else {
-        let upheld = disputes.lost.iter().filter(|it| !it.is_lapse);
-        LastBlock::find(upheld, resumptions().chain(row.new_facts_at), row, policy)
-    };
-
-    let block = applied.as_ref().and_then(LastBlock::in_force);
-    let unresolved = confirmed.filter(|it| it.resumed_at.is_none());
+    let block = last.as_ref().and_then(LastBlock::in_force);
+    let cleared_until = last
+        .as_ref()
+        .map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1));
+    let unresolved = last.filter(|it| it.resumed_at.is_none());
     let has_unflagged_arrears = row.is_running()
         && row
             .dated_payment()
@@ -109,17 +95,12 @@ pub(super) fn standing(
         block,
         uncounted: disputes.uncounted,
         is_suppressed: block.is_some() && has_unflagged_arrears,
-        unconfirmed: match (&unresolved, block) {
-            (Some(unresolved), None) => unresolved.in_force(),
-            _ => None,
-        },
-        cleared_until: applied.map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1)),
+        cleared_until,
         unresolved: unresolved.map(|it| it.disputes).unwrap_or_default(),
     }
 }
 
 /// The last time that a loan was blocked.
-#[derive(Clone)]
 struct LastBlock {
     /// The disputes that it lost since it was last flagged or reinstated.
     disputes: Vec<LostDispute>,
@@ -131,13 +112,13 @@ struct LastBlock {
 
 impl LastBlock {
     /// `resumptions` are the times that end the blocks before them.
-    fn find<'a>(
-        lost: impl IntoIterator<Item = &'a LostDispute>,
+    fn find(
+        lost: &[LostDispute],
         resumptions: impl Iterator<Item = i64>,
         row: &LoanRow,
         policy: &Policy,
     ) -> Option<Self> {
-        let mut disputes: Vec<_> = lost.into_iter().copied().collect();
+        let mut disputes = lost.to_vec();
         let last = *disputes.iter().max_by_key(|it| it.closed_at)?;
 
         let (earlier, later): (Vec<_>, Vec<_>) = resumptions.partition(|at| *at <= last.closed_at);

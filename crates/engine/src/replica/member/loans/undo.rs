@@ -9,7 +9,6 @@ use crate::ledger::rows::{DatedState, LoanRow};
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::{Derivation, Derived};
-use crate::replica::member::loans::limits::is_activity;
 use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
@@ -38,9 +37,7 @@ pub(super) fn respect_claims(
         if claims.is_kept {
             derived.statements.retain(|it| *it != end);
         } else if claims.is_imported && activity.retracted_at.is_none() {
-            derived
-                .statements
-                .retain(|it| it.target() != Some(id) && !is_activity(it));
+            derived.statements.retain(|it| it.target() != Some(id));
             derived.statements.push(end);
         }
     }

@@ -48,6 +48,10 @@ impl LoanBatch {
 
 /// A validated report on one loan.
 #[derive(Debug, Clone)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a report"
+)]
 pub struct LoanReport {
     /// The loan number.
     pub loan: String,
@@ -61,6 +65,10 @@ pub struct LoanReport {
     pub correction: bool,
     /// Whether it reinstates the loan after a lost dispute, or confirms a buy-back or another borrower.
     pub new_facts: bool,
+    /// Whether it says that the loan is not to be shared.
+    pub keep_private: bool,
+    /// Whether the loan has an entry at the counter, according to the node's copy. Another call may have made it.
+    pub has_entry: bool,
     /// The grant date in µs, even if the report does not ask to share the loan.
     pub granted_at: Option<i64>,
     /// The [digest](crate::ledger::rows::NamedApplicationRow::digest_of) of the application's number.
@@ -86,6 +94,8 @@ impl LoanReport {
             state,
             correction: false,
             new_facts: false,
+            keep_private: false,
+            has_entry: false,
             granted_at: None,
             application: None,
             lost_entry: None,
@@ -235,8 +245,6 @@ pub enum LoanCaveat {
     Blocked(LostDispute),
     /// This dispute keeps the loan from counting as running.
     Uncounted(LostActivity),
-    /// The loan is flagged after this dispute, although no person has confirmed that.
-    Unconfirmed(LostDispute),
     /// The loan has lost no dispute that a reinstatement could reverse.
     NothingToReinstate,
     /// Only a person can reinstate the loan.
@@ -313,13 +321,13 @@ pub enum LoanCaveat {
     SeveralIdNumbers,
     /// The flag renews or eases the current one, and the node signs it once the quota has room, from this time.
     FlagWaits(Time),
-    /// The loan has moved to another borrower, although the report does not say so explicitly.
+    /// The loan has moved to another borrower, although the report is not a correction with a document.
     BorrowerChanged,
     /// The report has no document and no known identifier, and is taken to be about the loan's borrower.
     BorrowerAssumed,
-    /// In strict mode, the report names another borrower without declaring a correction or new facts.
+    /// The report names another borrower without declaring a correction or new facts.
     UnconfirmedBorrower,
-    /// In strict mode, it reports arrears after the sale to a member as of this time, without declaring either.
+    /// It reports arrears after the sale to a member as of this time, without declaring either.
     UnconfirmedBuyBack(Time),
     /// The correction applies to the only report of its date, which has this `as_of`.
     CorrectionMatched(Time),
@@ -331,8 +339,10 @@ pub enum LoanCaveat {
     NotARepayment,
     /// A trustee has reported a repayment under a loan number that the borrower's records do not have.
     UnmatchedRepayment,
-    /// The first report of a running loan does not share it with the counter.
+    /// The first report of a running loan neither shares it with the counter nor marks it as private.
     NotShared,
+    /// The report marks a loan as private that is already shared.
+    StaysShared,
     /// An answer agrees that the loan is not the borrower's, and withdraws its flags.
     Disowned,
     /// An answer ends the loan's activity on another ground, which leaves its flags.

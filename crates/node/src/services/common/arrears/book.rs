@@ -22,6 +22,7 @@ pub(super) struct BookCounts {
     report_interval: Option<Span>,
     /// The running loans, if the node uses a counter.
     running: u64,
+    /// Those of them that are neither shared nor marked as private.
     unshared: u64,
     /// The running loans that are not written off.
     open: u64,
@@ -56,7 +57,7 @@ impl BookCounts {
             let is_shared = loan.grant.is_some()
                 || counter.has_copy_of_loan(&self.context.counter_context, key, &loan)?;
             self.running += 1;
-            self.unshared += u64::from(!is_shared);
+            self.unshared += u64::from(!is_shared && !loan.is_private);
         }
 
         // Many lenders list write-offs less often. Those count as stale before their flags decay.

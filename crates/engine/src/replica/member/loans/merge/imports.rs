@@ -193,6 +193,7 @@ impl MergedLoan {
         row.applications.retain(|it| it.as_of != as_of);
         row.flagged_as_of.take_if(|it| *it == as_of);
         row.new_facts_at.take_if(|it| *it == as_of);
+        row.unblocked_at.take_if(|it| *it == as_of);
         if let Some(earlier) = states().rfind(|it| it.as_of < as_of) {
             for document in row.documents.iter_mut().filter(|it| it.as_of == as_of) {
                 document.as_of = earlier.as_of;

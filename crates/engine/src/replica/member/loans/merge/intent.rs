@@ -1,8 +1,7 @@
-//! Checks what a report is meant to do. Where that is in doubt, the outcome warns or, in strict mode, refuses.
+//! Checks what a report is meant to do. Where that is in doubt, the report is refused or its outcome warns.
 
 use std::borrow::Cow;
 
-use interlock_types::loans::LoanStatus;
 use jiff::Timestamp;
 use jiff::civil::Time as TimeOfDay;
 use jiff::tz::{Offset, TimeZone};
@@ -13,7 +12,7 @@ use crate::local::{IdentifierTags, LoanSettings};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
-/// The zone in which `loan import` reads dates by default.
+/// The zone of the plain dates in many stored imports, whatever the node's own zone is.
 const IMPORT_OFFSET: Offset = Offset::constant(8);
 
 impl MergedLoan {
@@ -30,26 +29,13 @@ impl MergedLoan {
         let matched = self.match_correction(report, settings);
         let is_late = report.state.as_of < self.newest_as_of();
 
-        if settings.is_strict
-            && !(report.correction || report.new_facts || self.is_backfill || is_late)
-        {
-            self.check_strictly(report, reader)?;
+        if !(report.correction || report.new_facts || self.is_backfill || is_late) {
+            self.check_undeclared_change(report, reader)?;
         }
 
         let is_assumed = self.is_unmatched(report) && !self.names_other_borrower(report);
         let former = self.former.len();
-        let merged = match self.merge(report) {
-            // Without `strict`, a late report never fails.
-            Err(why @ (LoanCaveat::Conflict | LoanCaveat::AlreadyCorrected))
-                if is_late && !(self.is_backfill || settings.is_strict) =>
-            {
-                return Ok(Merged {
-                    caveat: Some(why),
-                    ..Merged::past(LoanResult::Superseded)
-                });
-            }
-            merged => merged?,
-        };
+        let merged = self.merge(report)?;
 
         // The merge stored the hash with the matched `as_of`, but a retry has the `as_of` as sent.
         if matches!(matched, Some(LoanCaveat::CorrectionMatched(_)))
@@ -70,11 +56,10 @@ impl MergedLoan {
         })
     }
 
-    /// Keeps a write-off flagged if its correction is a retry, and its amounts were not trivial
+    /// Keeps arrears flagged if their correction is a retry, and its amounts were not trivial
     /// when it first arrived. Otherwise the retry would pass for a new correction.
     fn keep_verdict(&self, report: &mut Cow<'_, LoanReport>) {
-        let state = &report.state;
-        if !(report.correction && state.is_trivial && state.status() == LoanStatus::WrittenOff) {
+        if !(report.correction && report.state.is_trivial) {
             return;
         }
 
@@ -102,22 +87,22 @@ impl MergedLoan {
             return None;
         }
 
-        let zone = settings.time_zone.clone().unwrap_or(TimeZone::UTC);
+        let zone = &settings.time_zone;
         let stored = || row.history.iter().map(|it| it.state.as_of);
         let is_voided = Some(as_of) < row.voided_at;
         // A voided report is brought back by sending it as a correction, which has nothing to
         // match.
-        if is_voided && (self.is_backfill || !stored().any(|it| is_same_date(it, as_of, &zone))) {
+        if is_voided && (self.is_backfill || !stored().any(|it| is_same_date(it, as_of, zone))) {
             return None;
         }
         // The correction may be meant for a voided report of that date, and not for the stored one.
         let is_ambiguous = is_voided
             && row
                 .last_dropped
-                .is_none_or(|at| at >= as_of || is_same_date(at, as_of, &zone));
+                .is_none_or(|at| at >= as_of || is_same_date(at, as_of, zone));
 
         let mut candidates = stored()
-            .filter(|it| is_same_date(*it, as_of, &zone))
+            .filter(|it| is_same_date(*it, as_of, zone))
             .map(|as_of| {
                 let mut moved = LoanReport::clone(report);
                 moved.state.as_of = as_of;
@@ -164,9 +149,8 @@ impl MergedLoan {
         self.row.last_dropped = self.row.last_dropped.max(last).or(Some(i64::MIN));
     }
 
-    /// In strict mode, refuses a change of borrower, and arrears of a loan that a member has
-    /// bought.
-    fn check_strictly(
+    /// Refuses a change of borrower, and arrears of a loan that a member has bought.
+    fn check_undeclared_change(
         &self,
         report: &LoanReport,
         reader: EvidenceReader<'_>,
@@ -176,7 +160,9 @@ impl MergedLoan {
         if self.names_other_borrower(report) && self.is_comparable(report) {
             return Err(LoanCaveat::UnconfirmedBorrower);
         }
-        if !state.status().is_in_arrears() || row.state_at(state.as_of).is_some() {
+        // Trivial arrears end a flag, like a repayment.
+        let may_flag = state.status().is_in_arrears() && !state.is_trivial;
+        if !may_flag || row.state_at(state.as_of).is_some() {
             return Ok(());
         }
 
@@ -202,8 +188,8 @@ impl MergedLoan {
     }
 }
 
-/// Whether two times have the same date in `zone`. `loan report` turns a plain date into the local midnight and
-/// `loan import` into China's, which may be on the day before. Two such times are compared by those plain dates.
+/// Whether two times have the same date in `zone`. A plain date is the local midnight or, in a stored import,
+/// China's, which may be on the day before. Two such times are compared by those plain dates.
 fn is_same_date(one: i64, other: i64, zone: &TimeZone) -> bool {
     let times = [one, other].map(|it| Timestamp::from_microsecond(it).unwrap_or_default());
     let plain = times.map(|at| {

@@ -87,8 +87,20 @@ impl LoanRow {
     }
 }
 
-/// Gives a row without a list of states the history and the documents that it implies.
+/// Completes a stored row with the fields that it implies.
 pub(in crate::replica::member::loans) fn upgrade(row: &mut LoanRow) {
+    // Unconfirmed new facts have lifted a block if the cleared period ends just before them. A row
+    // without a list of states has no such period, and all of its new facts count.
+    if let Some(at) = row.new_facts_at
+        && (row.cleared_until == Some(at - 1) || row.history.is_empty())
+    {
+        row.unblocked_at = Some(at);
+    }
+    add_history(row);
+}
+
+/// Gives a row without a list of states the history and the documents that it implies.
+fn add_history(row: &mut LoanRow) {
     if !row.history.is_empty() || !row.has_latest() {
         return;
     }

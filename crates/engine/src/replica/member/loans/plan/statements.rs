@@ -4,11 +4,10 @@ use interlock_record::{Reason, Span, Statement};
 
 use super::Planner;
 use crate::ledger::LedgerError;
-use crate::local::Mode;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::limits::{Admission, is_activity, is_flag};
+use crate::replica::member::loans::limits::{Admission, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::member::loans::outcome::{has_statements, similar_cases};
 use crate::replica::member::loans::renewal::derive_with_renewals;
@@ -40,8 +39,7 @@ impl Planner<'_> {
         }
 
         let interval = self.renewal_interval();
-        let mut derived =
-            derive_with_renewals(number, loan, history, interval, &self.settings.loans);
+        let mut derived = derive_with_renewals(number, loan, history, interval);
 
         if let Some(scope) = &mut self.undo {
             respect_claims(number, loan, history, scope, &mut derived)?;
@@ -86,7 +84,7 @@ impl Planner<'_> {
         if self.settings.simulates(Reason::Overdue) {
             return None;
         }
-        self.settings.loans.renewal(self.reader.policy())
+        Some(self.settings.loans.renewal(self.reader.policy()))
     }
 
     /// Keeps reports that change nothing from reversing what other calls have signed since. They may
@@ -126,13 +124,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Removes the statements that are not signed in simulated mode or with a counter. Returns the
-    /// current flag if it is among them.
+    /// Removes the flags if they are only simulated. Returns the current one if it is among them.
     fn remove_unsigned(&self, derived: &mut Derived) -> Option<Statement> {
-        if self.settings.mode == Mode::Simulated || self.settings.uses_counter {
-            derived.statements.retain(|it| !is_activity(it));
-        }
-
         if !self.settings.simulates(Reason::Overdue) {
             return None;
         }
@@ -179,14 +172,10 @@ impl Planner<'_> {
         if admission.is_err() || is_flag_delayed {
             self.budget.admit_outdated(derived, history);
         }
-        if !derived.statements.iter().any(is_activity) {
-            derived.activity_ended = None;
-        }
 
         for statement in &derived.statements {
             let is_held_flag = is_held && is_flag(statement);
-            let is_ended_activity = derived.activity_ended.is_some() && is_activity(statement);
-            if !is_held_flag && !is_ended_activity {
+            if !is_held_flag {
                 self.note_planned(statement, history);
             }
         }
@@ -197,9 +186,8 @@ impl Planner<'_> {
     /// the whole quota, because it is not routine.
     fn reserve_for(&self, trend: FlagTrend) -> Option<WaitingQueue> {
         let is_renewal = trend == FlagTrend::Renewal;
-        let is_routine = self.batch.signs_waiting
-            || self.batch.author.import.is_some()
-            || (is_renewal && self.settings.loans.renew_every.is_some());
+        let is_routine =
+            is_renewal || self.batch.signs_waiting || self.batch.author.import.is_some();
         let queue = if is_renewal && self.batch.signs_waiting {
             WaitingQueue::Renewals
         } else {

@@ -157,7 +157,11 @@ impl Planner<'_> {
         };
 
         let is_routine = self.batch.has_current_reports() && !self.batch.author.is_always_audited();
-        let says_more = report.correction || report.new_facts || report.lost_entry.is_some();
+        let asks_for_privacy = report.keep_private && (!row.is_private || report.has_entry);
+        let says_more = report.correction
+            || report.new_facts
+            || report.lost_entry.is_some()
+            || asks_for_privacy;
         let follows_loss = self.recovery.is_pending() || self.recovery.may_be_resent(as_of);
         let is_simulated = self.settings.simulates(Reason::Overdue) || row.simulated;
         if !is_routine || says_more || follows_loss || is_simulated || self.reader.is_trustee() {
@@ -186,9 +190,7 @@ impl Planner<'_> {
         let policy = self.reader.policy();
         next.covered_by.map(time).is_some_and(|observed_at| {
             let age = time(next.state.as_of).since(observed_at);
-            // Without `renew_every`, every report renews its flag.
-            let interval = self.settings.loans.renewal(policy);
-            interval.is_none_or(|it| age >= it)
+            age >= self.settings.loans.renewal(policy)
                 || policy.outlived(Reason::Overdue, observed_at, self.reader.now)
         })
     }

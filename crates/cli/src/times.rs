@@ -1,17 +1,23 @@
 //! Times as people type them, and as a terminal shows them: to the second, in the time zone of whoever
 //! reads them. JSON, files and pipes have them as the protocol does.
+//!
+//! An option holds a [`TypedTime`], which is no instant yet: without an offset it is in the node's
+//! time zone. Only a command that has no node reads it in this machine's.
 
 use std::fmt;
 
+use interlock_client::Client;
+use interlock_import::NodeContext;
 use interlock_record::{Span, Time};
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
+use crate::client::NodeArgs;
 use crate::clock::now;
 use crate::exit::{Failure, say};
-use crate::screen::{self, zone};
+use crate::screen;
 
 /// What a duration and a day mean for an option.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,10 +45,96 @@ const LEEWAY: Span = Span::from_secs(60);
 
 /// A time that somebody typed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TypedTime {
+    /// The same in every time zone.
+    Anywhere(Moment),
+    /// The beginning of a day.
+    Day(Date),
+    /// A day and a time of day.
+    Clock(DateTime),
+}
+
+/// A way to ask a node for its time zone.
+pub(crate) trait NodeZone {
+    async fn zone(&self) -> Result<TimeZone, Failure>;
+}
+
+impl NodeZone for Client {
+    async fn zone(&self) -> Result<TimeZone, Failure> {
+        Ok(NodeContext::of(self).await?.zone.into())
+    }
+}
+
+impl NodeZone for NodeArgs {
+    async fn zone(&self) -> Result<TimeZone, Failure> {
+        self.connect().await?.zone().await
+    }
+}
+
+impl TypedTime {
+    /// What it means at a node, which is asked only if that depends on its time zone.
+    ///
+    /// # Errors
+    /// [`Failure`] when the node does not answer, or its clocks show the time twice or never.
+    pub(crate) async fn at(self, node: &impl NodeZone) -> Result<Moment, Failure> {
+        match self {
+            Self::Anywhere(moment) => Ok(moment),
+            _ => self.in_zone(&Box::pin(node.zone()).await?),
+        }
+    }
+
+    /// What it means for a command that has no node: the time zone is that of `TZ`, else the machine's.
+    ///
+    /// # Errors
+    /// [`Failure`] when `TZ` names no time zone, or the clocks show the time twice or never.
+    pub(crate) fn without_node(self) -> Result<Moment, Failure> {
+        match self {
+            Self::Anywhere(moment) => Ok(moment),
+            _ => self.in_zone(&screen::zone().map_err(Failure::usage)?),
+        }
+    }
+
+    fn in_zone(self, zone: &TimeZone) -> Result<Moment, Failure> {
+        let (text, at) = match self {
+            Self::Anywhere(moment) => return Ok(moment),
+            Self::Day(day) => {
+                let begins = day.to_zoned(zone.clone());
+                (day.to_string(), begins.map(|it| it.timestamp()))
+            }
+            Self::Clock(clock) => (
+                clock.to_string(),
+                zone.to_ambiguous_timestamp(clock).unambiguous(),
+            ),
+        };
+        at.ok().and_then(time_of).map(Moment::Local).ok_or_else(|| {
+            let name = zone.iana_name().unwrap_or("this time zone");
+            Failure::usage(format!(
+                "{text} comes twice or never in {name}: add an offset such as +08:00"
+            ))
+        })
+    }
+}
+
+/// [`TypedTime::at`] for an option that may be left out.
+///
+/// # Errors
+/// As there.
+pub(crate) async fn at(
+    time: Option<TypedTime>,
+    node: &impl NodeZone,
+) -> Result<Option<Moment>, Failure> {
+    match time {
+        Some(time) => time.at(node).await.map(Some),
+        None => Ok(None),
+    }
+}
+
+/// A typed time that needs no time zone any more.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Moment {
     /// An instant with its offset from UTC.
     Exact(Time),
-    /// What a day or a time of day is in the time zone of whoever typed it.
+    /// What a day or a time of day is in the time zone that applies.
     Local(Time),
     /// So long before now.
     Ago(Span),
@@ -94,90 +186,74 @@ impl Moment {
 }
 
 /// The beginning of something past, such as `--since`: 2h is two hours ago, a day is its beginning.
-pub(crate) fn since(text: &str) -> Result<Moment, String> {
+pub(crate) fn since(text: &str) -> Result<TypedTime, String> {
     read(
         text,
         Reading {
             duration: Direction::Ago,
             day: Edge::Beginning,
         },
-        zone,
     )
 }
 
 /// The end of something past, such as `--until`: 2h is two hours ago, a day is included.
-pub(crate) fn before(text: &str) -> Result<Moment, String> {
+pub(crate) fn before(text: &str) -> Result<TypedTime, String> {
     read(
         text,
         Reading {
             duration: Direction::Ago,
             day: Edge::End,
         },
-        zone,
     )
 }
 
 /// The beginning of something to come, such as `--effective-from`: 2h is in two hours, a day is its beginning.
-pub(crate) fn from_then(text: &str) -> Result<Moment, String> {
+pub(crate) fn from_then(text: &str) -> Result<TypedTime, String> {
     read(
         text,
         Reading {
             duration: Direction::Ahead,
             day: Edge::Beginning,
         },
-        zone,
     )
 }
 
 /// The end of something to come, such as `--until`: 2h is in two hours, a day is included.
-pub(crate) fn until(text: &str) -> Result<Moment, String> {
+pub(crate) fn until(text: &str) -> Result<TypedTime, String> {
     read(
         text,
         Reading {
             duration: Direction::Ahead,
             day: Edge::End,
         },
-        zone,
     )
 }
 
-fn read(
-    text: &str,
-    reading: Reading,
-    zone: impl FnOnce() -> Result<TimeZone, String>,
-) -> Result<Moment, String> {
+fn read(text: &str, reading: Reading) -> Result<TypedTime, String> {
     let wrong = || expected(text);
-    if let Some(time) = exact(text) {
-        return Ok(Moment::Exact(time));
-    }
-    if let Some(ahead) = text.strip_prefix('+') {
-        return ahead.parse().map(Moment::Ahead).map_err(|_| wrong());
-    }
-    if let Ok(span) = text.parse() {
-        return Ok(match reading.duration {
-            Direction::Ago => Moment::Ago(span),
-            Direction::Ahead => Moment::Ahead(span),
-        });
-    }
-
-    let at = if let Some(date) = day(text) {
+    if let Some(date) = day(text) {
         let date = match reading.day {
             Edge::Beginning => Ok(date),
             Edge::End => date.tomorrow(),
         };
-        let zone = zone()?;
-        let begins = date.and_then(|date| date.to_zoned(zone));
-        begins.map_err(|_| wrong())?.timestamp()
+        return date.map(TypedTime::Day).map_err(|_| wrong());
+    }
+    if let Some(clock) = time_of_day(text) {
+        return Ok(TypedTime::Clock(clock));
+    }
+
+    let moment = if let Some(time) = exact(text) {
+        Moment::Exact(time)
+    } else if let Some(ahead) = text.strip_prefix('+') {
+        Moment::Ahead(ahead.parse().map_err(|_| wrong())?)
     } else {
-        let clock = time_of_day(text).ok_or_else(wrong)?;
-        let zone = zone()?;
-        let once = zone.to_ambiguous_timestamp(clock).unambiguous();
-        once.map_err(|_| {
-            let name = zone.iana_name().unwrap_or("this time zone");
-            format!("{text:?} comes twice or never in {name}, where clocks change then: add an offset such as +08:00")
-        })?
+        let span = text.parse().map_err(|_| wrong())?;
+        match reading.duration {
+            Direction::Ago => Moment::Ago(span),
+            Direction::Ahead => Moment::Ahead(span),
+        }
     };
-    time_of(at).map(Moment::Local).ok_or_else(wrong)
+    Ok(TypedTime::Anywhere(moment))
 }
 
 fn expected(text: &str) -> String {

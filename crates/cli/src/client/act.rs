@@ -17,7 +17,7 @@ pub(crate) struct ActArgs {
     #[command(flatten)]
     person: PersonArgs,
     #[command(flatten)]
-    node: NodeArgs,
+    pub(crate) node: NodeArgs,
 }
 
 /// What every request of an act has.

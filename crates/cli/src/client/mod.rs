@@ -33,7 +33,7 @@ pub(crate) use readiness::ReadinessArgs;
 pub(crate) use record_ref::{RecordRef, id_bytes};
 pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use subjects::{Named, SubjectArgs, Subjects};
-pub(crate) use usual::{ask_by_default, connect_anonymously, is_found_unnamed};
+pub(crate) use usual::{ask_by_default, connect_anonymously};
 pub(crate) use write::{OverQuota, ReasonedWriteArgs, WriteArgs, show_written};
 
 use crate::exit::Failure;

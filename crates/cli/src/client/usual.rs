@@ -1,7 +1,6 @@
 //! Which node is asked: the one that is named, else the one of this machine.
 
 use std::env;
-use std::path::Path;
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -36,12 +35,6 @@ pub(super) fn named() -> Result<Option<NodeAddress>, Failure> {
     address
         .map(Some)
         .map_err(|error| Failure::usage(format!("{VARIABLE}: {error}")))
-}
-
-/// Whether commands find the node there although nobody names it.
-pub(crate) fn is_found_unnamed(address: &str) -> bool {
-    let has_service = Path::new(service::SOCKET).exists();
-    address == LOOPBACK && !has_service && matches!(named(), Ok(None))
 }
 
 /// Reaches the node of this machine.

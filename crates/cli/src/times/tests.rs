@@ -21,7 +21,8 @@ fn named(name: &str) -> TimeZone {
 
 fn read_in(name: &str, text: &str, reading: Reading) -> Result<String, String> {
     let now = time("2026-12-24T10:00:00Z");
-    read(text, reading, || Ok(named(name))).map(|moment| moment.from(now).to_string())
+    let moment = read(text, reading)?.in_zone(&named(name));
+    Ok(moment.map_err(|it| it.to_string())?.from(now).to_string())
 }
 
 #[test]
@@ -80,8 +81,9 @@ fn only_a_time_with_its_offset_is_exact() {
         ("2h", false),
         ("+2h", false),
     ] {
-        let moment = read(text, SINCE, || Ok(TimeZone::UTC)).expect(text);
-        assert_eq!(matches!(moment, Moment::Exact(_)), is_exact, "{text}");
+        let moment = read(text, SINCE).expect(text);
+        let found = matches!(moment, TypedTime::Anywhere(Moment::Exact(_)));
+        assert_eq!(found, is_exact, "{text}");
     }
 }
 
@@ -155,10 +157,6 @@ fn days_and_hours_follow_the_clocks_of_the_zone() {
         let error = read_in("Europe/Berlin", text, SINCE).expect_err(text);
         assert!(error.contains("twice or never in Europe/Berlin"), "{error}");
     }
-    let unknown = read("2026-12-24", SINCE, || Err("TZ: no".to_owned()));
-    assert_eq!(unknown, Err("TZ: no".to_owned()));
-    let exact = read("2026-12-24T00:00:00Z", SINCE, || Err("TZ: no".to_owned()));
-    assert!(exact.is_ok(), "needs no zone");
 }
 
 #[test]
@@ -212,7 +210,7 @@ fn the_times_in_a_text_are_shown_in_the_readers_time_zone() {
 
 #[test]
 fn what_is_shown_begins_at_a_time_that_has_come() {
-    let come = |text: &str| since(text).expect(text).come("--since");
+    let come = |text: &str| since(text).expect(text).without_node()?.come("--since");
     assert!(come("2h").is_ok() && come("+1s").is_ok());
     let error = come("+30d").expect_err("it has not come").to_string();
     assert!(

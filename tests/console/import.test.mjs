@@ -9,18 +9,23 @@ import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 
 import {
+  CONSENT,
+  Server,
   checkAllWidths,
   eventually,
   idNumber,
   interlock,
   navigating,
+  openPage,
   signIn,
   startConsortium,
   temporaryDirectory,
 } from "./harness/index.mjs";
 
+// Four eyes for imports has its own tests: here one person's import is followed to its end.
+const config = "[local]\nstrict_four_eyes = false";
 // Imports leave a fifth of a quota free, so Bolt can send four flags in each window.
-const [acme, bolt] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt", quota: "5/4s" }] });
+const [acme, bolt] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt", quota: "5/4s" }], config });
 const link = await pausableLink(acme.address);
 const site = await startConsoleAt(acme, link.address);
 const boltSite = await bolt.startConsole();
@@ -32,7 +37,10 @@ const table = (header, count, row) => [header, ...Array.from({ length: count }, 
 const text = (page) => page.locator("main").innerText();
 const figures = async (page) => (await page.locator(".tile b").allInnerTexts()).join(" ");
 
-/** A proxy to a node. `pauseAfter(bytes)` resolves once it holds back a request, and gives a function that resumes. */
+/**
+ * A proxy to a node. `pauseAfter(bytes)` resolves once it holds back a request, and gives a function that resumes.
+ * `bytes` is a count, or a text of that request.
+ */
 async function pausableLink(address) {
   const { hostname, port } = new URL(address);
   let pause;
@@ -41,7 +49,8 @@ async function pausableLink(address) {
     for (const socket of [near, far]) socket.on("error", () => {}).on("close", () => [near, far].map((it) => it.destroy()));
     far.pipe(near);
     near.on("data", (chunk) => {
-      if (!pause || (pause.bytes -= chunk.length) > 0) return far.write(chunk);
+      const isDue = () => (typeof pause.bytes === "string" ? chunk.includes(pause.bytes) : (pause.bytes -= chunk.length) <= 0);
+      if (!pause || !isDue()) return far.write(chunk);
       near.pause();
       pause.resolve(() => far.write(chunk, () => near.resume()));
       pause = undefined;
@@ -122,11 +131,11 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   const page = await signIn(t, site, token, { language: "zh" });
   const mistyped = idNumber(4).slice(0, 17) + (idNumber(4).endsWith("0") ? "1" : "0");
   const rows = [
-    "单据,身份证号,第二证件,贷款状态,逾期天数,<i>备注</i>",
-    `G-1,${idNumber(1)},${idNumber(11)},逾期,95,电话138 0013 8123`,
-    `G-2,${idNumber(2)},${idNumber(12)},催收,40,`,
-    `G-3,${idNumber(3)},${idNumber(13)},正常,0,`,
-    `G-4,${mistyped},${idNumber(14)},逾期,10,=1+1`,
+    "单据,身份证号,第二证件,贷款状态,逾期天数,<i>备注</i>,告知编号",
+    `G-1,${idNumber(1)},${idNumber(11)},逾期,95,电话138 0013 8123,N-1`,
+    `G-2,${idNumber(2)},${idNumber(12)},催收,40,,N-2`,
+    `G-3,${idNumber(3)},${idNumber(13)},正常,0,,`,
+    `G-4,${mistyped},${idNumber(14)},逾期,10,=1+1,N-4`,
   ];
   const checkPage = async () => {
     assert.doesNotMatch(await page.content(), /999999\d{6}|0013 8123|<i>|<b>x/);
@@ -155,14 +164,14 @@ test("a GBK list is corrected and imported in Chinese, and its refused rows down
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("下载退回的行").click()]);
   const refused = readFileSync(await download.path(), "utf8").trim().split("\r\n");
   assert.equal(refused.length, 2);
-  assert.match(refused[1], new RegExp(`^G-4,${mistyped}.*,'=1\\+1,5,身份证号：校验位不符`));
+  assert.match(refused[1], new RegExp(`^G-4,${mistyped}.*,'=1\\+1,N-4,5,身份证号：校验位不符`));
   assert.deepEqual(readdirSync(site.temporary), []);
   assert.doesNotMatch(site.log, /999999\d{6}/);
 });
 
 test("a map is confirmed once, and a later file is asked only about what is new", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const list = `单据,身份证号,状态,客户经理,电话\nM-1,${idNumber(50)},<b>丙档,丙,13912345678\n`;
+  const list = `单据,身份证号,状态,客户经理,电话,告知编号\nM-1,${idNumber(50)},<b>丙档,丙,13912345678,N-1\n`;
   const examples = () => page.locator("#examples").innerText();
   const saveMap = async () => {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
@@ -230,7 +239,7 @@ test("sheets and hidden rows are chosen", async (t) => {
 
 test("a column gets its own unit and qualifiers", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  await upload(page, "LOANS", `借据号,身份证号,逾期天数,逾期总额,贷款余额\nV-1,${idNumber(65)},95,1200,9000000\n`);
+  await upload(page, "LOANS", `借据号,身份证号,逾期天数,逾期总额,贷款余额,告知编号\nV-1,${idNumber(65)},95,1200,9000000,N-1\n`);
   await acceptFields(page);
   await page.getByText("Show the rest of the map").click();
   assert.ok(await page.getByLabel("A total").isChecked());
@@ -258,7 +267,7 @@ test("a month in another language is asked about", async (t) => {
 
 test("the form asks for the overdue amount, warns without one, and adds up its parts", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  await upload(page, "LOANS", `loan,id_number,dpd,qa,qb\nU-1,${idNumber(60)},95,3.00,0.50\n`);
+  await upload(page, "LOANS", `loan,id_number,dpd,qa,qb,notice_ref\nU-1,${idNumber(60)},95,3.00,0.50,N-1\n`);
   await planLoans(page);
   assert.deepEqual(await page.locator("#fields .undecided label[for]").allInnerTexts(), [
     "Loan status",
@@ -277,45 +286,65 @@ test("the form asks for the overdue amount, warns without one, and adds up its p
   assert.match(await page.locator("#examples").innerText(), /95 days overdue with 3\.50 in arrears/);
 });
 
-test("the form asks for the day of the list, and for the loan date once loans are shared", async (t) => {
+test("the form asks for the day of the list", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const list = `loan,id_number,dpd,Overdue Amount,Corte,Cair\nDAY-1,${idNumber(71)},0,0,2025-01-31,2024-06-01\n`;
+  const list = `loan,id_number,dpd,Overdue Amount,Corte,notice_ref\nDAY-1,${idNumber(71)},0,0,2025-01-31,N-1\n`;
   await upload(page, "LOANS", list);
   const open = () => page.locator("#fields .undecided label[for]").allInnerTexts();
   assert.deepEqual(await open(), ["Loan status", "Whether written off", "Day of the list"]);
-  await page.locator("[name=record_activity]").check();
+  assert.equal(await page.locator("#sharing").count(), 0, "the node has no counter");
   await page.locator("#as_of_time").fill("18:00");
   await acceptFields(page, { list_day: 4 });
-
-  assert.deepEqual(await open(), ["Loan date"]);
-  await acceptFields(page, { granted_at: 5 });
   await page.locator("#amount_unit").selectOption("1");
   await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /dated more than a day away/);
 });
 
-test("outside China, the console of a node on UTC asks for the list's time zone", async (t) => {
-  const [kenyan] = await startConsortium({ config: 'country = "KE"\ntime_zone = "UTC"' });
+test("with a counter, a new map says whether running loans are shared, and an import can differ", async (t) => {
+  const demo = new Server(["demo", "--console", "--lang", "en", "-o", "json"], { TMPDIR: temporaryDirectory() });
+  t.after(() => demo.stop());
+  const [{ link }] = (await demo.report()).sign_in;
+  const page = await openPage(t, { url: link });
+  await page.goto(link);
+  const examples = () => page.locator("#examples").innerText();
+  await upload(page, "LOANS", `loan,id_number,dpd,Cair,notice_ref\nS-1,${idNumber(80)},0,2024-06-01,N-1\n`);
+  await acceptFields(page);
+  await page.locator("#running_loans").selectOption("per_import");
+  await planLoans(page);
+  assert.match(await examples(), /Nothing says whether other members may count/);
+  await checkAllWidths(page);
+
+  await page.locator("#sharing").selectOption("private");
+  await planLoans(page);
+  assert.match(await examples(), /Loan S-1 /);
+
+  await page.locator("#sharing").selectOption("");
+  await page.locator("#running_loans").selectOption("shared");
+  await planLoans(page);
+  assert.deepEqual(await page.locator("#fields .undecided label[for]").allInnerTexts(), ["Loan date"]);
+  await acceptFields(page, { granted_at: 3 });
+  await press(page, "Confirm the map");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
+  assert.match(readFileSync(await download.path(), "utf8"), /running_loans = "shared"/);
+});
+
+test("a list is read in the node's time zone, which its map keeps", async (t) => {
+  const [kenyan] = await startConsortium({ config: 'country = "KE"\ntime_zone = "Africa/Nairobi"' });
   const page = await signIn(t, await kenyan.startConsole(), await kenyan.createToken("li"), { language: "en" });
-  await upload(page, "LOANS", "loan,id_number,dpd\nK-1,99000002,95\n");
-  assert.ok(await page.locator("#zone:invalid").isVisible());
-  await page.locator("#zone").fill("+03:00");
+  await upload(page, "LOANS", "loan,id_number,dpd,notice_ref\nK-1,99000002,95,N-1\n");
+  assert.match(await text(page), /time zone Africa\/Nairobi/);
   await acceptFields(page);
   await press(page, "Confirm the map");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
-  assert.match(readFileSync(await download.path(), "utf8"), /time_zone = "\+03:00"/);
+  assert.match(readFileSync(await download.path(), "utf8"), /time_zone = "Africa\/Nairobi"/);
 });
 
 test("a past list is loaded as history, under the date that the person confirms", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95}`);
+  const list = table("数据日期：2020-01-31\r\nloan,id_number,days_overdue,notice_ref", 2, (n) => `P-${n},${idNumber(70 + n)},${n * 95},N-1`);
   await upload(page, "LOANS", list);
   assert.match(await text(page), /This file needs no map[^]*The file says: “数据日期/);
   await page.getByLabel("This is a past list").check();
-  await page.getByLabel("Let other members count").check();
-  await planLoans(page);
-  assert.match(await text(page), /Clear one of the two options/);
-  await page.getByLabel("Let other members count").uncheck();
   await planLoans(page);
   assert.match(await text(page), /The list gives itself another date/);
   await page.locator("summary", { hasText: "More options" }).click();
@@ -329,7 +358,7 @@ test("a past list is loaded as history, under the date that the person confirms"
 
 test("the quota interrupts an import, and a second upload continues it", async (t) => {
   const page = await signIn(t, boltSite, await bolt.createToken("wang", ["flag"]), { language: "en" });
-  const list = table("loan,id_number,days_overdue", 6, (n) => `Q-${n},${idNumber(100 + n)},45`);
+  const list = table("loan,id_number,days_overdue,notice_ref", 6, (n) => `Q-${n},${idNumber(100 + n)},45,N-1`);
   await upload(page, "LOANS", list);
   await planLoans(page);
   assert.match(await text(page), /2 loans do not fit into the quota now/);
@@ -382,7 +411,7 @@ test("only the plan on the screen is applied, once, and many removals need a con
 test("a customer list can correct wrong identifiers", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   const list = (n) => `reference,id_number\nW-1,${idNumber(n)}\n`;
-  const measure = (n) => acme.cli(["lookup", "--id-number", idNumber(n)]);
+  const measure = (n) => acme.cli(["lookup", ...CONSENT, "--id-number", idNumber(n)]);
   await upload(page, "CUSTOMERS", list(290));
   await planCustomers(page, "keep");
   await press(page, "Apply");
@@ -405,11 +434,13 @@ test("uploads are limited, and belong to one session", async (t) => {
   assert.match(await text(page), /too large once unpacked/);
   await checkAllWidths(page);
 
-  const list = `case_ref,id_number,observed_at\nA-1,${idNumber(300)},${yesterday}\n`;
-  for (let count = 0; count < 3; count++) await upload(page, "ACTIVITY", list);
+  const list = `reference,id_number\nA-1,${idNumber(300)}\n`;
+  for (let count = 0; count < 3; count++) await upload(page, "CUSTOMERS", list);
   const url = page.url();
-  assert.equal((await upload(page, "ACTIVITY", list)).status(), 429);
+  assert.equal((await upload(page, "CUSTOMERS", list)).status(), 429);
   await checkAllWidths(page);
+
+  assert.equal(await page.locator("input[value=ACTIVITY]").count(), 0, "the node has no counter");
 
   const other = await signIn(t, site, token, { language: "en" });
   assert.equal((await other.goto(url)).status(), 404);
@@ -420,25 +451,24 @@ test("uploads are limited, and belong to one session", async (t) => {
 
 test("an import that the node's restart interrupts says what remains, and continues", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
-  const plan = async (rows, status) => {
-    await upload(page, "ACTIVITY", table("case_ref,id_number,observed_at,status", rows, (n) => `B-${n},${idNumber(1000 + n)},${yesterday},${status(n)}`));
-    await page.locator("input[value=GRANTED]").check();
-    await press(page, "Show the plan");
+  const plan = async (first, others) => {
+    await upload(page, "CUSTOMERS", table("reference,id_number", 300, (n) => `B-${first + n},${idNumber(1000 + first + n)}`));
+    await planCustomers(page, others);
   };
-  await plan(349, () => "CURRENT");
+  await plan(0, "remove");
   await press(page, "Apply");
 
-  // Loans are closed after the new ones are recorded, so the restart comes between two calls.
-  await plan(600, (n) => (n < 349 ? "SETTLED" : "CURRENT"));
-  await interruptApply(page, 17_000, () => acme.node.stop("SIGKILL"));
+  // Customers are removed after the new ones are added, so the restart comes between two calls.
+  await plan(30, "remove");
+  await interruptApply(page, "B-29", () => acme.node.stop("SIGKILL"));
   await acme.start();
   await acme.ready();
   await page.reload();
-  assert.match(await text(page), /349 entries remain to be sent/);
+  assert.match(await text(page), /30 entries remain to be sent/);
   await checkAllWidths(page);
   await press(page, "Continue");
   await press(page, "Apply");
-  assert.equal(await figures(page), "0 251 349 0");
+  assert.equal(await figures(page), "0 0 300 30");
 });
 
 test("revoking the token stops its import", async (t) => {
@@ -454,7 +484,7 @@ test("revoking the token stops its import", async (t) => {
 });
 
 test("after a restore, the plan counts the withheld arrears and names both remedies", async (t) => {
-  const [restored, peer] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }] });
+  const [restored, peer] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }], config });
   const [backup, data] = ["backup", "data"].map((name) => join(restored.directory, name));
   await restored.cli(["store", "backup", "--out", backup]);
   await restored.flag(idNumber(1));
@@ -466,7 +496,7 @@ test("after a restore, the plan counts the withheld arrears and names both remed
   await eventually("the node signs", async () => !(await restored.call("Operator/GetStatus")).notSigning);
 
   const page = await signIn(t, await restored.startConsole(), await restored.createToken("li"), { language: "en" });
-  await upload(page, "LOANS", table("loan,id_number,days_overdue", 2, (n) => `R-${n},${idNumber(2 + n)},65`));
+  await upload(page, "LOANS", table("loan,id_number,days_overdue,notice_ref", 2, (n) => `R-${n},${idNumber(2 + n)},65,N-1`));
   await planLoans(page);
   assert.match(await text(page), /2 loans are withheld[^]*The next list flags them[^]*as a correction/);
 });

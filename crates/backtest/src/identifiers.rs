@@ -37,10 +37,6 @@ impl Identifier {
         SubjectTag(tag)
     }
 
-    pub(crate) fn is_document(self) -> bool {
-        self.id_type.is_document()
-    }
-
     pub(crate) fn tags(self) -> IdentifierTags {
         IdentifierTags::of_tag(self.tag(), Some(self.id_type))
     }

@@ -32,9 +32,6 @@ pub struct MonthlyLists {
     pub missing: u64,
     /// How often two lists of one lender and date have the same loan.
     pub repeated: u64,
-    /// The lender, date and line of each row that is left out because an import would not move its
-    /// loan to another person.
-    pub moved: Vec<(MemberId, Time, u64)>,
 }
 
 /// One loan in one list. It is smaller than the engine's report, because there can be millions.
@@ -51,7 +48,6 @@ pub(crate) struct Row {
     pub days_overdue: u32,
     pub applied_measure: u32,
     pub is_trivial: bool,
-    pub may_move: bool,
     pub buyer: Option<Box<str>>,
 }
 
@@ -62,7 +58,7 @@ impl ListsBuilder {
         &mut self,
         (lender, as_of): (MemberId, Time),
         loans: impl Iterator<Item = LoanState>,
-        min_overdue_amount: Option<u64>,
+        min_overdue_amount: u64,
         refused: &mut Mistakes,
     ) {
         self.dates.entry(lender).or_default().insert(as_of);
@@ -81,7 +77,6 @@ impl ListsBuilder {
                     days_overdue: state.days_overdue,
                     applied_measure: state.applied_measure,
                     is_trivial: state.is_trivial,
-                    may_move: loan.may_move,
                     buyer: state.buyer.map(Into::into),
                 }),
                 Err(cause) => refused.push(loan.line, cause),
@@ -111,7 +106,6 @@ impl ListsBuilder {
             repeated += u64::from(next.is_some_and(|next| next.as_of == row.as_of));
         }
 
-        let moved = remove_moves(&mut rows);
         let groups = identifiers.group(rows.chunk_by(Row::is_same_loan).flat_map(|loan| {
             loan.iter()
                 .flat_map(|it| &it.borrower)
@@ -126,39 +120,8 @@ impl ListsBuilder {
             dates,
             missing,
             repeated,
-            moved,
         }
     }
-}
-
-/// Removes the rows that give a loan wholly different documents and may not, and returns their places.
-fn remove_moves(sorted: &mut Vec<Row>) -> Vec<(MemberId, Time, u64)> {
-    let mut moved = Vec::new();
-    let mut loan = None;
-    let mut known = Vec::new();
-    sorted.retain(|row| {
-        if loan.replace((row.lender, row.loan)) != loan {
-            known.clear();
-        }
-        let (same, new): (Vec<Identifier>, Vec<_>) = row
-            .borrower
-            .iter()
-            .filter(|it| it.is_document())
-            .partition(|it| known.contains(*it));
-        if same.is_empty() && !new.is_empty() && !known.is_empty() {
-            if !row.may_move {
-                moved.push((row.lender, row.as_of, row.line));
-                return false;
-            }
-            known.clear();
-        }
-        known.extend(new);
-        if row.status == LoanStatus::ReportedInError {
-            known.clear();
-        }
-        true
-    });
-    moved
 }
 
 impl MonthlyLists {
@@ -201,48 +164,5 @@ impl MonthlyLists {
 impl Row {
     fn is_same_loan(&self, other: &Self) -> bool {
         (self.loan, self.lender) == (other.loan, other.lender)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use interlock_import::loans::{LoanList, Options};
-    use interlock_import::{Map, Source};
-
-    use super::*;
-
-    #[test]
-    fn a_list_with_a_confirmed_map_moves_no_loan_to_another_person() {
-        let columns = "[columns]\nNo = 'loan'\nPass = 'passport'\nDays = 'days_overdue'";
-        for (is_confirmed, moved) in [(true, &[2_u64][..]), (false, &[])] {
-            let text = format!("version = 2\nconfirmed = {is_confirmed}\n{columns}");
-            let map = Map::parse("map", &text).expect("a map");
-            let mut lists = ListsBuilder::default();
-            for (month, person) in [(1, 1), (2, 2), (3, 1)] {
-                let as_of = format!("2026-0{month}-01T00:00:00Z")
-                    .parse()
-                    .expect("a time");
-                let options = Options {
-                    as_of,
-                    applied_measure: None,
-                    record_activity: false,
-                    correction: false,
-                    backfill: false,
-                    trust_as_of: false,
-                    rule_version: String::new(),
-                };
-                let text = format!("No,Pass,Days\nA,USA 91023924{person},0\n");
-                let list = LoanList::read(Source::bytes("f", text.into()), &map, options, &|_| ());
-                let (list, lender) = (list.expect("a list"), "acme".parse().expect("a member"));
-                lists.add(
-                    (lender, as_of),
-                    list.states(),
-                    None,
-                    &mut Mistakes::new("f"),
-                );
-            }
-            let lines: Vec<_> = lists.finish().moved.iter().map(|it| it.2).collect();
-            assert_eq!(lines, moved);
-        }
     }
 }

@@ -4,7 +4,7 @@ use std::io::{Read, Seek};
 
 use interlock_record::{Country, IdType, NEWEST_RULES, Normalised, Time, normalise_in};
 use interlock_tables::{
-    Column, FileErrors, Mistakes, Options, Outcome, Row, Table, UtcOffset, is_masked, plain_number,
+    Column, FileErrors, Mistakes, Options, Outcome, Row, Table, Zone, is_masked, plain_number,
     qualified,
 };
 
@@ -74,21 +74,21 @@ pub(crate) struct Loan {
 }
 
 impl Loans {
-    /// Reads a table. Times without an offset are at `offset`.
+    /// Reads a table. Times without an offset are in `zone`.
     ///
     /// # Errors
     /// When any row cannot be read: leaving rows out would bias the result.
     pub fn read(
         file: &str,
         source: impl Read + Seek + Send + 'static,
-        offset: UtcOffset,
+        zone: &Zone,
     ) -> Result<Self, FileErrors> {
         let mut table = Table::open(file, source, &COLUMNS, &Options::default())?;
         let mut all = Vec::new();
         let mut mistakes = Mistakes::new(file);
         while let Some(entry) = table.next_entry()? {
             match entry.outcome {
-                Outcome::Data => match Loan::read(&entry.row, offset) {
+                Outcome::Data => match Loan::read(&entry.row, zone) {
                     Ok(loan) => all.push(loan),
                     Err(message) => mistakes.add(entry.row.line, message),
                 },
@@ -153,7 +153,7 @@ fn read_subject(text: &str, id_type: IdType, country: Country) -> Option<Normali
 }
 
 impl Loan {
-    fn read(row: &Row<'_>, offset: UtcOffset) -> Result<Self, String> {
+    fn read(row: &Row<'_>, zone: &Zone) -> Result<Self, String> {
         let amount = row.required(AMOUNT)?;
         let outcome = row.required(OUTCOME)?.to_lowercase();
         if !BAD.iter().chain(&GOOD).any(|it| *it == outcome) {
@@ -169,7 +169,7 @@ impl Loan {
             line: row.line,
             subject: subject.into(),
             applied_at: row
-                .moment(APPLIED_AT, offset)?
+                .moment(APPLIED_AT, zone)?
                 .ok_or("applied_at: expected a date, got none")?
                 .at,
             amount: Money::parse(&amount).ok_or_else(|| {

@@ -146,6 +146,8 @@ fn report(row: &Row) -> LoanReport {
         },
         correction: false,
         new_facts: false,
+        keep_private: false,
+        has_entry: false,
         granted_at: None,
         application: None,
         lost_entry: None,
@@ -180,7 +182,6 @@ mod tests {
             days_overdue,
             applied_measure: Measure::Lock.number().into(),
             is_trivial: false,
-            may_move: true,
             buyer: None,
         });
         let policy = Policy::from_toml("p", include_str!("../../../node-config/policy.toml"));

@@ -36,10 +36,15 @@ pub fn import_map(bytes: &[u8]) {
             (
                 &again.columns,
                 &again.sheets,
-                again.offset(),
+                &again.time_zone,
                 again.is_confirmed()
             ),
-            (&map.columns, &map.sheets, map.offset(), map.is_confirmed()),
+            (
+                &map.columns,
+                &map.sheets,
+                &map.time_zone,
+                map.is_confirmed()
+            ),
             "{text}\nwas saved as\n{saved}"
         );
     }

@@ -17,30 +17,17 @@ impl<'a> Fields<'a> {
     pub(crate) fn check_role(&self) -> Result<(), Unusable> {
         self.get(Field::Role)?;
 
-        let is_borrower = |field| {
-            self.all(field)
-                .any(|it| it.reading.role == Some(Role::Borrower))
-        };
-        let relationship = if is_borrower(Field::Role) {
-            None
-        } else {
-            self.all(Field::Relationship).next()
-        };
+        let is_borrower = |it: &Cell<'_>| it.reading.role == Some(Role::Borrower);
         let skipped = |cell: &Cell<'_>| {
             let cause = cause!(OtherRole, "{cell}: the row is not about the borrower");
             Unusable::Skipped(cause.quoting(cell.title()))
         };
 
-        for cell in self.all(Field::Role).chain(relationship) {
+        for cell in self.all(Field::Role) {
             let cause = match cell.reading.role {
                 Some(Role::Borrower | Role::Unstated) => continue,
                 Some(Role::Other) => return Err(skipped(cell)),
                 Some(Role::Company) => cause!(NotAPerson, "{cell}: the borrower is not a person"),
-                Some(Role::Unclear) => cause!(
-                    WhoseRelationship,
-                    "{cell} may describe the whole row, or only {}: in a map, assign it to role, or ignore both columns",
-                    cell.phone_beside()
-                ),
                 None => cause!(
                     BadRole,
                     "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor), or its meaning under [codes] in a map"
@@ -50,9 +37,7 @@ impl<'a> Fields<'a> {
         }
 
         match self.all(Field::OthersList).next() {
-            Some(name) if !is_borrower(Field::Role) && !is_borrower(Field::Relationship) => {
-                Err(skipped(name))
-            }
+            Some(name) if !self.all(Field::Role).any(is_borrower) => Err(skipped(name)),
             _ => Ok(()),
         }
     }

@@ -100,8 +100,6 @@ pub(crate) enum Role {
     Company,
     /// The value may be something else than a role, such as a type of customer.
     Unstated,
-    /// A relative, who may only be the owner of the phone beside it.
-    Unclear,
 }
 
 impl Field {

@@ -5,6 +5,8 @@ use std::io;
 use interlock_client::view::ChangeView;
 use interlock_tables::{Cause, CauseKind, FileErrors, TableError};
 
+use crate::Guesses;
+
 /// Why an import stopped. A problem with single rows is not an error: see [`Rows`](crate::Rows).
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -14,9 +16,14 @@ pub enum Error {
     /// The file has a header, a code or a notation that its map does not cover. Nothing changed.
     #[error(transparent)]
     MapOutdated(FileErrors),
-    /// The node demands a confirmed map, and the file was read by guesses. Nothing changed.
-    #[error("this node imports such a file only with a confirmed map")]
-    MapRequired,
+    /// The file has other titles, codes or formats than ours, and no confirmed map. Nothing changed.
+    #[error("{file} needs a confirmed map: {guesses}")]
+    MapRequired {
+        /// The file's name.
+        file: String,
+        /// What a draft would guess.
+        guesses: Guesses,
+    },
     /// The file looks like a list of applications, and no kind was given. Nothing changed.
     #[error(
         "column {0:?} suggests applications, but the file does not say whether they became loans"
@@ -86,18 +93,24 @@ impl Error {
         Self::at(file, line, Cause::new(CauseKind::Other, message.into()))
     }
 
-    /// Whether the table was not found, and a map has to choose its sheets or assign its titles.
+    /// Whether confirming a map, or confirming it again, may make the file readable.
     pub fn asks_for_map(&self) -> bool {
-        use CauseKind::{DuplicateColumn, Misspelt, NoHeader, WhichSheet};
-        let (errors, kinds): (_, &[_]) = match self {
-            Self::File(errors) => (errors, &[WhichSheet, NoHeader, DuplicateColumn, Misspelt]),
-            Self::MapOutdated(errors) => (errors, &[WhichSheet]),
-            _ => return false,
-        };
-        errors
-            .listed
-            .iter()
-            .any(|it| kinds.contains(&it.cause.kind()))
+        use CauseKind::{DuplicateColumn, MissingColumn, Misspelt, NoHeader, WhichSheet};
+        let kinds = [
+            WhichSheet,
+            NoHeader,
+            DuplicateColumn,
+            Misspelt,
+            MissingColumn,
+        ];
+        match self {
+            Self::MapRequired { .. } | Self::MapOutdated(_) => true,
+            Self::File(errors) => errors
+                .listed
+                .iter()
+                .any(|it| kinds.contains(&it.cause.kind())),
+            _ => false,
+        }
     }
 }
 

@@ -87,14 +87,8 @@ named! {
         ListMonth "list_month",
         /// A day within a month of the list's, such as that of the export.
         ReportDate "report_date",
-        /// A role that counts only if no other column gives one. No map assigns this field or the following ones.
+        /// What a draft proposes as the role. No map assigns this field or the following ones.
         Relationship "relationship",
-        /// A sum whose size hints at the unit of the others.
-        LoanSize "loan_size",
-        /// A cell that is not read. It may be empty.
-        Unread "unread",
-        /// The same in a column that could hold arrears.
-        Unexplained "unexplained",
         /// The name of a list of loans that were sold or written off.
         DisposedList "disposed_list",
         RepaidList "repaid_list",

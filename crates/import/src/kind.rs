@@ -1,7 +1,7 @@
 //! The kinds of list, and the fields that each has and needs.
 
 use interlock_record::IdType;
-use interlock_tables::{Checks, Column, Concern, identifier_column};
+use interlock_tables::{Checks, Column, identifier_column};
 
 use crate::field::Field;
 use crate::vocabulary::{columns, titles};
@@ -113,14 +113,6 @@ impl Kind {
             missing.push(&["id_number", "phone"]);
         }
         missing
-    }
-
-    /// Whether an identifier can be left out without a question. Loans are recorded under the
-    /// identity number, whereas a customer is restricted through every identifier.
-    pub(crate) fn can_omit(self, concern: Option<Concern>, reads: impl Fn(&str) -> bool) -> bool {
-        self != Self::Customers
-            && matches!(concern, Some(Concern::Identifier(id_type)) if !id_type.is_document())
-            && reads(identifier_column(IdType::IdNumber).name)
     }
 
     /// Besides an identifier, the columns that every row needs, each with its alternatives.

@@ -5,9 +5,10 @@
 //! 2. **Plan**: ask the node what would change. Nothing is written.
 //! 3. **Apply** the plan. After an error, importing the same file again is safe.
 //!
-//! A [`Draft`] shows beforehand how a file would be read, so that a person can confirm its map. Every
-//! file takes the same path: `mapping` turns titles and codes into typed fields, by the map or else by
-//! the `vocabulary`, and the readers and their checks see only those fields.
+//! A [`Draft`] shows beforehand how a file would be read, so that a person can confirm its map. Its
+//! guesses come from the `vocabulary`. Only a file with our own titles and codes is read without a
+//! confirmed map. `mapping` turns titles and codes into typed fields, and the readers and their checks
+//! see only those fields.
 //!
 //! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
 //! crate prints nothing and reads neither the environment nor a clock.
@@ -43,7 +44,7 @@ pub mod loans;
 pub use code::{BLANK, CodeMeaning};
 pub use draft::{
     Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Form,
-    FormField, Question, Questions, describe_field,
+    FormField, Question, describe_field,
 };
 pub use error::Error;
 pub use examples::Example;
@@ -52,9 +53,10 @@ pub use kind::Kind;
 pub use map::{Map, SavedMap, Setting, TermKind};
 pub use mapping::Guesses;
 pub use measures::Measures;
+pub use node::NodeContext;
 pub use progress::{OnProgress, Progress, Stage};
 pub use rows::{Counts, Remark, RowOutcome, Rows};
-pub use session::PendingImport;
+pub use session::{PendingImport, file_digest};
 pub use source::Source;
 pub use status::Status;
 

@@ -1,12 +1,50 @@
-//! What all imports need for calling a node: batch sizes, and refusals in the file's terms.
+//! What all imports need of a node: its settings, batch sizes, and refusals in the file's terms.
 
-use interlock_client::Error;
 use interlock_client::view::DiagnosticView;
-use interlock_tables::Cause;
-use interlock_wire::v1::{Diagnostic, DiagnosticCode};
+use interlock_client::{Client, Error};
+use interlock_record::Country;
+use interlock_tables::{Cause, Zone};
+use interlock_wire::v1::{Diagnostic, DiagnosticCode, GetCallerRequest};
 
 /// The most items of one call.
 pub(crate) const MAX_BATCH: usize = 1_000;
+
+/// What reading a file depends on, besides its map.
+#[derive(Debug, Clone)]
+pub struct NodeContext {
+    /// The country of identifiers that name none.
+    pub country: Country,
+    /// The zone of times without an offset, unless the map has one.
+    pub zone: Zone,
+    /// Whether running loans can be shared.
+    pub has_counter: bool,
+}
+
+impl NodeContext {
+    /// Asks a node.
+    ///
+    /// # Errors
+    /// When it does not answer, or names an unknown country or time zone.
+    pub async fn of(node: &Client) -> Result<Self, Error> {
+        let caller = node.call(&GetCallerRequest {}).await?;
+        let zone = caller.source.unwrap_or_default().time_zone.parse();
+        let country = caller.country.parse();
+        Ok(Self {
+            country: country.map_err(|why| Error::InvalidResponse(format!("country: {why}")))?,
+            zone: zone.map_err(Error::InvalidResponse)?,
+            has_counter: caller.uses_counter,
+        })
+    }
+
+    /// For reading a file without a node.
+    pub const fn without_counter(country: Country, zone: Zone) -> Self {
+        Self {
+            country,
+            zone,
+            has_counter: false,
+        }
+    }
+}
 
 /// Checks that a response has an item for each of the request's, so that no row is left unaccounted for.
 pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {

@@ -4,20 +4,18 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use interlock_tables::{UtcOffset, WrittenDate, english_month, is_currency_sign, written_dates};
+use interlock_tables::{WrittenDate, Zone, english_month, is_currency_sign, written_dates};
 
 use crate::TermKind;
 use crate::map::SAME_UNIT;
 
 /// What a map says about all cells of a file.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(crate) struct Notation {
-    pub offset: UtcOffset,
+    pub zone: Zone,
     /// The order of dates whose year comes last. Without it, they are not read.
     pub order: Option<DateOrder>,
     pub decimal_mark: Option<char>,
-    /// Without a confirmed map, cells with other months and symbols than the usual ones are not read.
-    pub is_confirmed: bool,
     pub months: BTreeMap<String, &'static str>,
     pub symbols: BTreeMap<String, &'static str>,
 }
@@ -83,7 +81,7 @@ impl Notation {
             {
                 "0".into()
             }
-            None if self.is_confirmed && has_foreign_month(text) => {
+            None if has_foreign_month(text) => {
                 with_plain_time(self.with_numeric_months(text)).into()
             }
             None => text.into(),
@@ -120,12 +118,7 @@ impl Notation {
                 .get(&it.key)
                 .map_or(it.is_currency, |it| *it == SAME_UNIT)
         };
-        match self
-            .is_confirmed
-            .then(|| Symbol::of(text))
-            .flatten()
-            .filter(is_plain)
-        {
+        match Symbol::of(text).filter(is_plain) {
             Some(Symbol {
                 digits,
                 is_negative: true,

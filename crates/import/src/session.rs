@@ -1,6 +1,6 @@
 //! Registers an import with the node, and sends its calls under that id.
 
-use std::io::{BufRead as _, BufReader};
+use std::io::{self, BufRead as _, BufReader, Read};
 
 use interlock_client::view::ImportView;
 use interlock_client::{Client, Rpc};
@@ -11,7 +11,6 @@ use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::v1::{self, ImportKind, ImportState};
 use sha2::{Digest as _, Sha256};
-use tonic::Code;
 
 use crate::{Error, Input, Kind, Measures, Source};
 
@@ -124,26 +123,6 @@ impl Input {
         self.repeats_others
     }
 
-    /// Fails before any planning if the node would refuse the import for lack of a confirmed map.
-    pub(crate) async fn check_confirmation(&self, node: &Client) -> Result<(), Error> {
-        if self.guesses().is_none() {
-            return Ok(());
-        }
-        match node
-            .call(&v1::ListImportsRequest {
-                limit: 1,
-                ..Default::default()
-            })
-            .await
-        {
-            Ok(answer) if answer.require_map => Err(Error::MapRequired),
-            Ok(_) => Ok(()),
-            // A caller who may not list imports can still plan one. Starting it is checked again.
-            Err(error) if error.code() == Some(Code::PermissionDenied) => Ok(()),
-            Err(error) => Err(error.into()),
-        }
-    }
-
     /// The node's imports of this file, newest first.
     pub(crate) async fn earlier_imports(&self, node: &Client) -> Result<Vec<v1::Import>, Error> {
         let request = v1::ListImportsRequest {
@@ -211,7 +190,7 @@ impl Input {
             file: Some(file),
             items_root: items.root().to_vec(),
             warnings: self.effect_warnings.clone(),
-            map_confirmed: self.guesses().is_none(),
+            map_confirmed: true,
         };
 
         let import = node.call(&request).await?;
@@ -286,22 +265,26 @@ impl Input {
 }
 
 impl Source {
-    /// The SHA-256 of the table's bytes.
-    ///
-    /// # Errors
-    /// [`Error::File`].
-    pub fn digest(&self) -> Result<Vec<u8>, Error> {
-        let mut stream = BufReader::new(self.stream()?);
-        let mut hash = Sha256::new();
-        loop {
-            let bytes = stream.fill_buf().map_err(|error| self.unreadable(&error))?;
-            if bytes.is_empty() {
-                return Ok(hash.finalize().to_vec());
-            }
-            hash.update(bytes);
-            let read = bytes.len();
-            stream.consume(read);
+    fn digest(&self) -> Result<Vec<u8>, Error> {
+        file_digest(self.stream()?).map_err(|error| self.unreadable(&error))
+    }
+}
+
+/// The SHA-256 of a table's bytes, by which the node knows its imports.
+///
+/// # Errors
+/// When the table cannot be read.
+pub fn file_digest(table: impl Read) -> io::Result<Vec<u8>> {
+    let mut stream = BufReader::new(table);
+    let mut hash = Sha256::new();
+    loop {
+        let bytes = stream.fill_buf()?;
+        if bytes.is_empty() {
+            return Ok(hash.finalize().to_vec());
         }
+        hash.update(bytes);
+        let read = bytes.len();
+        stream.consume(read);
     }
 }
 

@@ -5,11 +5,10 @@ use std::fs::File;
 use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
-use interlock_record::Country;
-use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table, cause};
+use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table, Zone, cause};
 
 use crate::refused::ADDED_TITLES;
-use crate::{Error, Kind, Map};
+use crate::{Error, Kind, Map, NodeContext};
 
 /// A table that can be read more than once. Clones share the content, and a file's position.
 #[derive(Clone)]
@@ -17,7 +16,7 @@ pub struct Source {
     pub(crate) name: String,
     content: Content,
     limits: Limits,
-    pub(crate) country: Country,
+    pub(crate) node: NodeContext,
 }
 
 #[derive(Clone)]
@@ -35,22 +34,22 @@ struct SharedBytes(Arc<Vec<u8>>);
 
 impl Source {
     /// A regular file, which is streamed; `name` is for messages.
-    pub fn file(name: impl Into<String>, file: File) -> Self {
+    pub fn file(name: impl Into<String>, file: File, node: NodeContext) -> Self {
         Self {
             name: name.into(),
             content: Content::File(Arc::new(file)),
             limits: Limits::default(),
-            country: Country::default(),
+            node,
         }
     }
 
     /// The bytes of a file, such as an upload.
-    pub fn bytes(name: impl Into<String>, bytes: Vec<u8>) -> Self {
+    pub fn bytes(name: impl Into<String>, bytes: Vec<u8>, node: NodeContext) -> Self {
         Self {
             name: name.into(),
             content: Content::Bytes(SharedBytes(Arc::new(bytes))),
             limits: Limits::default(),
-            country: Country::default(),
+            node,
         }
     }
 
@@ -60,10 +59,16 @@ impl Source {
         Self { limits, ..self }
     }
 
-    /// The same table from a lender in this country, which applies to identifiers that name none.
-    #[must_use]
-    pub fn in_country(self, country: Country) -> Self {
-        Self { country, ..self }
+    /// The zone of its times without an offset: the map's, or else the node's.
+    pub fn zone<'a>(&'a self, map: &'a Map) -> &'a Zone {
+        map.time_zone.as_ref().unwrap_or(&self.node.zone)
+    }
+
+    /// The map with the zone that applies. Rows are read with no other.
+    pub(crate) fn localised(&self, map: &Map) -> Map {
+        let mut localised = map.clone();
+        localised.time_zone = Some(self.zone(map).clone());
+        localised
     }
 
     pub(crate) fn open<'a>(
@@ -79,14 +84,10 @@ impl Source {
             &self.options(kind, map),
         );
         opened.map_err(|mut problem| {
-            let advice = match problem.remedy {
-                Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
-                Some(Remedy::MapColumn) if !map.is_confirmed() => {
-                    "; a map file assigns titles under [columns]"
-                }
-                _ => "",
-            };
-            problem.error.cause.append(advice);
+            if problem.remedy == Some(Remedy::ChooseSheet) {
+                let advice = "; a map file chooses sheets with sheets = [\"NAME\"]";
+                problem.error.cause.append(advice);
+            }
             if map.is_confirmed() && problem.remedy.is_some() {
                 return Error::MapOutdated(problem.into());
             }
@@ -112,7 +113,7 @@ impl Source {
     fn options(&self, kind: Kind, map: &Map) -> Options {
         let mut options = Options {
             limits: self.limits,
-            country: self.country,
+            country: self.node.country,
             checks: kind.checks(),
             ..map.options()
         };

@@ -8,6 +8,8 @@ use crate::field::Field;
 use crate::mapping::{Fields, Stated, contradiction};
 
 pub(crate) const DAY: Span = Span::from_days(1);
+/// The day on which daylight saving time ends.
+pub(crate) const LONGEST_DAY: Span = Span::from_secs(25 * 3_600);
 /// A longer value is free text.
 pub(crate) const MAX_CODE_CHARS: usize = 64;
 

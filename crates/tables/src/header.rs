@@ -149,20 +149,6 @@ impl Header {
         })
     }
 
-    /// The names of the identifiers that are read, although they do not seem to be the borrower's.
-    pub(crate) fn doubted(&self) -> impl Iterator<Item = String> {
-        let is_doubted = |place: &usize| {
-            self.owners
-                .get(*place)
-                .is_some_and(|it| *it != Owner::Borrower)
-        };
-        self.identifiers
-            .iter()
-            .map(|it| it.1)
-            .filter(is_doubted)
-            .map(|it| self.name(it))
-    }
-
     /// Each place that is read or checked, with the name of its column.
     pub(crate) fn read_as(&self, columns: &[Column]) -> Vec<(usize, &'static str)> {
         let named = columns.iter().zip(&self.places);

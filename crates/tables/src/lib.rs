@@ -35,6 +35,7 @@ mod terms;
 mod text;
 mod title;
 mod workbook;
+mod zone;
 
 pub use cause::{Cause, CauseClass, CauseKind, Place};
 pub use cell::{clean, composed, is_placeholder, plain_number, starts_formula, whole_number};
@@ -68,3 +69,4 @@ pub use survey::{Concern, Summary, Unread, says_ended, states};
 pub use table::{Entry, Table};
 pub use terms::{ChineseTerms, term};
 pub use title::{consists_of, folded, has_word};
+pub use zone::Zone;

@@ -6,6 +6,8 @@ use std::str::FromStr;
 use interlock_record::Time;
 use time::{Date, Duration, Month, PrimitiveDateTime};
 
+use crate::Zone;
+
 /// The English names of the months, which spreadsheets read as dates.
 pub const MONTH_NAMES: [&str; 12] = [
     "january",
@@ -24,7 +26,7 @@ pub const MONTH_NAMES: [&str; 12] = [
 
 /// How far a clock on the wall is ahead of UTC, in minutes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct UtcOffset(i16);
+pub struct UtcOffset(pub(crate) i16);
 
 /// Why a text is no instant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -58,11 +60,11 @@ const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
 
 /// Reads an instant: RFC 3339, or a date with the year first (2026-1-5, 2026/1/5, 2026年1月5日, 20260105 or
 /// a spreadsheet's number of days) or with the month's name (5-Jan-26, Jan 5, 2026), alone or with a time.
-/// `offset` holds where the text names none.
+/// `zone` applies unless the text has an offset.
 ///
 /// # Errors
 /// [`MomentError`], also where the order of day and month cannot be known.
-pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
+pub fn moment(text: &str, zone: impl Into<Zone>) -> Result<Moment, MomentError> {
     if let Ok(at) = text.parse() {
         return Ok(Moment {
             at,
@@ -73,7 +75,7 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
     let unknown = || MomentError::Unknown(text.chars().take(40).collect());
     let impossible = || MomentError::Impossible(text.chars().take(40).collect());
     if let Some(at) = serial(text) {
-        return instant(at, offset)
+        return Zone::instant(&zone.into(), at)
             .map(|at| Moment {
                 at,
                 has_offset: false,
@@ -121,7 +123,8 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
         written => Some(written.parse().map_err(|_| unknown())?),
     };
     let at = clock.on(date).ok_or_else(impossible)?;
-    let at = instant(at, written.unwrap_or(offset)).ok_or_else(impossible)?;
+    let zone = written.map_or_else(|| zone.into(), Zone::from);
+    let at = zone.instant(at).ok_or_else(impossible)?;
     Ok(Moment {
         at,
         has_offset: written.is_some(),
@@ -170,13 +173,6 @@ pub fn is_no_date(text: &str) -> bool {
             let day = at.micros().div_euclid(DAY_MICROS);
             (-1..=0).contains(&day) || !REAL_DAYS.contains(&day)
         })
-}
-
-fn instant(at: PrimitiveDateTime, UtcOffset(minutes): UtcOffset) -> Option<Time> {
-    let at = at
-        .checked_sub(Duration::minutes(i64::from(minutes)))?
-        .assume_utc();
-    Time::from_micros(i64::try_from(at.unix_timestamp_nanos() / 1_000).ok()?)
 }
 
 /// Days since 1899-12-30, as spreadsheets count them.
@@ -380,13 +376,6 @@ impl Rest<'_> {
             clock.hour = clock.hour % 12 + if half == 1 { 12 } else { 0 };
         }
         Some(clock)
-    }
-}
-
-impl UtcOffset {
-    /// The calendar day of an instant at this offset, counted from 1 January 1970.
-    pub fn day_number(self, at: Time) -> i64 {
-        (at.micros().div_euclid(60_000_000) + i64::from(self.0)).div_euclid(24 * 60)
     }
 }
 

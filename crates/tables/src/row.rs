@@ -3,10 +3,11 @@
 use csv::StringRecord;
 use interlock_record::{Country, IdType, find_identifier};
 
+use crate::Zone;
 use crate::cell::{clean, damage, is_placeholder};
 use crate::header::{Column, Header};
 use crate::limits::MAX_CELL_BYTES;
-use crate::moment::{Moment, UtcOffset, is_no_date, moment};
+use crate::moment::{Moment, is_no_date, moment};
 use crate::{Cause, cause};
 
 /// One row. A `column` is an index into the columns that the table was opened with.
@@ -101,13 +102,13 @@ impl<'a> Row<'a> {
     ///
     /// # Errors
     /// When it is no date, and as for [`Self::text`].
-    pub fn moment(&self, column: usize, offset: UtcOffset) -> Result<Option<Moment>, Cause> {
+    pub fn moment(&self, column: usize, zone: &Zone) -> Result<Option<Moment>, Cause> {
         let Some(text) = self.value(column)?.filter(|text| !is_no_date(text)) else {
             return Ok(None);
         };
         let name = self.columns[column].name;
         // The usual message repeats the value.
-        moment(&text, offset)
+        moment(&text, zone)
             .map(Some)
             .map_err(|error| match find_identifier(&text) {
                 Some(_) => cause!(

@@ -92,8 +92,6 @@ pub struct Summary {
     pub gaps: Vec<Cause>,
     /// The columns that were neither read nor ignored.
     pub unread: Vec<Unread>,
-    /// The titles of identifiers that are read as the user has asked, but seem to be somebody else's.
-    pub doubted: Vec<String>,
     /// Columns whose numbers a spreadsheet has rounded. No row of such a file can be trusted.
     pub rounded: Vec<TableError>,
 }
@@ -255,15 +253,7 @@ impl Values {
             // Here such a number is more likely an amount than a spreadsheet's number of days.
             let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
             self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
-            // A column of PANs that no map assigns does not stop the import.
-            let may_be_pan = country == Country::INDIA
-                && text.starts_with(char::is_alphabetic)
-                && text.ends_with(char::is_alphabetic);
-            let id_type = if may_be_pan {
-                None
-            } else {
-                resembles(&text, country)
-            };
+            let id_type = resembles(&text, country);
             self.identifiers += u64::from(id_type.is_some());
             self.id_type = self.id_type.or(id_type);
         }

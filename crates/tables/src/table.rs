@@ -287,11 +287,6 @@ impl<'a> Table<'a> {
                 }
             }
 
-            for title in part.header.doubted() {
-                if part.role == Role::Read && !summary.doubted.contains(&title) {
-                    summary.doubted.push(title);
-                }
-            }
             let rounded = survey.rounded(&part.header);
             summary
                 .rounded

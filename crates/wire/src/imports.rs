@@ -112,17 +112,18 @@ pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash>
     )
 }
 
-/// Leaves out `application`, which affects no measure: the hashes of stored imports do not cover it.
-/// It must be the last field that an import sets.
+/// Leaves out `application` and `keep_private`, which affect no measure: the hashes of stored imports
+/// do not cover them. They must be the last fields that an import sets.
 fn loan_leaves(label: &str, reports: &[LoanReport]) -> Vec<Hash> {
     let encodings = reports.iter().map(|report| {
         // A copy of the whole report would leave its raw identifiers in memory.
-        let last_field = LoanReport {
+        let last_fields = LoanReport {
             application: report.application.clone(),
+            keep_private: report.keep_private,
             ..LoanReport::default()
         };
         let mut bytes = report.encode_to_vec();
-        let suffix = last_field.encode_to_vec();
+        let suffix = last_fields.encode_to_vec();
         if bytes.ends_with(&suffix) {
             bytes.truncate(bytes.len() - suffix.len());
         }

@@ -1,10 +1,11 @@
 //! Lists of lenders outside China.
 
-use super::{day, import, rows};
+use super::{day, import, map_option, rows};
 use crate::borrowers::policy;
 use crate::eventually;
 use crate::support::consortium::Consortium;
-use crate::support::governed::{say, word};
+use crate::support::governed::{CommandOutput, say, word};
+use crate::support::node::Node;
 
 const MAP: &str = r#"version = 2
 confirmed = true
@@ -18,6 +19,7 @@ days_apply_to = "all"
 "No HP" = "phone"
 "Tanggal Cair" = "granted_at"
 "Hari Tunggakan" = "days_overdue"
+Surat = "notice_ref"
 "#;
 
 fn loan_import() -> String {
@@ -25,6 +27,18 @@ fn loan_import() -> String {
         "loan import --as-of {} --applied-measure LOCK --yes",
         day(1)
     )
+}
+
+/// Imports a list with a map that ignores its columns of foreign numbers.
+fn import_ignoring(node: &Node, list: &str) -> CommandOutput {
+    let titles = list.lines().next().expect("a header").split(',');
+    let entry = |title| match title {
+        "KTP" | "UID" | "CPF" => format!("{title} = 'ignore'"),
+        _ => format!("{title} = '{title}'"),
+    };
+    let entries: Vec<_> = titles.chain(["notice_ref"]).map(entry).collect();
+    let map = map_option(node, &format!("[columns]\n{}", entries.join("\n")));
+    import(node, &format!("{} {map}", loan_import()), list)
 }
 
 #[tokio::test]
@@ -43,7 +57,7 @@ async fn two_indonesian_lists_lock_a_borrower_at_a_third_lender() {
     ];
     for (node, borrower) in consortium.nodes.iter().zip(spellings) {
         let list = format!(
-            "No Pinjaman;No KTP;No HP;Tanggal Cair;Hari Tunggakan\nP-1;{borrower};{granted};120\n"
+            "No Pinjaman;No KTP;No HP;Tanggal Cair;Hari Tunggakan;Surat\nP-1;{borrower};{granted};120;N-1\n"
         );
         let output = import(
             node,
@@ -58,6 +72,8 @@ async fn two_indonesian_lists_lock_a_borrower_at_a_third_lender() {
             let found = say(&[
                 "lookup",
                 "--person",
+                "--purpose=test",
+                "--consent=K-1",
                 "--id-number",
                 number,
                 "--node",
@@ -91,7 +107,7 @@ async fn a_country_without_a_scheme_does_not_take_foreigners_for_its_own() {
         ),
     ] {
         let list = format!("loan,{titles},days_overdue\nP-1,{borrower},120\n");
-        let output = import(&consortium.nodes[0], &loan_import(), &list);
+        let output = import_ignoring(&consortium.nodes[0], &list);
         assert!(
             output.code != Some(0) && format!("{output:?}").contains(expected),
             "{output:?}"
@@ -122,7 +138,7 @@ async fn a_foreign_list_flags_nobody_in_china() {
         ("id_number", "99000002,0700000002", "for China"),
     ] {
         let list = format!("loan,{title},phone,days_overdue\nP-1,{borrower},120\n");
-        let output = import(&consortium.nodes[0], &loan_import(), &list);
+        let output = import_ignoring(&consortium.nodes[0], &list);
         assert!(
             output.code != Some(0) && format!("{output:?}").contains(expected),
             "{output:?}"

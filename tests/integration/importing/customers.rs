@@ -12,18 +12,22 @@ use crate::support::governed::word;
 async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nA,#3,95\n");
+    import(
+        acme,
+        &format!("{LIST} @1"),
+        "loan,id_number,days_overdue\nA,#3,95\n",
+    );
     let replace = "customers import --remove-others";
     assert_eq!(
         rows(&import(
             acme,
             replace,
-            "reference,id_number,remark\n1,#1,\n2,#2,\n3,#3,\n"
+            "reference,id_number,group\n1,#1,\n2,#2,\n3,#3,\n"
         )),
         (0, [3, 0, 0, 0])
     );
     let refused = acme.path("refused.csv");
-    let broken = "reference,id_number,remark\n1,#1,\n2,#2,a,b\n";
+    let broken = "reference,id_number,group\n1,#1,\n2,#2,a,b\n";
     let done = import(
         acme,
         &format!("{replace} --refused {}", word(&refused)),
@@ -51,7 +55,7 @@ async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
     let again = import(acme, replace, &corrected);
     assert_eq!(
         (rows(&again).1, &again.json["removed"]),
-        ([0, 1, 0, 0], &json!(0))
+        ([1, 0, 0, 0], &json!(0))
     );
 
     let complete = "reference,id_number\n1,#1\n2,#2\n";

@@ -1,26 +1,21 @@
-//! Rows that end a flag or a running loan, on a strict node that has a minimum and requires notices.
-
-use std::fs;
+//! Rows that end a flag or a running loan, on a node that has a minimum.
 
 use serde_json::json;
 
 use super::maps::{assert_shows, list, status, typed};
-use super::{LIST, POLICY, counts, day, import, moves, person, rows};
+use super::{LIST, POLICY, counts, day, import, map_option, moves, person, rows};
 use crate::support::consortium::Consortium;
-use crate::support::governed::{said, word};
+use crate::support::governed::said;
 
-const SETTINGS: &str =
-    "[loans]\nmin_overdue_amount = 100\nstrict = true\n[local]\nrequire_notice = true\n[api]";
-
-async fn strict() -> Consortium {
+async fn with_minimum() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], POLICY);
-    consortium.nodes[0].edit("node.toml", "[api]", SETTINGS);
+    consortium.nodes[0].set("loans.min_overdue_amount", 100);
     consortium.run(1).await
 }
 
 #[tokio::test]
 async fn remainders_and_renumbering_end_flags_and_true_debts_do_not() {
-    let consortium = strict().await;
+    let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
     let flagged: Vec<_> = (1..=8).map(|it| format!("L{it},#{it},95,N-1")).collect();
     let before = format!(
@@ -38,7 +33,17 @@ async fn remainders_and_renumbering_end_flags_and_true_debts_do_not() {
         L6,#6,SOLD,0,0,0,0,acme,\n\
         L7,#7,WRITTEN_OFF,0,0,0,0,,N-2\n\
         L8,#8,RUNNING,0,100,5000,0,,\n";
-    let done = import(acme, &format!("{LIST} @1"), table);
+    let own =
+        "loan id_number status days_overdue overdue_amount balance buyer notice_ref".split(' ');
+    let columns: Vec<_> = own.map(|it| format!("{it} = '{it}'")).collect();
+    let entries = format!(
+        "amount_unit = 1\ndecimal_mark = '.'\ndays_apply_to = 'all'\n\
+        status = {{ SETTLED = 'SETTLED', RUNNING = 'RUNNING', WRITTEN_OFF = 'WRITTEN_OFF', SOLD = 'SOLD' }}\n\
+        columns = {{ 'Written Off Amount' = 'written_off, amount', {} }}",
+        columns.join(", ")
+    );
+    let command = format!("{LIST} @1 {}", map_option(acme, &entries));
+    let done = import(acme, &command, table);
     assert_eq!(rows(&done), (5, [7, 0, 0, 1]));
     assert_eq!(
         counts(&done, ["repayments", "exempt", "sold", "renewals"]),
@@ -50,10 +55,7 @@ async fn remainders_and_renumbering_end_flags_and_true_debts_do_not() {
             .contains(":9: days_overdue \"0\" contradicts overdue_amount \"100\""),
         "{done:?}"
     );
-    assert_eq!(
-        rows(&import(acme, &format!("{LIST} @1"), table)),
-        (5, [0, 7, 0, 1])
-    );
+    assert_eq!(rows(&import(acme, &command, table)), (5, [0, 7, 0, 1]));
 }
 
 #[tokio::test]
@@ -67,11 +69,7 @@ async fn a_stored_write_off_is_not_judged_again_when_it_is_resent() {
     assert_eq!(rows(&import(acme, &correction, table)), (0, [1, 0, 0, 0]));
 
     acme.terminate().await;
-    acme.edit(
-        "node.toml",
-        "[api]",
-        "[loans]\nmin_overdue_amount = 100\n[api]",
-    );
+    acme.set("loans.min_overdue_amount", 100);
     acme.start();
     acme.answers().await;
     acme.signs().await;
@@ -84,7 +82,7 @@ async fn a_stored_write_off_is_not_judged_again_when_it_is_resent() {
 
 #[tokio::test]
 async fn a_row_that_cannot_end_its_flag_names_a_remedy_that_works() {
-    let consortium = strict().await;
+    let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
     let yesterday = day(1);
     let before = "loan,id_number,passport,days_overdue,notice_ref\nA,#1,,95,N-1\nB,,UTO:100000001,95,N-2\nC,#3,,95,N-3\n";
@@ -118,11 +116,11 @@ async fn a_row_that_cannot_end_its_flag_names_a_remedy_that_works() {
         renewed.stderr.contains("send both documents once"),
         "{renewed:?}"
     );
-    let map = acme.path("map.toml");
-    let entries = "columns = { old = 'passport', new = 'passport' }\nstatus.Anulado = 'SKIP'";
-    fs::write(&map, entries).expect("the directory is writable");
+    let entries = "status = { Anulado = 'SKIP', SETTLED = 'SETTLED' }\n\
+        columns = { loan = 'loan', id_number = 'id_number', old = 'passport', new = 'passport', status = 'status', notice_ref = 'notice_ref' }";
+    let map = map_option(acme, entries);
     let table = "loan,id_number,old,new,status\nB,,UTO:100000001,UTO:100000002,SETTLED\nC,#3,,,Anulado\nD,#4,,,Anulado\n";
-    let done = import(acme, &format!("{later} --map {}", word(&map)), table);
+    let done = import(acme, &format!("{later} {map}"), table);
     assert_eq!(
         (rows(&done), counts(&done, ["repayments"])),
         ((0, [1, 0, 2, 0]), [1])
@@ -138,7 +136,7 @@ async fn a_row_that_cannot_end_its_flag_names_a_remedy_that_works() {
 
 #[tokio::test]
 async fn the_form_asks_for_what_the_node_and_the_options_require() {
-    let consortium = strict().await;
+    let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
     let table = format!(
         "loan,id_number,days_overdue,Desembolso,Carta\nA,{},95,{},N-1\n",
@@ -166,14 +164,14 @@ async fn the_form_asks_for_what_the_node_and_the_options_require() {
 
 #[tokio::test]
 async fn a_sale_whose_flag_stays_is_no_repayment() {
-    let consortium = strict().await;
+    let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
     let before = "loan,id_number,days_overdue,granted_at,notice_ref\nA,#1,95,@200,N-1\n";
     import(acme, &format!("{LIST} @31 --record-activity"), before);
 
     let table = "loan,id_number,status,buyer\nA,#1,SOLD,Collector\n";
     let with_own_title = table.replace("buyer", "受让方");
-    let form = typed(acme, &list(1, ""), &with_own_title, "- 0 0 0 n");
+    let form = typed(acme, &list(1, ""), &with_own_title, "- 0 0 n");
     assert!(
         form.stdout.contains("is sold, and any flag stays"),
         "{}",

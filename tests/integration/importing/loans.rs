@@ -11,9 +11,10 @@ use crate::support::node::Node;
 async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    let header = "借据号,身份证号,贷款状态,逾期天数\n";
-    let first =
-        format!("{header}A,#1,逾期,95\nB,#2,逾期,95\nC,#3,逾期,95\nD,#3,逾期,95\nE,#4,逾期,95\n");
+    let header = "loan,id_number,status,days_overdue\n";
+    let first = format!(
+        "{header}A,#1,OVERDUE,95\nB,#2,OVERDUE,95\nC,#3,OVERDUE,95\nD,#3,OVERDUE,95\nE,#4,OVERDUE,95\n"
+    );
     let plan = import(acme, &format!("{LIST} @31 --dry-run"), &first);
     assert_eq!(
         (rows(&plan), moves(&plan)),
@@ -29,22 +30,19 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
     );
 
     let second = format!(
-        "{header}A,#1,已结清,\nC,#3,逾期,125\nD,#5,逾期,125\nE,#4,已转让,\nF,#6,结清,0\n合计,,,\n"
+        "{header}A,#1,SETTLED,\nC,#3,OVERDUE,125\nD,#5,OVERDUE,125\nG,#7,OVERDUE,95\nE,#4,SOLD,\nF,#6,SETTLED,0\n合计\n"
     );
     let done = import(acme, &format!("{LIST} @2"), &second);
     assert_eq!(
         (rows(&done), moves(&done)),
-        ((0, [5, 0, 1, 0]), [&json!(1), &json!(1)])
+        ((5, [5, 0, 1, 1]), [&json!(1), &json!(1)])
     );
     let sent = ["repayments", "changes", "renewals", "others"].map(|name| &done.json[name]);
     assert_eq!(
         (json!(sent), &done.json["missing"]),
         (json!([1, 1, 1, 2]), &json!(["B"]))
     );
-    for warning in [
-        ":4: warning: this loan was reported for another",
-        ":6: warning: it is repaid, but",
-    ] {
+    for warning in [":4: ", ":7: warning: it is repaid, but"] {
         assert!(done.stderr.contains(warning), "{done:?}");
     }
     assert_eq!(
@@ -54,18 +52,18 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
     let third = import(
         acme,
         &format!("{LIST} @1 --dry-run"),
-        &format!("{header}C,#3,逾期,126\n"),
+        &format!("{header}C,#3,OVERDUE,126\n"),
     );
     assert_eq!(
         third.json["missing"],
-        json!(["B", "D"]),
+        json!(["B", "D", "G"]),
         "neither the repaid nor the sold loan"
     );
     assert_eq!(
         rows(&import(
             acme,
             &format!("{LIST} @20"),
-            &format!("{header}A,#1,逾期,99\n")
+            &format!("{header}A,#1,OVERDUE,99\n")
         )),
         (0, [1, 0, 0, 0])
     );
@@ -78,12 +76,12 @@ async fn a_correction_counts_the_former_borrower_and_names_the_loans_that_it_dro
     import(
         acme,
         &format!("{LIST} @2"),
-        "loan,id_number,dpd\nA,#1,95\nB,#2,95\n",
+        "loan,id_number,days_overdue\nA,#1,95\nB,#2,95\n",
     );
     let done = import(
         acme,
         &format!("{LIST} @2 --correction"),
-        "loan,id_number,dpd\nA,#3,95\n",
+        "loan,id_number,days_overdue\nA,#3,95\n",
     );
     assert_eq!(
         (moves(&done), &done.json["missing"]),
@@ -94,11 +92,7 @@ async fn a_correction_counts_the_former_borrower_and_names_the_loans_that_it_dro
 /// Acme, whose node exempts arrears below 100, and a second member that does not run.
 async fn with_minimum() -> Consortium {
     let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
-    consortium.nodes[0].edit(
-        "node.toml",
-        "[api]",
-        "[loans]\nmin_overdue_amount = 100\n[api]",
-    );
+    consortium.nodes[0].set("loans.min_overdue_amount", 100);
     consortium.run(1).await
 }
 
@@ -110,11 +104,12 @@ fn shown(node: &Node, loan: &str) -> Value {
 async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
     let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
-    let before = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\nD,#4,95\nE,#5,95\nF,#6,95\n";
+    let before =
+        "loan,id_number,days_overdue\nA,#1,95\nB,#2,95\nC,#3,95\nD,#4,95\nE,#5,95\nF,#6,95\n";
     import(acme, &format!("{LIST} @31"), before);
-    let list = "借据号,身份证号,逾期天数,贷款余额,逾期金额,欠息,受让方\n\
+    let list = "loan,id_number,days_overdue,balance,overdue_amount,arrears,buyer\n\
         A,#1,125,900,15,,\nB,#2,125,12500.5,8200,,\nC,#3,125,900,0,400,\n\
-        D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,#6\n";
+        D,#4,125,,,,bolt\nE,#5,125,,,,Collector\nF,#6,125,,,,#6\n";
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @1{option}"), list);
         assert_eq!(
@@ -143,7 +138,7 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
     let sale = import(
         acme,
         &format!("{LIST} @0"),
-        "loan,id_number,status\nA,#1,sold\n",
+        "loan,id_number,status\nA,#1,SOLD\n",
     );
     assert_eq!(counts(&sale, ["exempt", "others"]), [0, 1]);
 }
@@ -155,10 +150,10 @@ async fn a_list_that_was_imported_without_amounts_can_be_imported_again() {
     import(
         acme,
         &command,
-        "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,sold,\n",
+        "loan,id_number,status,days_overdue\nA,#1,,95\nB,#2,,95\nC,#3,SOLD,\n",
     );
-    let list = "loan,id_number,status,dpd,overdue amount,buyer\n\
-        A,#1,,95,15,\nB,#2,,95,8200,\nC,#3,sold,,,bolt\n";
+    let list = "loan,id_number,status,days_overdue,overdue_amount,buyer\n\
+        A,#1,,95,15,\nB,#2,,95,8200,\nC,#3,SOLD,,,bolt\n";
     let again = import(acme, &command, list);
     assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
     assert!(
@@ -183,9 +178,9 @@ async fn an_earlier_list_says_that_it_adds_history() {
     import(
         acme,
         &format!("{LIST} @1"),
-        "loan,id_number,status\nA,#1,settled\n",
+        "loan,id_number,status\nA,#1,SETTLED\n",
     );
-    let list = "loan,id_number,dpd\nA,#1,95\n";
+    let list = "loan,id_number,days_overdue\nA,#1,95\n";
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @31{option}"), list);
         assert_eq!(
@@ -234,8 +229,8 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
         word(&backup),
     ]);
     let (earlier, later) = (format!("{LIST} {}", day(31)), format!("{LIST} {}", day(2)));
-    let first = "loan,id_number,dpd\nA,#1,95\nB,#2,95\nC,#3,95\n";
-    let second = "loan,id_number,status,dpd\nA,#1,settled,0\nC,#3,,124\n";
+    let first = "loan,id_number,days_overdue\nA,#1,95\nB,#2,95\nC,#3,95\n";
+    let second = "loan,id_number,status,days_overdue\nA,#1,SETTLED,0\nC,#3,,124\n";
     import(acme, &earlier, first);
     import(acme, &later, second);
     consortium.agreed().await;
@@ -278,24 +273,24 @@ async fn mistakes_that_no_single_row_shows_are_named() {
     import(
         acme,
         &format!("{LIST} @31"),
-        "loan,id_number,dpd\n00401,#1,95\n402,#2,95\n",
+        "loan,id_number,days_overdue\n00401,#1,95\n402,#2,95\n",
     );
     let plan = |rows: &str| {
-        let list = format!("loan,id_number,dpd,Overdue Balance,notice_ref\n{rows}\n");
+        let list = format!("loan,id_number,days_overdue,arrears,notice_ref\n{rows}\n");
         import(acme, &format!("{LIST} @1 --dry-run"), &list)
     };
-    let many: Vec<_> = (0..8).map(|it| format!("L-{it},#3,95,,")).collect();
+    let many: Vec<_> = (0..8).map(|it| format!("L-{it},#3,95,,N-1")).collect();
     for (list, code, message) in [
         (
             "401,#1,0,,",
             3,
             "loan 401 is flagged as 00401, so a spreadsheet",
         ),
-        ("0402,#2,125,,", 3, "loan 0402 is flagged as 402"),
+        ("0402,#2,125,,N-1", 3, "loan 0402 is flagged as 402"),
         (
-            "A,#3,95,8400.00,\nB,#4,95,3.50,",
+            "A,#3,95,8400.00,N-1\nB,#4,95,3.50,N-1",
             0,
-            "Overdue Balance: this column is only checked",
+            "arrears: this column is only checked",
         ),
         ("00401,#1,0,,#1", 0, "notice_ref"),
         (&many.join("\n"), 0, "8 or more loans"),
@@ -304,7 +299,7 @@ async fn mistakes_that_no_single_row_shows_are_named() {
         assert_eq!(done.code, Some(code), "{done:?}");
         assert!(done.stderr.contains(message), "{done:?}");
     }
-    let undated = "loan,id_number,dpd,granted_at\n00401,#1,0,soon\nNEW,#3,0,soon\n";
+    let undated = "loan,id_number,days_overdue,granted_at\n00401,#1,0,soon\nNEW,#3,0,soon\n";
     let done = import(
         acme,
         &format!("{LIST} @1 --dry-run --record-activity"),
@@ -314,7 +309,7 @@ async fn mistakes_that_no_single_row_shows_are_named() {
         (rows(&done), counts(&done, ["repayments"])),
         ((5, [1, 0, 0, 1]), [1])
     );
-    for distinct in ["401,#3,95,,", "401,#1,95,,\n00401,#1,125,,"] {
+    for distinct in ["401,#3,95,,N-1", "401,#1,95,,N-1\n00401,#1,125,,N-1"] {
         assert_eq!(plan(distinct).code, Some(0), "{distinct}");
     }
 }

@@ -1,11 +1,13 @@
-//! Maps that a person confirms at a terminal or by editing, and nodes that require one.
+//! Maps that a person confirms at a terminal or by editing.
 
 use std::fs;
 
 use interlock_client::{Client, Options, v1};
 use serde_json::{Value, json};
 
-use super::{LIST, POLICY, day, import, person, rows, with_quota};
+use super::{
+    LIST, POLICY, day, import, map_option, person, rows, with_counter, with_notices, with_quota,
+};
 use crate::program::ProgramExit;
 use crate::program::terminal::{terminal, typing};
 use crate::support::consortium::Consortium;
@@ -18,7 +20,9 @@ const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,East 
 /// Runs a command at a terminal in the node's directory, where `list.csv` has the table. Each word
 /// of `keys` is typed as a line, and `-` is an empty one.
 pub(super) fn typed(node: &Node, command: &str, table: &str, keys: &str) -> ProgramExit {
-    let table = table.replace("#1", &person(1)).replace("#2", &person(2));
+    let table = with_notices(command, table)
+        .replace("#1", &person(1))
+        .replace("#2", &person(2));
     fs::write(node.path("list.csv"), table).expect("the directory is writable");
     let mut terminal = terminal(&command.split_whitespace().collect::<Vec<_>>());
     terminal
@@ -63,8 +67,8 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
         "单据,身份证号,状态,逾期天数,网\u{1b}[31m点\nA,#1,结清,0,东城\nB,#2,已代偿,40,东城\n";
     assert_shows(
         &typed(acme, &list(5, ""), first, "y - - - n"),
-        5,
-        &["Loan number ?", "nothing was imported"],
+        6,
+        &["Loan number ?", "nothing was done"],
     );
     assert!(
         !map.exists(),
@@ -135,7 +139,7 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
         acme,
         &command,
         table,
-        "- 0 0 0 OVERDUE many 61 5 +03:00 y - n node.toml new.toml",
+        "- 0 0 0 OVERDUE many 61 6 +03:00 y - n node.toml new.toml",
     );
     let as_of = format!("as of {date}T05:00");
     assert_shows(
@@ -160,79 +164,47 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
 async fn our_own_titles_and_scripts_get_no_screen() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    for (table, options, warnings) in [
-        (OWN_TITLES, "--dry-run", 0),
-        (GUESSED, "--dry-run", 1),
-        (GUESSED, "--dry-run --write-map draft.toml", 1),
-        (GUESSED, "--yes", 1),
-    ] {
-        let done = typed(acme, &list(1, options), table, "");
-        assert_shows(&done, 0, &[]);
-        assert_eq!(
-            done.stdout.matches("warning: ").count(),
-            warnings,
-            "{}",
-            done.stdout
-        );
-    }
+    assert_shows(&typed(acme, &list(1, "--dry-run"), OWN_TITLES, ""), 0, &[]);
+    let draft = list(1, "--dry-run --write-map draft.toml");
+    assert_shows(
+        &typed(acme, &draft, GUESSED, ""),
+        5,
+        &["add --map draft.toml"],
+    );
+    let unasked = import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED);
+    assert_eq!(unasked.code, Some(2));
     assert!(!acme.path("loans-map.toml").exists());
-    let dry_run = |table: &str, keys| typed(acme, &list(1, "--dry-run"), table, keys);
-    assert_shows(
-        &dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""),
-        5,
-        &["--confirm-map"],
-    );
-    assert_shows(
-        &dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""),
-        3,
-        &[],
-    );
-    assert_shows(
-        &dry_run(&GUESSED.replace("借据号", "单据"), ""),
-        5,
-        &["Loan number ?"],
-    );
-    assert_eq!(
-        import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code,
-        Some(2)
-    );
+
+    let dry_run = typed(acme, &list(1, "--dry-run"), GUESSED, "n");
+    assert_shows(&dry_run, 6, &["Which column"]);
     let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
     assert_shows(
         &typed(acme, &list(1, ""), captioned, "n"),
         6,
-        &["unit of amounts"],
+        &["Which column"],
     );
 }
 
 #[tokio::test]
-async fn a_stored_map_keeps_its_version_until_a_person_replaces_it() {
+async fn an_old_map_imports_nothing_until_the_command_in_the_refusal_confirms_it() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let stored = "time_zone = '+08:00'\n[columns]\nparty = 'role'\n";
     fs::write(acme.path("old.toml"), stored).expect("the directory is writable");
-    let text = || fs::read_to_string(acme.path("old.toml")).expect("it exists");
     let table = "借据号,身份证号,状态,逾期天数,party\nA,#1,Band C,95,Q\n";
-    let command = list(1, "--dry-run --map old.toml --write-map old.toml");
-    assert_shows(
-        &typed(acme, &command, table, ""),
-        5,
-        &["stays a map of version 1"],
-    );
-    let kept = text();
-    assert_eq!(
-        kept.parse::<toml::Table>().ok(),
-        format!("{stored}[status]").parse().ok()
-    );
-    assert!(kept.contains("# \"Band C\" = "), "{kept}");
+    let script = list(1, "--yes --map old.toml");
+    let refused = typed(acme, &script, table, "");
+    assert_shows(&refused, 5, &["list.csv needs a confirmed map"]);
 
+    let advice = refused.stdout.split_once("in a terminal: interlock ");
     let done = typed(
         acme,
-        &(command + " --confirm-map"),
+        advice.expect("a command").1,
         table,
-        "- 0 OVERDUE BORROWER y n new.toml",
+        "- 0 OVERDUE BORROWER y -",
     );
-    assert_shows(&done, 0, &["has a map of version 1", "--map new.toml"]);
-    assert_eq!(text(), kept);
+    assert_shows(&done, 0, &["time zone +08:00", "--map old.toml", "Dry run"]);
+    assert_shows(&typed(acme, &script, table, ""), 0, &["1 applied"]);
 }
 
 #[test]
@@ -245,13 +217,14 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     let done = typed(
         acme,
         command,
-        "loan,id_number,dpd\nA,28471936,95\nB,2847193,95\n",
+        "loan,id_number,days_overdue\nA,28471936,95\nB,2847193,95\n",
         "",
     );
     assert!(
         done.stdout.contains("\nlist.csv:3: ") && done.stdout.contains("--country"),
         "{done:?}"
     );
+    fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
     let words = command
         .split_whitespace()
         .chain(["--country", "KE", "--confirm-map"]);
@@ -262,7 +235,7 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     assert_shows(
         &typing(terminal, "\n0\n0\nn\n"),
         6,
-        &["time zone UTC+03:00"],
+        &["time zone Africa/Nairobi"],
     );
 }
 
@@ -275,29 +248,8 @@ async fn the_screen_shows_a_symbol_without_its_amount() {
 }
 
 #[tokio::test]
-async fn outside_china_a_draft_has_the_local_time_zone() {
-    let consortium = Consortium::found_with(&["acme"], POLICY);
-    consortium.nodes[0].edit("node.toml", "member =", "country = 'KE'\nmember =");
-    let consortium = consortium.run(1).await;
-    let acme = &consortium.nodes[0];
-    fs::write(acme.path("list.csv"), "loan,id_number,dpd\nA,28471936,95\n").expect("writable");
-    // UTC says nothing about where a server's lender is, so the screen asks.
-    for (zone, keys) in [
-        ("Africa/Nairobi", "\n0\n0\nn\n"),
-        ("UTC", "\n0\n0\n+03:00\nn\n"),
-    ] {
-        let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
-        terminal
-            .current_dir(acme.path(""))
-            .env("INTERLOCK_NODE", acme.api())
-            .env("TZ", zone);
-        assert_shows(&typing(terminal, keys), 6, &["time zone UTC+03:00"]);
-    }
-}
-
-#[tokio::test]
 async fn customers_and_activity_have_the_same_screen() {
-    let consortium = with_quota("500/1h").await;
+    let consortium = with_counter().await;
     let acme = &consortium.nodes[0];
     let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
     for (kind, table) in [
@@ -345,14 +297,8 @@ async fn a_strangers_row_ends_no_flag_under_a_confirmed_map() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     import(acme, &format!("{LIST} @9"), OWN_TITLES);
-    let columns = "{ a = 'loan', b = 'id_number', c = 'phone', d = 'days_overdue' }";
-    let map = acme.path("map.toml");
-    fs::write(
-        &map,
-        format!("version = 2\nconfirmed = true\ncolumns = {columns}"),
-    )
-    .expect("writable");
-    let command = format!("{LIST} @3 --yes --map {}", word(&map));
+    let columns = "columns = { a = 'loan', b = 'id_number', c = 'phone', d = 'days_overdue', notice_ref = 'notice_ref' }";
+    let command = format!("{LIST} @3 --yes {}", map_option(acme, columns));
     for row in ["A,#2,,0", "A,,13912345678,0"] {
         assert_eq!(
             rows(&import(acme, &command, &format!("a,b,c,d\n{row}\n"))),
@@ -362,22 +308,17 @@ async fn a_strangers_row_ends_no_flag_under_a_confirmed_map() {
     assert_eq!(status(acme, "A"), "OVERDUE");
 }
 
-/// Writes a confirmed map for the titles a, b and c, of which b has the identity numbers. Returns its options.
-fn confirmed_map(node: &Node, first: &str, third: &str) -> String {
-    let (path, columns) = (
-        node.path("map.toml"),
-        format!("a = '{first}', b = 'id_number', c = '{third}'"),
-    );
-    let text = format!("version = 2\nconfirmed = true\ncolumns = {{ {columns} }}\n");
-    fs::write(&path, text).expect("the directory is writable");
-    format!("--yes --map {}", word(&path))
+/// The option for a confirmed map of a loan list with the titles a, b and c, of which c has this field.
+fn confirmed_map(node: &Node, third: &str) -> String {
+    let columns = format!("a = 'loan', b = 'id_number', c = '{third}', notice_ref = 'notice_ref'");
+    map_option(node, &format!("columns = {{ {columns} }}"))
 }
 
 #[tokio::test]
 async fn below_a_reworded_caption_flags_are_raised_but_not_eased() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    let map = confirmed_map(acme, "loan", "days_overdue");
+    let map = confirmed_map(acme, "days_overdue");
     acme.edit(
         "map.toml",
         "columns",
@@ -401,11 +342,14 @@ async fn below_a_reworded_caption_flags_are_raised_but_not_eased() {
 
 #[tokio::test]
 async fn a_confirmed_map_records_no_loan_for_a_second_person() {
-    let consortium = with_quota("500/1h").await;
+    let consortium = with_counter().await;
     let acme = &consortium.nodes[0];
     let command = format!(
         "activity import {}",
-        confirmed_map(acme, "case_ref", "observed_at")
+        map_option(
+            acme,
+            "columns = { a = 'case_ref', b = 'id_number', c = 'observed_at' }"
+        )
     );
     assert_eq!(
         rows(&import(acme, &command, "a,b,c\nA,#1,@3\n")),
@@ -420,7 +364,7 @@ async fn a_repaid_loan_may_stay_in_the_list() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     import(acme, &format!("{LIST} @9"), OWN_TITLES);
-    let map = confirmed_map(acme, "loan", "closed_at");
+    let map = confirmed_map(acme, "closed_at");
     for ago in [5, 3] {
         let done = import(acme, &format!("{LIST} @{ago} {map}"), "a,b,c\nA,#1,@6\n");
         assert!(
@@ -430,15 +374,9 @@ async fn a_repaid_loan_may_stay_in_the_list() {
     }
 }
 
-async fn requiring_maps() -> Consortium {
-    let consortium = Consortium::found_with(&["acme"], POLICY);
-    consortium.nodes[0].edit("node.toml", "[api]", "[imports]\nrequire_map = true\n[api]");
-    consortium.run(1).await
-}
-
 #[tokio::test]
-async fn a_node_can_require_a_map_which_is_confirmed_by_editing() {
-    let consortium = requiring_maps().await;
+async fn a_script_needs_a_map_which_is_confirmed_by_editing() {
+    let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let path = acme.path("map.toml");
     let (command, map) = (format!("{LIST} @2 --yes"), word(&path));
@@ -469,17 +407,6 @@ async fn a_node_can_require_a_map_which_is_confirmed_by_editing() {
         rows(&import(acme, &format!("{LIST} @1"), OWN_TITLES)),
         (0, [1, 0, 0, 0])
     );
-    let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
-    assert_shows(
-        &typed(acme, "activity import list.csv", &book, "y - y"),
-        0,
-        &["1 recorded"],
-    );
-    assert_shows(
-        &typed(acme, "activity import list.csv --undo", &book, "y"),
-        0,
-        &["1 ended"],
-    );
 }
 
 #[test]
@@ -509,30 +436,23 @@ fn a_backtest_confirms_one_map_for_each_header() {
         let lists = "--evidence acme@2026-01-31=list.csv --evidence acme@2026-02-28=list.csv";
         typed(acme, &format!("{command} {more} {lists}"), GUESSED, keys)
     };
-    let guessed = run("--write-map acme=draft.toml", "");
-    assert_shows(
-        &guessed,
-        0,
-        &[
-            "--map acme=draft.toml",
-            "is a draft",
-            "网点",
-            "1 with evidence",
-        ],
-    );
-    assert_eq!(
-        guessed.stdout.matches("warning: ").count(),
-        1,
-        "{guessed:?}"
-    );
+    let guessed = run("--yes --write-map acme=draft.toml", "");
+    let parts = [
+        "--map acme=draft.toml",
+        "is a draft",
+        "网点",
+        "nothing was tested",
+        "--confirm-map",
+    ];
+    assert_shows(&guessed, 3, &parts);
+    acme.edit("draft.toml", "confirmed = false", "confirmed = true");
 
-    let bolt = "--yes --evidence bolt@2026-01-31=late.csv --evidence bolt@2026-02-28=repaid.csv";
+    let bolt = "--yes --map acme=draft.toml --evidence bolt@2026-01-31=late.csv --evidence bolt@2026-02-28=repaid.csv";
     run(&format!("{bolt} --write-map bolt=bolt.toml"), "");
     acme.edit("bolt.toml", "confirmed = false", "confirmed = true");
     assert_shows(&run(&format!("{bolt} --map bolt=bolt.toml"), ""), 0, &[]);
 
     let march = "--evidence acme@2026-03-31=march.csv";
-    assert_shows(&run(march, ""), 3, &["march.csv needs a map"]);
     let maps = [
         "--map acme=acme-map.toml",
         "--map acme@2026-03-31=acme-2026-03-31-map.toml",
@@ -555,8 +475,8 @@ fn a_backtest_confirms_one_map_for_each_header() {
 }
 
 #[tokio::test]
-async fn a_node_that_requires_a_map_refuses_to_start_an_import_without_one() {
-    let consortium = requiring_maps().await;
+async fn a_node_refuses_to_start_an_import_without_a_map() {
+    let consortium = with_quota("500/1h").await;
     let address = consortium.nodes[0].api().parse().expect("a valid address");
     let client = Client::connect(&address, Options::default())
         .await
@@ -577,6 +497,6 @@ async fn a_node_that_requires_a_map_refuses_to_start_an_import_without_one() {
         .call(&request(false))
         .await
         .expect_err("it has no map");
-    assert!(refused.to_string().contains("require_map"), "{refused}");
+    assert!(refused.to_string().contains("confirmed map"), "{refused}");
     client.call(&request(true)).await.expect("it has a map");
 }

@@ -10,6 +10,8 @@ mod loans;
 mod maps;
 mod quota;
 mod restores;
+mod sharing;
+mod times;
 
 use serde_json::Value;
 
@@ -39,6 +41,29 @@ pub(crate) fn day(ago: i64) -> String {
         .to_string()
 }
 
+/// Gives a list for `loan import` a last column of notices, unless it has one. Lines without a comma stay.
+fn with_notices(command: &str, table: &str) -> String {
+    if !command.starts_with("loan import") || table.contains("notice_ref") || table.contains(",N-")
+    {
+        return table.to_owned();
+    }
+    let mut cells = std::iter::once(",notice_ref").chain(std::iter::repeat(",N-1"));
+    let mut line = |line: &str| {
+        let is_row = line.contains(',');
+        let cell = is_row.then(|| cells.next()).flatten().unwrap_or_default();
+        format!("{line}{cell}\n")
+    };
+    table.lines().map(&mut line).collect()
+}
+
+/// Writes a confirmed map with these entries, and returns the option that names it.
+fn map_option(node: &Node, entries: &str) -> String {
+    let path = node.path("map.toml");
+    let text = format!("version = 2\nconfirmed = true\n{entries}\n");
+    std::fs::write(&path, text).expect("the directory is writable");
+    format!("--map {}", word(&path))
+}
+
 /// Imports a table in which `#1` stands for the first person, and `@9` for nine days ago.
 fn import(node: &Node, command: &str, table: &str) -> CommandOutput {
     let cell = |cell: &str| match cell.split_at_checked(1) {
@@ -46,6 +71,7 @@ fn import(node: &Node, command: &str, table: &str) -> CommandOutput {
         Some(("@", ago)) => day(ago.parse().expect("a number")),
         _ => cell.to_owned(),
     };
+    let table = with_notices(command, table);
     let lines = table
         .lines()
         .map(|line| line.split(',').map(cell).collect::<Vec<_>>().join(",") + "\n");
@@ -77,6 +103,13 @@ fn moves(output: &CommandOutput) -> [&Value; 2] {
 
 async fn with_quota(quota: &str) -> Consortium {
     Consortium::found_fully(&["acme"], POLICY, "", |_, _| format!(",quota={quota}"))
+        .run(1)
+        .await
+}
+
+async fn with_counter() -> Consortium {
+    Consortium::found_with(&["acme"], POLICY)
+        .with_counter()
         .run(1)
         .await
 }

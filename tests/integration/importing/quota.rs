@@ -15,9 +15,9 @@ async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() 
     import(
         acme,
         &format!("{LIST} @31"),
-        "loan,id_number,dpd\nrenewed,#1,200\nrepaid,#2,40\n",
+        "loan,id_number,days_overdue\nrenewed,#1,200\nrepaid,#2,40\n",
     );
-    let mut list = "loan,id_number,dpd\nrenewed,#1,230\n".to_owned();
+    let mut list = "loan,id_number,days_overdue\nrenewed,#1,230\n".to_owned();
     for number in 10..20 {
         writeln!(list, "mild{number},#{number},5").expect("a string");
     }
@@ -59,7 +59,7 @@ async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() 
 async fn waiting_sends_the_whole_list_without_a_held_record() {
     let consortium = with_quota("3/300ms").await;
     let acme = &consortium.nodes[0];
-    let list = "loan,id_number,dpd\nA,#1,40\nB,#2,40\nC,#3,40\nD,#4,40\nE,#5,40\n";
+    let list = "loan,id_number,days_overdue\nA,#1,40\nB,#2,40\nC,#3,40\nD,#4,40\nE,#5,40\n";
     assert_eq!(
         rows(&import(acme, &format!("{LIST} @1 --wait"), list)),
         (0, [5, 0, 0, 0])
@@ -71,7 +71,11 @@ async fn waiting_sends_the_whole_list_without_a_held_record() {
 async fn a_backfill_adds_history_within_half_of_the_quota() {
     let consortium = with_quota("6/12h").await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nZ,#9,95\n");
+    import(
+        acme,
+        &format!("{LIST} @1"),
+        "loan,id_number,days_overdue\nZ,#9,95\n",
+    );
     let list = "loan,id_number,status,days_overdue\nA,#1,,95\nB,#2,,95\nC,#3,,95\nD,#4,SETTLED,0\n";
     let plan = import(acme, &format!("{LIST} @60 --dry-run"), list);
     assert!(plan.stderr.contains("--backfill loads it"), "{plan:?}");
@@ -102,7 +106,7 @@ async fn past_lists_wait_for_the_quota_until_every_flag_is_signed() {
     let consortium = with_quota("2/300ms").await;
     let acme = &consortium.nodes[0];
     // Two documents need more than the half of the quota that history may use.
-    let list = "loan,id_number,travel_permit,dpd\nA,#1,H76543210,95\nB,#2,,95\nC,#3,,95\n";
+    let list = "loan,id_number,travel_permit,days_overdue\nA,#1,H76543210,95\nB,#2,,95\nC,#3,,95\n";
     // The second list is a late one, whose flags the node makes history by itself.
     for command in ["@400 --backfill --wait", "@430 --wait"] {
         let done = import(acme, &format!("{LIST} {command}"), list);
@@ -132,7 +136,7 @@ async fn a_list_eases_a_flag_although_the_quota_is_used_up() {
         let done = import(
             acme,
             &format!("{LIST} {date}"),
-            &format!("loan,id_number,dpd\nA,#1,{days}\n"),
+            &format!("loan,id_number,days_overdue\nA,#1,{days}\n"),
         );
         assert_eq!(rows(&done), (0, [1, 0, 0, 0]));
     }
@@ -147,7 +151,9 @@ async fn a_correction_withdraws_at_once_although_its_flags_must_wait() {
     let acme = &consortium.nodes[0];
     let list = |first: usize| {
         let rows = (0..4).map(|it| format!("L{it},#{},95\n", first + it));
-        rows.fold("loan,id_number,dpd\n".to_owned(), |text, row| text + &row)
+        rows.fold("loan,id_number,days_overdue\n".to_owned(), |text, row| {
+            text + &row
+        })
     };
     import(acme, &format!("{LIST} @1"), &list(10));
     let command = format!("{LIST} @1 --correction");
@@ -165,6 +171,8 @@ async fn a_correction_withdraws_at_once_although_its_flags_must_wait() {
     for number in 10..14 {
         let found = said(&[
             "lookup",
+            "--purpose=test",
+            "--consent=K-1",
             "--id-number",
             &person(number),
             "--node",
@@ -192,6 +200,8 @@ fn init_sizes_the_quota_for_the_monthly_list() {
             "acme",
             "--address",
             "127.0.0.1:7101",
+            "--country=CN",
+            "--time-zone=UTC",
         ];
         run(&[&words[..], &["--dir", word(&dir), "--monthly-list", loans]].concat());
         let shown = run(&["charter", "show", word(&dir.join("charter.json"))]);

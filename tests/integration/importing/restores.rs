@@ -4,6 +4,7 @@ use interlock_node::system::clock::now;
 
 use super::{LIST, POLICY, counts, import, person};
 use crate::support::backups::{back_up, start_from_backup};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 
 const HEADER: &str = "loan,id_number,status,days_overdue";
@@ -58,7 +59,7 @@ async fn withheld_arrears_are_counted_and_flagged_by_a_correction_or_the_next_li
 
     let announced = |who| {
         let answer = acme
-            .ask(&format!("lookup --id-number {}", person(who)))
+            .ask(&format!("lookup {CONSENT} --id-number {}", person(who)))
             .success();
         answer["decisions"][0]["consortium"]["announced"].clone()
     };

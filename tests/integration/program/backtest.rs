@@ -33,6 +33,7 @@ fn backtest(directory: &TempDir, arguments: &str) -> ProgramExit {
     let words: Vec<_> = arguments.split_whitespace().collect();
     command(&words)
         .current_dir(directory)
+        .env("TZ", "Asia/Jakarta")
         .output()
         .expect("the program starts")
         .into()
@@ -141,7 +142,8 @@ fn a_report_compares_two_policies_and_overwrites_nothing() {
 
 #[test]
 fn monthly_lists_become_flags_and_cures() {
-    let list = |rows: &[String]| format!("借据号,身份证号,状态,逾期天数\n{}\n", rows.join("\n"));
+    let list =
+        |rows: &[String]| format!("loan,id_number,status,days_overdue\n{}\n", rows.join("\n"));
     let (ann, small_x) = (ANN, ANN.to_lowercase());
     let loans = format!(
         "身份证号,申请日期,金额,结果\n{small_x},2026-01-15,1,好\n{ann},2026-02-02,1,坏\n{ann},2026-03-02,1,坏\n{BOB},2026-03-02,1,好\n"
@@ -149,10 +151,13 @@ fn monthly_lists_become_flags_and_cures() {
     let directory = directory(&[
         (
             "a1.csv",
-            &list(&[format!("L1,{ann},逾期,95"), format!("L2,{BOB},逾期,65")]),
+            &list(&[
+                format!("L1,{ann},OVERDUE,95"),
+                format!("L2,{BOB},OVERDUE,65"),
+            ]),
         ),
-        ("a2.csv", &list(&[format!("L1,{ann},结清,0")])),
-        ("b1.csv", &list(&[format!("L1,{small_x},逾期,61")])),
+        ("a2.csv", &list(&[format!("L1,{ann},SETTLED,0")])),
+        ("b1.csv", &list(&[format!("L1,{small_x},OVERDUE,61")])),
         ("loans.csv", &loans),
     ]);
     let lists = "--evidence acme@2026-02-28=a2.csv --evidence acme@2026-01-31=a1.csv --evidence bolt@2026-01-31=b1.csv";
@@ -256,6 +261,17 @@ fn rows_that_an_import_would_refuse_get_a_warning() {
 }
 
 #[test]
+fn a_strangers_row_moves_no_loan() {
+    let lists = [("acme@2026-09-30", "OVERDUE,95,,"), ("acme@2026-10-31", "")];
+    let (directory, arguments) = with_lists(&lists);
+    let list = format!("loan,id_number,status\nL1,{BOB},SETTLED\n");
+    fs::write(directory.path().join("1.csv"), list).expect("it is writable");
+    let done = backtest(&directory, &arguments);
+    assert!(done.stderr.contains("a node would refuse"), "{done:?}");
+    assert_eq!(column(&directory, "measure"), ["REDUCE_LIMIT"]);
+}
+
+#[test]
 fn arrears_below_the_minimum_are_not_flagged() {
     let run = |minimum: &str| {
         let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,99.99,")]);
@@ -346,6 +362,21 @@ fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
             .stderr
             .contains("letter case: 1 loan")
     );
+}
+
+#[test]
+fn times_are_in_the_zone_of_the_option_or_else_of_the_machine() {
+    // Ann is flagged at midnight UTC, which is seven o'clock in Jakarta and eight in China.
+    let loans = "subject,applied_at,amount,outcome\nann,2026-01-10 07:30,1,bad\n";
+    for (option, measure) in [("", "REDUCE_LIMIT"), ("--utc-offset Asia/Shanghai", "NONE")] {
+        let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", loans)]);
+        backtest(
+            &directory,
+            &format!("--evidence e.jsonl --rows rows.csv {option}"),
+        )
+        .ended(0);
+        assert_eq!(column(&directory, "measure"), [measure]);
+    }
 }
 
 #[test]

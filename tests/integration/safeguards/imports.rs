@@ -10,7 +10,7 @@ use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
 use super::methods::customer;
-use super::{ANN, BOB, Office, PENDING, STRICT};
+use super::{ALONE, ANN, BOB, Office, PENDING, STRICT};
 use crate::importing::person;
 use crate::program::terminal::{terminal, typing};
 use crate::support::approvals::{pending, reason};
@@ -20,8 +20,9 @@ pub(super) const LIST: &str =
 
 #[tokio::test]
 async fn a_colleague_sees_an_import_and_undoes_it_but_later_reports_stay() {
-    let office = Office::open("").await;
-    let list = format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},95\n");
+    let office = Office::open(ALONE).await;
+    let list =
+        format!("loan,id_number,days_overdue,notice_ref\nL-1,{ANN},95,N-1\nL-2,{BOB},95,N-2\n");
     office.write("list.csv", &list);
     let refused = office.run("li", LIST.trim_end_matches(" --why monthly"));
     assert!(refused.stderr.contains("must give a reason"), "{refused:?}");
@@ -66,13 +67,13 @@ async fn a_colleague_sees_an_import_and_undoes_it_but_later_reports_stay() {
 
 #[tokio::test]
 async fn an_approved_import_sends_its_application_numbers() {
-    let office = Office::open(STRICT).await;
+    let office = Office::with_counter(STRICT).await;
     office.done("backend", "activity check ANN --case-ref A-1");
     let (today, old) = (now(), crate::importing::day(200));
-    let rows = format!("L-1,{ANN},0,{today},B-1\nL-2,{BOB},95,{old},\n");
+    let rows = format!("L-1,{ANN},0,{today},B-1,\nL-2,{BOB},95,{old},,N-1\n");
     office.write(
         "list.csv",
-        &format!("loan,id_number,days_overdue,granted_at,application\n{rows}"),
+        &format!("loan,id_number,days_overdue,granted_at,application,notice_ref\n{rows}"),
     );
     let command = LIST.replace("DAY", &format!("{today} --record-activity"));
     assert_eq!(office.run("li", &command).code, PENDING);
@@ -86,10 +87,7 @@ async fn an_approved_import_sends_its_application_numbers() {
 #[tokio::test]
 async fn an_approval_is_for_one_file_and_survives_a_restart() {
     let mut office = Office::open(STRICT).await;
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},5\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},95\nL-2,{BOB},5"));
     for _ in 0..2 {
         assert_eq!(office.run("li", LIST).code, PENDING);
     }
@@ -120,7 +118,7 @@ async fn an_approval_is_for_one_file_and_survives_a_restart() {
 
 #[tokio::test]
 async fn an_import_by_a_person_admits_only_its_own_items_from_its_own_author() {
-    for settings in [STRICT, ""] {
+    for settings in [STRICT, ALONE] {
         check_admission(settings).await;
     }
 }
@@ -143,6 +141,7 @@ async fn check_admission(settings: &str) {
         .call(&v1::StartImportRequest {
             file: Some(file),
             items_root,
+            map_confirmed: true,
             ..Default::default()
         })
         .await
@@ -182,7 +181,7 @@ async fn check_admission(settings: &str) {
 
 #[tokio::test]
 async fn an_undo_of_activity_spares_an_import_that_ended_with_a_full_record() {
-    let office = Office::open(STRICT).await;
+    let office = Office::with_counter(STRICT).await;
     let book = |rows| {
         (0..rows)
             .map(|it| format!("L-{it},{},{}", person(it), office.day))
@@ -192,7 +191,7 @@ async fn an_undo_of_activity_spares_an_import_that_ended_with_a_full_record() {
     for rows in [251, 260] {
         office.write(
             "book.csv",
-            &format!("loan,id_number,granted_at\n{}\n", book(rows)),
+            &format!("case_ref,id_number,observed_at\n{}\n", book(rows)),
         );
         office.done("li", "activity import book.csv --why daily");
     }
@@ -215,10 +214,7 @@ async fn an_undo_of_activity_spares_an_import_that_ended_with_a_full_record() {
 #[tokio::test]
 async fn an_approver_sees_what_an_undo_or_a_recall_changes_and_what_stays() {
     let office = Office::open(STRICT).await;
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\nL-2,{BOB},95\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},95\nL-2,{BOB},95"));
     let id = office.done("backend", &LIST.replace("DAY", "DAYT00:00:00Z"))["import"].clone();
     office.done("backend", "loan report L-2 BOB --as-of DAYT00:00:00Z --status OVERDUE --days-overdue 96 --applied-measure LOCK --correction");
     let lifted = json!([{"from": "LOCK", "to": "NONE", "subjects": 1}]);
@@ -249,11 +245,11 @@ async fn an_approver_sees_what_an_undo_or_a_recall_changes_and_what_stays() {
 
 #[tokio::test]
 async fn an_undo_spares_activity_that_a_loan_report_has_asked_for_too() {
-    let office = Office::open("").await;
+    let office = Office::with_counter(ALONE).await;
     office.write(
         "book.csv",
         &format!(
-            "loan,id_number,granted_at\nL-1,{ANN},{0}\nL-2,{BOB},{0}\n",
+            "case_ref,id_number,observed_at\nL-1,{ANN},{0}\nL-2,{BOB},{0}\n",
             office.day
         ),
     );
@@ -270,12 +266,9 @@ async fn an_undo_spares_activity_that_a_loan_report_has_asked_for_too() {
 
 #[tokio::test]
 async fn a_preview_counts_the_earlier_flags_that_would_wait_for_the_quota() {
-    let office = Office::open("").await;
+    let office = Office::open(ALONE).await;
     let bolt = format!("--node {}", office.consortium.nodes[1].api());
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},95"));
     office.done("", &format!("{LIST} {bolt}"));
     office.write(
         "list.csv",
@@ -291,9 +284,9 @@ async fn a_preview_counts_the_earlier_flags_that_would_wait_for_the_quota() {
 
 #[tokio::test]
 async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
-    let office = Office::open("").await;
+    let office = Office::with_counter(ALONE).await;
     let commands = [
-        "activity import list.csv --why daily",
+        "activity import book.csv --why daily",
         "loan import list.csv --as-of DAY --record-activity --why monthly",
     ];
     for case in 0..8 {
@@ -303,6 +296,10 @@ async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
             office.write(
                 "list.csv",
                 &format!("loan,id_number,granted_at,status\n{rows}"),
+            );
+            office.write(
+                "book.csv",
+                &format!("case_ref,id_number,observed_at,status\n{rows}"),
             );
         };
         let mut imports = [
@@ -322,7 +319,7 @@ async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
         for (id, left) in imports.iter().zip(left) {
             office.done("wang", &format!("imports undo {id} --why wrong"));
             assert_eq!(
-                office.done("li", "activity import list.csv --dry-run")["known"],
+                office.done("li", "activity import book.csv --dry-run")["known"],
                 left,
                 "case {case}"
             );
@@ -332,7 +329,7 @@ async fn a_row_stays_until_every_import_that_sent_it_is_undone() {
 
 #[tokio::test]
 async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
-    let office = Office::open("").await;
+    let office = Office::open(ALONE).await;
     let (backend, as_of) = (office.client("backend"), interlock_wire::timestamp(now()));
     let report = |who: &usize| v1::LoanReport {
         loan: format!("L-{who}"),
@@ -358,6 +355,7 @@ async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
         let start = v1::StartImportRequest {
             file: Some(file),
             items_root,
+            map_confirmed: true,
             ..Default::default()
         };
         let id = backend.call(&start).await.expect("it starts").id;
@@ -392,11 +390,11 @@ async fn the_repeat_of_an_undone_list_keeps_none_of_its_loans() {
 
 #[tokio::test]
 async fn the_undo_of_a_file_spares_and_does_not_count_what_a_backend_has_repeated() {
-    let office = Office::open("").await;
+    let office = Office::with_counter(ALONE).await;
     office.write(
         "book.csv",
         &format!(
-            "loan,id_number,granted_at\nL-1,{ANN},{0}\nL-2,{BOB},{0}\n",
+            "case_ref,id_number,observed_at\nL-1,{ANN},{0}\nL-2,{BOB},{0}\n",
             office.day
         ),
     );
@@ -419,7 +417,7 @@ async fn the_undo_of_a_file_spares_and_does_not_count_what_a_backend_has_repeate
 
 #[tokio::test]
 async fn a_person_hears_of_a_missing_reason_before_the_form() {
-    let office = Office::open("").await;
+    let office = Office::open(ALONE).await;
     office.write("list.csv", &format!("loan,id_number,dpd\nL-1,{ANN},95\n"));
     for (token, option, is_warned) in [
         ("li", "", true),

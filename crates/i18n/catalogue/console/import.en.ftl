@@ -149,7 +149,8 @@ ui_import_wrong_identifiers = The earlier identifiers of these customers were wr
 ui_import_correction = This list corrects an earlier one with the same date
 ui_import_backfill = This is a past list: load it as history, without changing any measure
 ui_import_trust_as_of = The date that I entered is right, even if the file's caption gives another
-ui_import_record_activity = Let other members count the running loans (needs loan dates)
+ui_import_sharing = Running loans in this list
+ui_import_sharing_by_map = As the map says
 ui_import_others = Is this your complete customer list?
 ui_import_others_keep = No: add and update these customers, and keep all others
 ui_import_others_remove = Yes: also remove customers who are not in the file
@@ -164,9 +165,9 @@ ui_import_activity =
     }
 ui_import_needs = Choose the column with: { $fields }.
 ui_import_or = { " or " }
-ui_import_more = More options (dates in UTC{ $zone })
+ui_import_more = More options (time zone { $zone })
 ui_import_zone = Time zone of the dates
-ui_import_zone_hint = As an offset from UTC. +08:00 is China time.
+ui_import_zone_hint = A name such as Asia/Jakarta, or an offset such as +07:00.
 ui_import_label = Label for the flags
 ui_import_label_hint = Optional. Flags with the same label can be recalled together.
 ui_import_show_plan = Show the plan
@@ -174,7 +175,7 @@ ui_import_problem =
     { $problem ->
         [UNDECIDED] Some entries could change what the rows mean. Decide on the highlighted ones.
         [MAP_OUTDATED] The file does not fit its map. Check the columns, codes and formats.
-        [MAP_REQUIRED] Your node imports files only with a confirmed map. Upload the file with one.
+        [MAP_REQUIRED] This file needs a confirmed map. Upload it again, and confirm how it is read.
         [DATE] Enter the date of the list.
         [BACKFILL_ACTIVITY] Other members cannot count the loans of a past list as running. Clear one of the two options.
         [INVALID_DATE] The date of the list is not accepted. It cannot be in the future.
@@ -182,7 +183,7 @@ ui_import_problem =
         [OTHERS] Say whether this is your complete customer list.
         [KIND] Say whether the rows are loans or applications.
         [DAYS] Enter the days as a whole number, such as 31.
-        [ZONE] Enter the time zone as an offset, such as +08:00.
+        [ZONE] Enter the time zone as a name such as Asia/Jakarta, or as an offset such as +07:00.
         [SHEETS] Choose at least one sheet.
         [OUTDATED] The plan was out of date, so nothing was applied. Check this page before you go on.
         [UNAVAILABLE] The node became unavailable.
@@ -241,7 +242,7 @@ ui_import_form_hint =
         [BALANCE] All that is still owed. A loan with a balance does not count as repaid.
         [GRANTED_AT] When the loan was paid out. Other members can count a loan only with it.
         [CLOSED_AT] When the loan was repaid in full.
-        [NOTICE_REF] The reference of your notice to the borrower. Production settings require it for a flag.
+        [NOTICE_REF] The reference of your notice to the borrower. By default, a flag needs one.
         [APPLIED_MEASURE] Needed if it differs between loans.
         [SOLD] A mark, a date or an amount.
         [BUYER] A sold loan keeps its flag unless this is the id of a member, which may be your own.
@@ -354,6 +355,7 @@ ui_import_setting =
         [DECIMAL_MARK] Decimal mark
         [AMOUNT_UNIT] Unit of amounts
         [DAYS_APPLY_TO] Days overdue apply to
+        [RUNNING_LOANS] Running loans
         [DAYS_SINCE] Days overdue are counted from
         [CAPTION_DATE] The list's date in the caption
        *[other] { $setting }
@@ -371,6 +373,9 @@ ui_import_setting_value =
         [UNKNOWN] Unknown: send no amounts
         [ALL] All loans
         [RUNNING] Running loans only
+        [SHARED] Shared: other members count them (needs consent and loan dates)
+        [PRIVATE] Private: only arrears reach other members
+        [PER_IMPORT] Chosen at each import
         [DUE_DATE] The oldest unpaid due date, which may be in the future
         [FIRST_DAY] The first day of the arrears
         [NONE] None of these
@@ -532,10 +537,8 @@ ui_import_waiting =
 ui_import_contradiction = “{ $one }” and “{ $other }” contradict each other. Correct one of them, or choose not to read a column that does not matter.
 ui_cause_new_caption = A caption is not in the map, so it has no effect.
 ui_cause_too_many_headings = The table has too many headings and notes. Remove them, or split the file.
-ui_cause_no_zone = The map has no time zone, so dates are in China time.
 ui_cause_negative_days = No count of days is above zero. Check that a negative one still means not due yet.
 ui_cause_by_position = A column is recognised only by its position. Check that the columns have not moved.
-ui_cause_caption_unit = A caption may give a unit, but the amounts are sent as written.
 ui_cause_unreadable_check = This cell cannot be read, so the row cannot be checked.
 ui_cause_negative_debts = This list writes debts as negative amounts, so the loan may not be repaid.
 ui_cause_unidentified = Nothing in this row identifies the loan's borrower. Add their identity number.
@@ -587,10 +590,8 @@ ui_cause_not_a_person = The borrower is not a person.
 ui_cause_not_zero = This is not zero, although nothing is overdue.
 ui_cause_doubtful_unit = The amounts may not be in yuan, so they are not sent. Put the unit in the column's title.
 ui_cause_charges_added = This may not include interest and penalties, so those in other columns are added.
-ui_cause_like_arrears = This column may hold arrears, and is not zero although nothing is overdue. Check the row.
 ui_cause_loan_age = This is read as the age of the loan, not of its arrears.
 ui_cause_other_month = This is more than a month away from the date that you entered.
-ui_cause_whose_relationship = This may describe the whole row, or only the phone beside it. Read it as the role, or ignore both columns.
 ui_cause_unsold_buyer = The loan has a buyer, but is not reported as sold.
 ui_cause_unclear_amount = This amount cannot be read, so it is not sent. Check the cell and the decimal mark.
 ui_cause_omitted_amount = This amount is not sent. It is negative, in another unit or in several columns, or the row has a damaged cell.
@@ -624,12 +625,10 @@ ui_cause_no_caption_date = The map expects the list's date in a caption, but the
 ui_cause_bad_role = The role is unknown. It must say borrower or, for example, guarantor.
 ui_cause_bad_mark = This must say yes or no.
 ui_cause_not_checked = The value is not understood, so the row was not checked against it.
-ui_cause_filler = Every row has the same amount, so it is not checked against the status.
 ui_cause_document_type = This type of document does not identify a borrower.
 ui_cause_broken_text = A character is cut off, or in another encoding.
 ui_cause_list_date = The list gives itself another date. Enter that date, or confirm yours under “More options”.
 ui_cause_caption_date = This differs from the date that you entered, which is used.
-ui_cause_doubted = This column is read as the borrower's, but its title or the columns around it suggest somebody else.
 ui_cause_similar_sheet = A sheet that is not read may be the same list for another date. Check the choice of sheets.
 ui_cause_disagree = Several rows about this loan disagree. Keep one row per loan.
 ui_cause_in_doubt = A refused or unread row may be about the same loan or customer.
@@ -660,7 +659,10 @@ ui_cause_flagged_after_dispute = Flagged again after the loan lost a dispute, al
 ui_cause_uncounted = The loan does not count as running, because it lost a dispute. The work list and the borrower’s page say what you can do.
 ui_cause_reopened = The loan was reported as settled, and now runs again. If this list is outdated, undo the import.
 ui_cause_field_ignored = The report is accepted without an invalid value that it does not need, such as a phone, loan date or balance.
-ui_cause_not_shared = This list does not share the new loan with the counter. To share it, tick “Let other members count the running loans”.
+ui_cause_not_shared = This list does not share the new loan with the counter. To share it, choose “Shared” for the running loans.
+ui_cause_no_sharing = Nothing says whether other members may count this new loan. Under “Running loans in this list”, choose “Shared” if its borrower has consented, and otherwise “Private”.
+ui_cause_stays_shared = The loan is already shared with the counter, and stays shared.
+ui_cause_no_counter = Applications and loans are shared only through a counter, and your node uses none.
 ui_cause_flag_ended = Not flagged again, because its flag was withdrawn or has lapsed. Use a later date if it is still overdue.
 ui_cause_repaid_later = Not flagged, because it was reported as repaid later.
 ui_cause_no_weight = The flag supports no measure, because the policy gives it no weight or you applied none.
@@ -699,8 +701,6 @@ ui_cause_too_long = A cell or a line is too long.
 ui_cause_unknown_field = The map reads this column as a field that this import does not have.
 ui_cause_other_table = This row belongs to another table with other columns. Move that table to a file of its own.
 ui_cause_too_many_identifiers = This customer’s rows have too many identifiers for one person.
-ui_cause_undecided_column = This column is not read, but looks like a status, a repayment date or identifiers. Assign it, or choose not to read it.
-ui_cause_unclear_owner = This column is not read, because it may be somebody else’s.
 ui_cause_flags_not_listed = Listing your flags timed out, so missing loans are not shown, and renewals count as changes.
 ui_cause_unnamed_flags = This node lacks the loan numbers of some of your flags, so it cannot tell whether they are missing from the list. After a restore, import the earlier lists first.
 ui_cause_unknown_quota = The node does not report its quota, so the import may use all of it.

@@ -145,7 +145,8 @@ ui_import_wrong_identifiers = 这些客户原先登记的标识有误：解除�
 ui_import_correction = 本名单用于更正同一日期的旧名单
 ui_import_backfill = 这是往期名单：仅补录为历史记录，不改变任何措施
 ui_import_trust_as_of = 即使文件标题上的日期不同，也以所填日期为准
-ui_import_record_activity = 将未结清的借款计入多头借贷统计（需要放款日期）
+ui_import_sharing = 本名单中未结清的借款
+ui_import_sharing_by_map = 按映射的设置
 ui_import_others = 这是完整的客户名单吗？
 ui_import_others_keep = 不是：只新增和更新文件中的客户，其余保持不变
 ui_import_others_remove = 是：同时移除不在文件中的客户
@@ -160,9 +161,9 @@ ui_import_activity =
     }
 ui_import_needs = 请指定哪一列是{ $fields }。
 ui_import_or = 或
-ui_import_more = 更多选项（时区 UTC{ $zone }）
+ui_import_more = 更多选项（时区 { $zone }）
 ui_import_zone = 日期所用的时区
-ui_import_zone_hint = 填写与 UTC 的时差，北京时间为 +08:00。
+ui_import_zone_hint = 填写时区名称（如 Asia/Shanghai）或与 UTC 的时差（如 +08:00）。
 ui_import_label = 标记的批次标签
 ui_import_label_hint = 选填。标签相同的标记可以一并召回。
 ui_import_show_plan = 预览结果
@@ -170,7 +171,7 @@ ui_import_problem =
     { $problem ->
         [UNDECIDED] 有些项目可能影响各行的含义，请先处理标出的项目。
         [MAP_OUTDATED] 文件与映射不符，请核对各列、代码和格式。
-        [MAP_REQUIRED] 本机构的节点只接受映射已确认的文件，请连同映射文件一起上传。
+        [MAP_REQUIRED] 此文件需要已确认的映射。请重新上传，并确认其读取方式。
         [DATE] 请填写数据日期。
         [BACKFILL_ACTIVITY] 往期名单中的借款不能计入多头借贷统计，请取消其中一个选项。
         [INVALID_DATE] 数据日期无效，不能晚于今天。
@@ -178,7 +179,7 @@ ui_import_problem =
         [OTHERS] 请选择这是不是完整的客户名单。
         [KIND] 请选择这些行是放款还是申请。
         [DAYS] 天数请填写整数，例如 31。
-        [ZONE] 时区请按 +08:00 的格式填写。
+        [ZONE] 时区请填写名称（如 Asia/Shanghai）或时差（如 +08:00）。
         [SHEETS] 请至少勾选一个工作表。
         [OUTDATED] 刚才的预览已失效，因此没有导入。请核对本页后再继续。
         [UNAVAILABLE] 节点暂时不可用。
@@ -237,7 +238,7 @@ ui_import_form_hint =
         [BALANCE] 尚欠的全部金额。仍有余额的借款不算结清。
         [GRANTED_AT] 发放借款的日期。缺少此项时，其他成员无法统计这笔借款。
         [CLOSED_AT] 全部还清的日期。
-        [NOTICE_REF] 向借款人发出的告知的编号。生产环境设置下，报送标记必须提供。
+        [NOTICE_REF] 向借款人发出的告知的编号。默认情况下，报送标记必须提供。
         [APPLIED_MEASURE] 各笔借款的措施不同时需要。
         [SOLD] 标志、日期或金额。
         [BUYER] 已转让的借款仍被标记，除非此列填写的是成员机构（含本机构）的编号。
@@ -350,6 +351,7 @@ ui_import_setting =
         [DECIMAL_MARK] 小数点
         [AMOUNT_UNIT] 金额单位
         [DAYS_APPLY_TO] 逾期天数适用于
+        [RUNNING_LOANS] 未结清的借款
         [DAYS_SINCE] 逾期天数的起算日
         [CAPTION_DATE] 标题中的数据日期
        *[other] { $setting }
@@ -367,6 +369,9 @@ ui_import_setting_value =
         [UNKNOWN] 不确定，不报送金额
         [ALL] 所有借款
         [RUNNING] 仅未结清的借款
+        [SHARED] 共享：计入多头借贷统计（需要授权和放款日期）
+        [PRIVATE] 不共享：其他机构只能得知逾期情况
+        [PER_IMPORT] 每次导入时选择
         [DUE_DATE] 最早未还的应还日期，可能尚未到期
         [FIRST_DAY] 开始逾期的第一天
         [NONE] 都不是
@@ -500,10 +505,8 @@ ui_import_waiting =
 ui_import_contradiction = “{ $one }”与“{ $other }”相互矛盾。请更正其中一项；如果某列无关，可选择不读取。
 ui_cause_new_caption = 有一个标题不在映射中，因此不起作用。
 ui_cause_too_many_headings = 表中的小标题和备注行过多，请删除这些行或拆分文件。
-ui_cause_no_zone = 映射未指定时区，日期按北京时间读取。
 ui_cause_negative_days = 逾期天数均不大于零，请核对负数是否仍表示尚未到期。
 ui_cause_by_position = 有一列仅按位置识别，请确认各列的位置没有变动。
-ui_cause_caption_unit = 标题可能注明了单位，但金额仍按原数报送。
 ui_cause_unreadable_check = 无法识别该单元格，因此无法核对这一行。
 ui_cause_negative_debts = 该清单以负数表示欠款，这笔借款可能尚未还清。
 ui_cause_unidentified = 这一行无法确认是该借款的借款人，请补充其证件号码。
@@ -555,10 +558,8 @@ ui_cause_not_a_person = 借款人不是自然人。
 ui_cause_not_zero = 没有逾期，但该金额不为零。
 ui_cause_doubtful_unit = 金额的单位可能不是元，因此不报送金额。请在列名中注明单位。
 ui_cause_charges_added = 该金额可能不含利息和罚息，已加上其他列中的相应金额。
-ui_cause_like_arrears = 该列可能表示欠款。这些行没有逾期，但该列不为零，请核实。
 ui_cause_loan_age = 按放款后的月数读取，不视为逾期期数。
 ui_cause_other_month = 与所填的数据日期相差超过一个月。
-ui_cause_whose_relationship = 无法确定该关系指整行的人，还是仅指相邻的电话。请将该列指定为角色，或忽略这两列。
 ui_cause_unsold_buyer = 这笔借款有受让方，但未按已转让报送。
 ui_cause_unclear_amount = 无法识别该金额，因此不报送。请检查单元格和小数点符号。
 ui_cause_omitted_amount = 该金额不报送：金额为负数、单位不同或出现在多列中，或该行有损坏的单元格。
@@ -592,12 +593,10 @@ ui_cause_no_caption_date = 按映射，标题中应有数据日期，但文件�
 ui_cause_bad_role = 无法识别该角色，应为借款人、保证人等。
 ui_cause_bad_mark = 应填写“是”或“否”。
 ui_cause_not_checked = 无法识别该值，未据此核对该行。
-ui_cause_filler = 各行金额完全相同，因此未与状态核对。
 ui_cause_document_type = 不支持用这种证件识别借款人。
 ui_cause_broken_text = 有字符被截断，或编码不一致。
 ui_cause_list_date = 清单上的日期与所填日期不符。请填写清单上的日期，或在“更多选项”中确认所填日期。
 ui_cause_caption_date = 与所填日期不同，以所填日期为准。
-ui_cause_doubted = 该列按借款人本人的信息读取，但其列名或相邻列表明它可能属于他人。
 ui_cause_similar_sheet = 某个未读取的工作表可能是另一日期的同一份清单。请核对所选工作表。
 ui_cause_disagree = 同一笔借款有多行且内容不一致，请每笔只保留一行。
 ui_cause_in_doubt = 有被退回或未读取的行可能涉及同一笔借款或同一客户。
@@ -628,7 +627,10 @@ ui_cause_flagged_after_dispute = 这笔借款在异议成立或未按期答复�
 ui_cause_uncounted = 这笔借款因异议不再计为在贷。处理办法见待办事项或借款人页面。
 ui_cause_reopened = 这笔借款此前已报送为结清，现又报送为未结清。如名单已过时，请撤销此次导入。
 ui_cause_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略。
-ui_cause_not_shared = 本名单未将这笔新借款计入多头借贷统计。如需计入，请勾选“将未结清的借款计入多头借贷统计”。
+ui_cause_not_shared = 本名单未将这笔新借款计入多头借贷统计。如需计入，请为未结清的借款选择“共享”。
+ui_cause_no_sharing = 尚未说明这笔新借款是否计入多头借贷统计。如借款人已授权，请在“本名单中未结清的借款”下选择“共享”，否则选择“不共享”。
+ui_cause_stays_shared = 这笔借款已计入多头借贷统计，将继续计入。
+ui_cause_no_counter = 申请和借款只能通过计数服务共享，而本机构的节点未使用计数服务。
 ui_cause_flag_ended = 原标记已撤回或失效，不再重复标记。如仍逾期，请使用更晚的数据日期。
 ui_cause_repaid_later = 这笔借款此后已报送结清，不再标记。
 ui_cause_no_weight = 按现行策略该标记不计分，或本机构未采取措施，因此不会触发措施。
@@ -667,8 +669,6 @@ ui_cause_too_long = 单元格或该行的内容过长。
 ui_cause_unknown_field = 映射为该列指定的含义不适用于此类导入。
 ui_cause_other_table = 该行属于列名不同的另一张表，请将那张表另存为单独的文件。
 ui_cause_too_many_identifiers = 该客户各行的身份标识总数超过了上限。
-ui_cause_undecided_column = 该列未读取，但可能是状态、还款日期或身份标识。请指定其含义，或选择不读取。
-ui_cause_unclear_owner = 该列可能是他人的信息，因此未读取。
 ui_cause_flags_not_listed = 查询本机构的标记超时，因此不显示名单中缺少的借款，续报也按有变化计算。
 ui_cause_unnamed_flags = 本节点缺少部分标记的借据号，无法判断名单是否遗漏了这些借款。恢复备份后，请先重新导入此前的名单。
 ui_cause_unknown_quota = 节点未提供配额信息，本次导入可能用尽全部配额。

@@ -26,6 +26,10 @@ const NO_DATE: Cause = Cause::fixed(
     CauseKind::NoDate,
     "expected the day of the loan or application (observed_at, 放款日期)",
 );
+const NO_COUNTER: Cause = Cause::fixed(
+    CauseKind::NoCounter,
+    "applications and loans are shared only through a counter, and this node uses none: see the guide \"Switch to a counter\"",
+);
 const IN_DOUBT: Cause = Cause::fixed(
     CauseKind::InDoubt,
     "not ended, because a row that was not read may be about the same loan",
@@ -82,7 +86,7 @@ impl Book {
     /// titles suggest applications. A loan whose repayment date is after `now` still runs.
     ///
     /// # Errors
-    /// [`Error::File`] or [`Error::KindNeeded`].
+    /// [`Error::File`], [`Error::MapRequired`], [`Error::MapOutdated`] or [`Error::KindNeeded`].
     pub fn read(
         source: Source,
         map: &Map,
@@ -97,20 +101,17 @@ impl Book {
     /// Asks the node what would change.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, or [`Error::Node`].
+    /// [`Error::Node`].
     pub async fn plan(self, node: &Client, progress: OnProgress<'_>) -> Result<Plan, Error> {
         let now = self.now;
-        let mut plan = Plan::new(self)?;
-        plan.input.check_confirmation(node).await?;
+        let mut plan = Plan::new(self);
         plan.refuse_disagreements();
         plan.leave_out_unusable(now);
         plan.select();
         plan.preview(node, progress).await?;
         plan.find_other_borrowers(node).await?;
-        if plan.input.map().is_confirmed() {
-            plan.refuse_shared_numbers();
-            plan.preview_without_refused(node, progress).await?;
-        }
+        plan.refuse_shared_numbers();
+        plan.preview_without_refused(node, progress).await?;
         plan.input.repeats_others =
             plan.changes.known > plan.repeats && !is_imported(node, &plan.item_tree()).await?;
         Ok(plan)
@@ -140,12 +141,10 @@ impl Plan {
         self.changes.recorded + self.changes.closed == 0
     }
 
-    fn new(Book { input, items, .. }: Book) -> Result<Self, Error> {
-        input.check_columns()?;
-
+    fn new(Book { input, items, .. }: Book) -> Self {
         let changes = Changes::default();
         let measures = Some(Measures::default());
-        Ok(Self {
+        Self {
             input,
             changes,
             measures,
@@ -154,7 +153,7 @@ impl Plan {
             undoes: None,
             is_undo: false,
             repeats: 0,
-        })
+        }
     }
 
     /// Refuses all rows of a loan if they disagree on whether it runs, as a table of instalments does.
@@ -196,6 +195,9 @@ impl Plan {
                 _ if self.fate(id) != RowOutcome::Applied => {}
                 Some(_) if self.input.may_contradict(&self.items.text(id)) => {
                     self.set(id, RowOutcome::Refused, &IN_DOUBT);
+                }
+                None if !self.input.source.node.has_counter => {
+                    self.set(id, RowOutcome::Refused, &NO_COUNTER);
                 }
                 // Counted from today, an old loan would speak against its borrower.
                 None if observed_at == Time::MIN => self.set(id, RowOutcome::Refused, &NO_DATE),

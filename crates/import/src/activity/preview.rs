@@ -156,8 +156,7 @@ impl Plan {
         self.set(id, RowOutcome::Refused, &cause);
     }
 
-    /// Warns of numbers that are new for their row's borrower, but open under another tag. A confirmed
-    /// map refuses their rows.
+    /// Refuses the rows whose number is new for their borrower, but open under another tag.
     pub(super) async fn find_other_borrowers(&mut self, node: &Client) -> Result<(), Error> {
         if !self
             .selected
@@ -200,13 +199,7 @@ impl Plan {
                             OtherBorrower,
                             "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
                         );
-                        let is_confirmed = self.input.map().is_confirmed();
-                        let fate = if is_confirmed {
-                            RowOutcome::Refused
-                        } else {
-                            self.fate(*id)
-                        };
-                        self.set(*id, fate, &cause);
+                        self.set(*id, RowOutcome::Refused, &cause);
                     }
                 }
             }

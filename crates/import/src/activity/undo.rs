@@ -18,7 +18,7 @@ impl Book {
     /// `since`, it plans the undo of the file's latest import, which the node knows by the file's digest.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, [`Error::UnknownImport`] or [`Error::Node`].
+    /// [`Error::UnknownImport`] or [`Error::Node`].
     pub async fn plan_undo(
         mut self,
         node: &Client,
@@ -28,7 +28,7 @@ impl Book {
         for id in self.items.ids() {
             self.items.data_mut(id).end = Some(WithdrawCause::Error);
         }
-        let mut plan = Plan::new(self)?;
+        let mut plan = Plan::new(self);
         plan.select();
 
         if since.is_none() {

@@ -94,7 +94,7 @@ impl CustomerList {
     /// # Errors
     /// [`Error::File`].
     pub fn read(source: Source, map: &Map, progress: OnProgress<'_>) -> Result<Self, Error> {
-        let country = source.country;
+        let country = source.node.country;
         let (mut input, items) = Input::read(source, map, &mut CustomerReader(country), progress)?;
         for group in items.groups() {
             let key = items.key(group[0]);
@@ -139,8 +139,6 @@ impl CustomerList {
             is_correction,
             items,
         } = self;
-        input.check_columns()?;
-        input.check_confirmation(node).await?;
 
         let firsts = items.groups().map(|group| group[0]);
         let mut customers: Vec<_> = firsts
@@ -476,7 +474,7 @@ impl Plan {
             let cause = if is_sensitive {
                 why
             } else {
-                refusal(&text.key, &why, self.input.source.country)
+                refusal(&text.key, &why, self.input.source.node.country)
             };
             self.set(*id, RowOutcome::Refused, &cause);
         }

@@ -4,7 +4,7 @@ use interlock_tables::mask_identifiers;
 
 use super::form::AMOUNT;
 use super::questions::{about_gone, about_unchecked};
-use super::{Answer, Draft, DraftColumn, Questions};
+use super::{Answer, Draft, DraftColumn};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::{GuessedEntries, IGNORE};
@@ -150,7 +150,7 @@ impl Draft {
 
     /// The map that says all that this draft shows; `None` while anything is open.
     pub fn confirm(&self) -> Option<Map> {
-        let mut map = (self.is_complete() && !self.lacks_zone()).then(|| self.with_guesses())?;
+        let mut map = self.is_complete().then(|| self.with_guesses())?;
         map.columns.clear();
         map.ignore.clear();
         map.status.clear();
@@ -165,7 +165,6 @@ impl Draft {
             }
             column.add_details(&mut map);
         }
-        map.time_zone = Some(map.offset());
         map.confirm();
         Some(map)
     }
@@ -184,14 +183,10 @@ impl Draft {
 
         // These include the questions that follow once the table opens.
         if self.problem.is_some() {
-            for question in Questions::find(source, self.kind, &self.map)?.list {
-                // A column that is only assumed to be coded may hold personal data.
-                let quotes_cell =
-                    matches!(question.choices.first(), Some((_, Answer::Code { .. })));
-                if !quotes_cell
-                    && questions
-                        .iter()
-                        .all(|it| it.entry.line != question.entry.line)
+            for question in self.questions_behind_obstacles(source)? {
+                if questions
+                    .iter()
+                    .all(|it| it.entry.line != question.entry.line)
                 {
                     questions.push(question);
                 }

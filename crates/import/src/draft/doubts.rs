@@ -1,6 +1,6 @@
 //! Finds the columns that a person should be asked about, by the shape of their values.
 //!
-//! These doubts keep a map from being confirmed. They do not stop an import without one.
+//! These doubts keep a map from being confirmed.
 
 use interlock_record::IdType;
 use interlock_tables::{
@@ -167,7 +167,7 @@ fn check_of(column: &Column, profile: &Profile) -> Option<(Field, bool)> {
     match column.hints.fields.first() {
         Some(Field::Relationship) => Some((Field::Role, column.hints.phone.is_none())),
         // The other values may be free text, which must not reach the map as codes.
-        None | Some(Field::Unread) => profile.field.or(column.hints.coded_field()).map(|it| {
+        None => profile.field.or(column.hints.coded_field()).map(|it| {
             let is_clear = matches!(it, Field::Owed | Field::Interest | Field::Arrears);
             (
                 it,

@@ -12,6 +12,7 @@ use interlock_tables::{Concern, usual_name};
 use super::profile::ValueType;
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::field::Qualifier;
+use crate::loans::Sharing;
 use crate::map::IGNORE;
 use crate::{Kind, Status};
 
@@ -22,6 +23,7 @@ pub(super) const DAYS: &str = "days_overdue";
 const STATUS: &str = "status";
 pub(super) const AMOUNT: &str = "overdue_amount";
 const BALANCE: &str = "balance";
+const GRANTED_AT: &str = "granted_at";
 const SOLD: &str = "sold";
 const BUYER: &str = "buyer";
 const WRITTEN_OFF: &str = "written_off";
@@ -40,7 +42,7 @@ const FIELDS: [&str; 20] = [
     STATUS,
     AMOUNT,
     BALANCE,
-    "granted_at",
+    GRANTED_AT,
     "closed_at",
     "notice_ref",
     "applied_measure",
@@ -220,7 +222,7 @@ impl Draft {
             name => name,
         };
         self.form = self.has_fields().then(|| Form {
-            country: self.country,
+            country: self.node.country,
             names: self
                 .columns
                 .iter()
@@ -274,7 +276,7 @@ impl Draft {
                         .any(|it| it.doubt == Some(ColumnDoubt::Key))
             }
             // These countries have two numbers, and the members must use the same one.
-            ID_NUMBER | BVN if [Country::INDIA, Country::NIGERIA].contains(&self.country) => {
+            ID_NUMBER | BVN if [Country::INDIA, Country::NIGERIA].contains(&self.node.country) => {
                 !is_mapped(ID_NUMBER) && !is_mapped(BVN)
             }
             ID_NUMBER => lacks(ID_NUMBER) && !has_owner_question,
@@ -309,6 +311,7 @@ impl Draft {
         }
 
         let mut needed = self.required.clone();
+        needed.extend((self.map.sharing() == Some(Sharing::Shared)).then_some(GRANTED_AT));
         needed.retain(|it| !self.reads(it));
         needed.extend(self.fields_of_ended_loans());
         needed.retain(|it| !self.asked.contains(it));

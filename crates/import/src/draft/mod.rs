@@ -13,18 +13,17 @@ mod wording;
 
 use std::collections::BTreeSet;
 
-use interlock_record::Country;
-use interlock_tables::{Concern, Layout, OpenError};
+use interlock_tables::{Concern, Layout, OpenError, Zone};
 
 pub use self::answer::Answer;
 pub use self::form::{Form, FormField};
 use self::profile::ValueType;
-pub use self::questions::{Entry, Question, Questions};
+pub use self::questions::{Entry, Question};
 pub use self::settings::DraftSetting;
 pub use self::wording::describe_field;
 use crate::code::Codes;
 use crate::field::{Field, Qualifiers};
-use crate::{CodeMeaning, Error, Kind, Map, Source, TermKind};
+use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, TermKind};
 
 /// How a file is read with a map, and what that leaves open.
 #[derive(Debug, Clone)]
@@ -60,7 +59,7 @@ pub struct Draft {
     /// A generous estimate of the memory that a plan needs, in bytes.
     pub plan_bytes: u64,
     kind: Kind,
-    country: Country,
+    node: NodeContext,
     /// Whether some loans are, or may be, current or repaid.
     may_end_flags: bool,
     /// Whether a repaid loan still has an overdue amount.
@@ -134,8 +133,6 @@ pub struct DraftCode {
     pub is_new: bool,
     /// Whether it is a status in a list without days overdue, so that `OVERDUE` needs a number of days.
     pub takes_days: bool,
-    /// Whether an import without a confirmed map refuses its rows for lack of a meaning.
-    is_unknown: bool,
 }
 
 /// A month, a caption or a symbol.
@@ -193,7 +190,7 @@ impl Draft {
     /// # Errors
     /// [`Error::File`] if no map can make it readable.
     pub fn read(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
-        let mut draft = Self::survey(source, kind, map, &[].into())?;
+        let mut draft = Self::survey(source, kind, &source.localised(map), &[].into())?;
         let gone = std::mem::take(&mut draft.gone);
         for (title, _) in &gone {
             draft.map.remove(title);
@@ -330,9 +327,9 @@ impl Draft {
             .any(|it| it.read_as == Some(name) && !is_suggestion(it))
     }
 
-    /// Whether a person has to set the map's time zone before confirming it.
-    pub fn lacks_zone(&self) -> bool {
-        self.kind != Kind::Customers && self.map.lacks_zone()
+    /// The zone of the file's times without an offset.
+    pub fn zone(&self) -> &Zone {
+        self.map.zone()
     }
 
     /// Whether nothing about the file itself is left open.

@@ -1,6 +1,6 @@
 //! Everything that a person has to say about a file, found in one go.
 
-use interlock_tables::{Concern, OpenObstacle, Remedy, is_placeholder, mask_identifiers};
+use interlock_tables::{OpenObstacle, Remedy, is_placeholder, mask_identifiers};
 
 use super::form::{DAYS, LIST_DAY, OVERDUE_SINCE};
 use super::profile::ValueType;
@@ -8,19 +8,10 @@ use super::wording::{describe_field, described, quoted, reason, setting_choice, 
 use super::{Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm};
 use crate::field::Field;
 use crate::map::IGNORE;
-use crate::{CodeMeaning, Error, Kind, Map, Setting, Source, TermKind};
+use crate::{CodeMeaning, Error, Map, Setting, Source, TermKind};
 
 /// How often a file is inspected, each time with provisional answers to the questions so far.
 const MAX_ROUNDS: usize = 8;
-
-/// The questions that stop an import without a confirmed map, or make it refuse rows.
-#[derive(Debug, Default)]
-pub struct Questions {
-    /// In the order in which to ask them. An answer about a sheet or a column can change the rest.
-    pub list: Vec<Question>,
-    /// Whether the file has a column for the applied measure.
-    pub has_measures: bool,
-}
 
 /// Something that only the file's owner knows.
 #[derive(Debug, Clone)]
@@ -31,9 +22,6 @@ pub struct Question {
     pub(crate) without_samples: Option<String>,
     /// The possible answers, each with its description.
     pub choices: Vec<(String, Answer)>,
-    /// Whether the import stops without an answer. Otherwise it leaves out the column, or refuses
-    /// the rows concerned.
-    pub is_required: bool,
     /// Whether the answer `OVERDUE` needs a number of days in its [`CodeMeaning`].
     pub takes_days: bool,
     /// How to answer in a map.
@@ -51,87 +39,6 @@ pub struct Entry {
     pub line: String,
     /// How to complete it.
     pub hint: String,
-}
-
-impl Questions {
-    /// Reads the file as often as is needed. This blocks the thread.
-    ///
-    /// # Errors
-    /// [`Error::File`] if no map can make it readable.
-    pub fn find(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
-        let survey = |map: &Map| Draft::survey(source, kind, map, &[].into());
-        let mut provisional = map.clone();
-        let mut list = Vec::new();
-        let mut draft = survey(map)?;
-        for _ in 0..MAX_ROUNDS {
-            let Some(question) = obstacle(&draft) else {
-                break;
-            };
-            // Assuming the likely answer lets this run find the questions that follow.
-            provisional.answer(&question.choices[0].1);
-            list.push(question);
-            draft = survey(&provisional)?;
-        }
-
-        // A script does not count days from a column that is only guessed to date the arrears.
-        let is_assigned = |name: &str| {
-            map.entries().any(|it| it.1 == name) || draft.columns.iter().any(|it| it.title == name)
-        };
-        if draft.reads("overdue_since") && !is_assigned("overdue_since") {
-            draft.missing = kind.missing(|name| name != "overdue_since" && draft.reads(name));
-        }
-
-        let undecided = || {
-            draft
-                .columns
-                .iter()
-                .filter(|column| column.concern.is_some())
-        };
-        list.extend(undecided().map(|column| {
-            let can_omit = matches!(column.doubt, Some(ColumnDoubt::Owner(_)))
-                && kind.can_omit(column.concern, |name| draft.reads(name));
-            Question {
-                is_required: !can_omit,
-                ..about_column(column)
-            }
-        }));
-        list.extend(
-            draft
-                .missing
-                .iter()
-                .map(|names| about_missing(names[0], &draft)),
-        );
-
-        let may_need_days = draft.codes().any(|(_, code)| {
-            code.takes_days && code.meaning.is_some() && code.is_open && !code.is_unknown
-        });
-        if may_need_days {
-            list.push(Question {
-                is_required: false,
-                ..about_missing("days_overdue", &draft)
-            });
-        }
-
-        // If a column turns out to be the status, its values are the next questions.
-        let status = undecided().find(|it| it.concern == Some(Concern::Status));
-        if let Some(column) = status
-            && kind != Kind::Customers
-            && !draft.reads("status")
-        {
-            provisional.answer(&Answer::Columns(vec![(column.title.clone(), "status")]));
-            draft = survey(&provisional)?;
-        }
-
-        let unknown = draft.codes().filter(|(_, code)| code.is_unknown);
-        list.extend(unknown.map(|(column, code)| Question {
-            is_required: false,
-            ..about_code(column, code, &draft)
-        }));
-        Ok(Self {
-            list,
-            has_measures: draft.reads("applied_measure"),
-        })
-    }
 }
 
 impl Draft {
@@ -167,8 +74,38 @@ impl Draft {
                 .filter(|it| it.value.is_none())
                 .map(|it| about_setting(it, &self.map)),
         );
-        list.extend(self.lacks_zone().then(about_zone));
         list
+    }
+
+    /// For a map file: the questions of a table that does not open, and those about its columns that
+    /// follow once it does. This reads the file as often as is needed.
+    pub(super) fn questions_behind_obstacles(
+        &self,
+        source: &Source,
+    ) -> Result<Vec<Question>, Error> {
+        let survey = |map: &Map| Self::survey(source, self.kind, map, &[].into());
+        let mut provisional = self.map.clone();
+        let mut list = Vec::new();
+        let mut draft = survey(&provisional)?;
+        for _ in 0..MAX_ROUNDS {
+            let Some(question) = obstacle(&draft) else {
+                break;
+            };
+            // Assuming the likely answer lets this run find the questions that follow.
+            provisional.answer(&question.choices[0].1);
+            list.push(question);
+            draft = survey(&provisional)?;
+        }
+
+        let undecided = draft.columns.iter().filter(|it| it.concern.is_some());
+        list.extend(undecided.map(about_column));
+        list.extend(
+            draft
+                .missing
+                .iter()
+                .map(|names| about_missing(names[0], &draft)),
+        );
+        Ok(list)
     }
 
     /// For a map file, which has no form: the form's questions about the days overdue, the day of
@@ -292,7 +229,6 @@ fn obstacle(draft: &Draft) -> Option<Question> {
         ),
         without_samples: None,
         choices: rivals.iter().map(choice).collect(),
-        is_required: true,
         takes_days: false,
         entry: title_entry(name),
     })
@@ -315,7 +251,6 @@ fn about_sheets(names: Vec<String>) -> Option<Question> {
         text: format!("Which of the sheets {listed} has the list?"),
         without_samples: None,
         choices,
-        is_required: true,
         takes_days: false,
         entry: Entry::new(
             &[],
@@ -343,7 +278,6 @@ fn about_column(column: &DraftColumn) -> Question {
         text: format!("What is column {}? {reason}", described(column)),
         without_samples: Some(format!("What is column {title}? {reason}")),
         choices: column.likely.iter().map(choice).collect(),
-        is_required: true,
         takes_days: false,
         entry: Entry::new(
             &["columns"],
@@ -359,7 +293,6 @@ pub(super) fn about_gone(title: &str) -> Question {
         text: format!("The file no longer has column {}.", quoted(title)),
         without_samples: None,
         choices: Vec::new(),
-        is_required: true,
         takes_days: false,
         entry: Entry::new(
             &["columns"],
@@ -380,26 +313,9 @@ pub(super) fn about_unchecked(columns: &[&DraftColumn]) -> Option<Question> {
         text: "Does any of these columns have a field that was not found?".to_owned(),
         without_samples: None,
         choices: Vec::new(),
-        is_required: false,
         takes_days: false,
         entry: Entry::new(&["columns"], lines.join("\n# "), hint.to_owned()),
     })
-}
-
-/// It has no choices, since the answer is typed.
-fn about_zone() -> Question {
-    Question {
-        text: "In which time zone are the list's dates?".to_owned(),
-        without_samples: None,
-        choices: Vec::new(),
-        is_required: true,
-        takes_days: false,
-        entry: Entry::new(
-            &[],
-            "time_zone = \"\"".to_owned(),
-            "fill in an offset such as +07:00".to_owned(),
-        ),
-    }
 }
 
 fn about_setting(
@@ -431,7 +347,6 @@ fn about_setting(
         },
         without_samples: Some(text.to_owned()),
         choices: choices.iter().enumerate().map(choice).collect(),
-        is_required: true,
         takes_days: false,
         entry: match (setting.name(), map.setting(*setting), listed.join(" or ")) {
             (name, None, listed) => {
@@ -473,7 +388,6 @@ fn about_term(
         text: format!("{question} The file has: {sample}"),
         without_samples: Some(question),
         choices: kind.choices().iter().map(choice).collect(),
-        is_required: true,
         takes_days: false,
         entry: Entry::new(&[kind.name()], format!("{} = \"\"", quoted(text)), hint),
     }
@@ -510,7 +424,6 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
         ),
         without_samples: None,
         choices,
-        is_required: true,
         takes_days: false,
         entry,
     }
@@ -560,7 +473,6 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
         },
         without_samples: None,
         choices,
-        is_required: true,
         takes_days: code.takes_days,
         entry: Entry::new(path, format!("{value} = \"\""), hint),
     }

@@ -27,7 +27,7 @@ pub struct DraftSetting {
 /// A guess if there is a safe one, and the cells that it rests on.
 type Finding = (Option<&'static str>, Vec<String>);
 
-pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> {
+pub(super) fn find(mapping: &Mapping, profiles: &Profiles, has_counter: bool) -> Vec<DraftSetting> {
     let is_confirmed = mapping.map.is_confirmed();
     let needs_no_map =
         !is_confirmed && mapping.guesses().is_none() && mapping.captions.samples.is_empty();
@@ -76,7 +76,11 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
             samples: samples.iter().map(masked).collect(),
         })
     };
-    Setting::ALL.into_iter().filter_map(draft).collect()
+    let settings = Setting::ALL.into_iter();
+    settings
+        .filter(|it| has_counter || *it != Setting::RunningLoans)
+        .filter_map(draft)
+        .collect()
 }
 
 /// Nothing if the setting does not matter.
@@ -117,6 +121,11 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
         Setting::DaysSince => return days_since(mapping, profiles),
+        Setting::RunningLoans => {
+            // Only a new map has to answer this.
+            let guess = mapping.guesses().is_none().then_some("per_import");
+            return (mapping.kind == Kind::Loans).then(|| (guess, Vec::new()));
+        }
         Setting::CaptionDate => {
             if mapping.kind != Kind::Loans {
                 return None;

@@ -49,7 +49,7 @@ impl Draft {
             hidden_rows: 0,
             plan_bytes: 0,
             kind,
-            country: source.country,
+            node: source.node.clone(),
             form: None,
             // The rows of a table that does not open are not read, so they may be of any kind.
             may_end_flags: true,
@@ -183,7 +183,7 @@ impl Draft {
             self.add_doubts(&mapping, &profiles);
         }
 
-        self.settings = settings::find(&mapping, &profiles);
+        self.settings = settings::find(&mapping, &profiles, self.node.has_counter);
         self.data_rows = summary.data;
         self.captions = mapping.captions.samples;
         Ok(())
@@ -245,7 +245,7 @@ impl Draft {
             column.samples = column
                 .samples
                 .iter()
-                .map(|it| column.masked(it, self.country))
+                .map(|it| column.masked(it, self.node.country))
                 .collect();
         }
         if !self.columns.is_empty() {
@@ -321,7 +321,7 @@ impl DraftColumn {
         self.stated.clone_from(&column.codes);
 
         let takes_days = mapping.takes_days(column);
-        for code @ FileCode {
+        for FileCode {
             text,
             rows,
             reading,
@@ -347,7 +347,6 @@ impl DraftColumn {
                 is_open: is_new || lacks_days || meaning.is_none(),
                 is_new,
                 takes_days,
-                is_unknown: column.is_unknown(code),
             });
         }
     }

@@ -119,6 +119,9 @@ pub(super) const fn setting_question(setting: Setting) -> &'static str {
             "Some repaid loans have days overdue. To which loans do the days apply?"
         }
         Setting::DaysSince => "The days overdue are counted from a date. Which date is it?",
+        Setting::RunningLoans => {
+            "Should other lenders count the running loans? That needs each borrower's consent."
+        }
         Setting::CaptionDate => {
             "Which date above the header, counted from 1, is the date of the list?"
         }
@@ -144,6 +147,9 @@ pub(super) fn setting_choice(value: &str) -> &str {
         "all" => "all loans: refuse these rows",
         "due_date" => "the oldest unpaid due date: until it has passed, nothing is overdue",
         "first_day" => "the first day of the arrears: refuse a date in the future",
+        "shared" => "shared, so the counter counts them",
+        "private" => "private, so only arrears reach other lenders",
+        "per_import" => "each import says so, with --record-activity or --keep-private",
         value => value,
     }
 }

@@ -1,7 +1,5 @@
 //! Checks a loan's state against the rest of its row. A contradiction names both cells.
 
-use std::collections::BTreeMap;
-
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
@@ -9,7 +7,7 @@ use interlock_wire::v1::LoanStatus;
 use super::relief::is_needed;
 use crate::code::{Fact, Grade};
 use crate::field::{Field, Qualifier};
-use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
+use crate::mapping::{Cell, Fields, Stated, contradiction};
 use crate::rows::RowId;
 use crate::status::DAY;
 
@@ -23,8 +21,6 @@ const BUCKET_DAYS: u16 = 30;
 const FIRST_OPEN_BUCKET: u16 = 3;
 /// Lenders have no bucket of arrears beyond M7.
 const LAST_BUCKET: u16 = 7;
-/// How many rows must share an amount before it counts as a filler.
-const MIN_FILLER_ROWS: u64 = 20;
 pub(super) const IMPERSONATED: &str = "the person may not be the real borrower";
 
 /// The state that a row is about to report, before it is checked against the other cells.
@@ -36,18 +32,6 @@ pub(super) struct Claim<'a> {
     pub days: &'a Stated<'a, u16>,
     pub granted_at: &'a Stated<'a, Time>,
     pub as_of: Time,
-}
-
-/// Finds *fillers*: columns that have the same amount in all rows, whether their loans are overdue
-/// or not. Such an amount says nothing about a particular loan.
-#[derive(Debug, Default)]
-pub(super) struct Fillers {
-    rows: u64,
-    /// For each title, its first amount and how many rows have it.
-    amounts: BTreeMap<Title, (String, u64)>,
-    pub has_overdue_row: bool,
-    /// Whether a row with a status was refused for a contradiction.
-    pub has_refused_row: bool,
 }
 
 /// Finds out whether the list's negative amounts are debts or overpayments. They are debts if most
@@ -62,10 +46,6 @@ pub(super) struct NegativeAmounts {
 
 impl NegativeAmounts {
     pub(super) fn add(&mut self, id: RowId, row: &Fields<'_>, status: LoanStatus) {
-        if !row.is_confirmed {
-            return;
-        }
-
         // A current loan may have any balance.
         let fields: &[Field] = match status {
             LoanStatus::Current => &[Field::OverdueAmount],
@@ -212,7 +192,7 @@ impl Claim<'_> {
             .all(Field::Owed)
             .find(|it| it.is_positive() && !it.is(Qualifier::Total))
             .or_else(|| negative(Field::OverdueAmount));
-        if is_settled && row.is_confirmed {
+        if is_settled {
             owed = owed.or_else(|| negative(Field::Balance));
         }
         let owed = owed.or_else(|| {
@@ -443,37 +423,5 @@ impl Claim<'_> {
             .or_else(|| cell.has_happened(self.as_of.plus(DAY)))
             .or_else(|| cell.reading.grade.map(Grade::is_bad))
             .unwrap_or_else(|| cell.has_figure())
-    }
-}
-
-impl Fillers {
-    pub(super) fn add(&mut self, row: &Fields<'_>) {
-        self.rows += 1;
-        for cell in [Field::OverdueAmount, Field::Balance, Field::Arrears]
-            .into_iter()
-            .flat_map(|it| row.all(it))
-        {
-            match self.amounts.get_mut(cell.title()) {
-                Some((first, rows)) => *rows += u64::from(*first == cell.text),
-                None if self.rows == 1
-                    && cell.is_sum()
-                    && cell.amount().is_some_and(|it| it > 0) =>
-                {
-                    self.amounts
-                        .insert(cell.title().clone(), (cell.text.to_owned(), 1));
-                }
-                None => {}
-            }
-        }
-    }
-
-    /// The titles of the fillers, if they may be why rows were refused.
-    pub(super) fn titles(&self) -> Vec<Title> {
-        let matters = self.has_overdue_row && self.has_refused_row && self.rows >= MIN_FILLER_ROWS;
-        let uniform = self
-            .amounts
-            .iter()
-            .filter(|(_, (_, rows))| matters && *rows == self.rows);
-        uniform.map(|(title, _)| title.clone()).collect()
     }
 }

@@ -4,7 +4,7 @@ use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 
 use super::read::MONTH;
-use super::unread::GRACE;
+use super::signs::GRACE;
 use crate::Status;
 use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields, Stated, contradiction};
@@ -98,7 +98,7 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
             BadDays,
             "{name}: expected a whole number of days, got {text}"
         );
-        if row.is_confirmed && cell.is_negative() {
+        if cell.is_negative() {
             cause.append(": if that means not due yet, add the qualifier signed in the map");
         }
         Err(cause.in_field(name.to_string()))

@@ -18,8 +18,6 @@ use crate::notation::Unit;
 /// An amount of 100, in hundredths. Hardly any loan is smaller in yuan, and few personal loans are
 /// larger in units of 10,000 yuan (万元).
 const SMALL_AMOUNT: u64 = 10_000;
-/// How many overdue amounts a list needs before their size says anything about their unit.
-const MIN_AMOUNTS: usize = 10;
 
 const UNCLEAR_AMOUNT: &str = "this amount is unclear and is left out: write it like 1234.50, or confirm a map with its decimal_mark and symbols";
 pub(super) const BAD_APPLICATION: Cause = Cause::of_field(
@@ -169,7 +167,7 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     let cell = row.all(field).find(is_stated);
     let has_unknown_unit = cell.is_some_and(|it| it.unit() == Some(Unit::Unknown));
     // With `amount_unit = "unknown"`, the map itself asks for the amount to be left out.
-    if (cell.is_none() && row.get(field).is_ok()) || (has_unknown_unit && row.is_confirmed) {
+    if (cell.is_none() && row.get(field).is_ok()) || has_unknown_unit {
         return None;
     }
 
@@ -183,7 +181,7 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     };
     Some(if let Some((_, cause)) = row.damaged_checks().next() {
         because(&format!("a cell is damaged ({cause})"))
-    } else if has_unknown_unit || may_have_other_unit(row) {
+    } else if may_have_other_unit(row) {
         because("it may be in another currency or unit")
     } else if only(row, field).is_none() && !row.has_qualified(field, Qualifier::Part) {
         because("several columns give it: ignore all but one in a map")
@@ -196,10 +194,10 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
 
 fn may_have_other_unit(row: &Fields<'_>) -> bool {
     row.marked(Field::Currency).is_some()
-        || overdue_cell(row).is_some_and(|it| has_doubtful_unit(it, row))
+        || overdue_cell(row).is_some_and(|it| has_doubtful_unit(it))
         || row
             .all(Field::WrittenOff)
-            .any(|it| it.is_sum() && it.has_figure() && has_doubtful_unit(it, row))
+            .any(|it| it.is_sum() && it.has_figure() && has_doubtful_unit(it))
 }
 
 /// Unpaid interest, which may be overdue as well.
@@ -248,8 +246,8 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
     }
 }
 
-/// Whether the rest of the row suggests that an overdue amount is not in yuan.
-fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
+/// Whether an overdue amount may not be in the node's currency.
+fn has_doubtful_unit(overdue: &Cell<'_>) -> bool {
     if let Some(unit) = overdue.unit() {
         return unit == Unit::Unknown;
     }
@@ -263,50 +261,18 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
         .text
         .split_once('.')
         .map_or(0, |it| it.1.trim_end_matches('0').len());
-    let suggests_multiple = |size: &Cell<'_>| {
-        size.amount().is_some_and(|sum| match size.multiple() {
-            1 => (1..=SMALL_AMOUNT).contains(&sum),
-            // With interest, arrears may exceed the loan.
-            unit => amount.saturating_mul(unit) / 2 <= sum,
-        })
-    };
-    (amount < SMALL_AMOUNT && (3..=6).contains(&decimals))
-        || row.all(Field::LoanSize).any(suggests_multiple)
+    amount < SMALL_AMOUNT && (3..=6).contains(&decimals)
 }
 
-/// Removes all amounts of a list whose caption, or whose amounts as a whole, suggest another unit.
-/// `doubted` is the number of rows whose amounts are already left out for that reason.
-pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, doubted: usize) {
-    let overdue = || {
-        items
-            .ids()
-            .map(|id| items.get(id).data)
-            // The remainders of paid loans are small in any unit.
-            .filter(|it| !matches!(it.status, LoanStatus::Current | LoanStatus::Settled))
-            .filter_map(|it| it.amounts.overdue)
-            .filter(|it| *it > 0)
+/// Removes all amounts of a list in which a row of units gives another unit than the map.
+pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>) {
+    let Some(note) = input.mapping.other_unit() else {
+        return;
     };
-    let count = overdue().count();
-    let large = overdue().filter(|it| *it >= SMALL_AMOUNT).count();
-    let are_all_small = count > 0 && large == 0;
-
-    let warning = match (input.mapping.other_unit(), input.mapping.amount_without_unit()) {
-        (Some(note), _) => cause!(OtherUnit, "{note:?}: amounts in such a unit are checked, but not sent"),
-        (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => cause!(
-            DoubtfulUnit,
-            "nearly all amounts are below 100 and may not be in yuan, so they are not sent: add (元) or (万元) to the title"
-        ).under(title),
-        (None, Some(title)) if doubted >= count.max(1) => DOUBTFUL_UNIT.under(title),
-        _ => {
-            if are_all_small && let Some(note) = input.mapping.unexplained_note() {
-                input.warnings.push(cause!(
-                    CaptionUnit,
-                    "{note:?}: this may give a unit, but the amounts are sent as written: set amount_unit in a map"
-                ));
-            }
-            return;
-        }
-    };
+    let warning = cause!(
+        OtherUnit,
+        "{note:?}: amounts in such a unit are checked, but not sent"
+    );
 
     let mut has_amounts = false;
     for id in items.ids() {
@@ -336,10 +302,7 @@ pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
         return Some(String::new());
     };
 
-    // A word such as "online" is no application number, and would keep the loan from matching its check.
-    let is_number = row.is_confirmed || number.contains(|it: char| it.is_ascii_digit());
-    let is_usable =
-        is_number && number.len() <= MAX_CASE_REF_BYTES && numbers.all(|it| it == number);
+    let is_usable = number.len() <= MAX_CASE_REF_BYTES && numbers.all(|it| it == number);
     is_usable.then(|| number.to_owned())
 }
 

@@ -10,7 +10,6 @@ use super::Plan;
 use crate::items::ItemId;
 use crate::node::MAX_BATCH;
 use crate::rows::RowId;
-use crate::status::DAY;
 use crate::{Error, RowOutcome};
 
 const SAME_DAY: Cause = Cause::fixed(
@@ -33,8 +32,8 @@ impl Plan {
         now: Time,
     ) -> Result<(), Error> {
         let as_of = self.options.as_of;
-        let offset = self.input.map().offset();
-        let has_time_of_day = offset.day_number(as_of.just_before()) == offset.day_number(as_of);
+        let zone = self.input.zone();
+        let has_time_of_day = zone.day_number(as_of.just_before()) == zone.day_number(as_of);
         let superseded: Vec<_> = batch
             .iter()
             .zip(outcomes)
@@ -47,7 +46,7 @@ impl Plan {
 
         let mut request = self.request(superseded.iter().copied());
         request.ignore_quota = true;
-        let end_of_day = as_of.plus(DAY).just_before().min(now);
+        let end_of_day = zone.day_later(as_of).just_before().min(now);
         for report in &mut request.loans {
             report.as_of = Some(timestamp(end_of_day));
         }

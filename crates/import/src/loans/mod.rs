@@ -21,9 +21,9 @@ mod quota;
 mod read;
 mod relief;
 mod remainders;
+mod signs;
 mod standing;
 mod states;
-mod unread;
 mod write_offs;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,16 +35,14 @@ use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
-use self::agreement::{Fillers, NegativeAmounts};
+use self::agreement::NegativeAmounts;
 pub use self::details::Amounts;
 use self::details::{BAD_APPLICATION, decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
-use self::unread::UnreadColumns;
 use crate::examples::pick;
 use crate::field::Field;
-use crate::input::Reader as _;
 use crate::items::{ItemId, Items, subjects};
 use crate::rows::RowId;
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
@@ -56,23 +54,30 @@ const IN_DOUBT: Cause = Cause::fixed(
 
 /// The options of an import, which apply to all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct Options {
     /// When the loans were in the listed state.
     pub as_of: Time,
     /// The measure that this member applied to loans in arrears whose rows give none.
     pub applied_measure: Option<Measure>,
-    /// Whether other members should count the running loans. It needs their loan dates.
-    pub record_activity: bool,
+    /// Whether other members should count the running loans. Default: what the map says.
+    pub sharing: Option<Sharing>,
     /// Whether the list replaces different reports with the same `as_of`.
     pub correction: bool,
-    /// Whether the list is a past one, which only adds to the loans' histories. The node refuses
-    /// this together with `record_activity`.
+    /// Whether the list is a past one, which only adds to the loans' histories, and shares no loan.
     pub backfill: bool,
     /// Whether `as_of` is right even if a caption gives the list another date.
     pub trust_as_of: bool,
     /// A label for the flags, by which they can be recalled; may be empty.
     pub rule_version: String,
+}
+
+/// Whether other members count a lender's running loans.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sharing {
+    /// They do, through the counter. This needs the loan dates.
+    Shared,
+    /// They learn only of arrears.
+    Private,
 }
 
 /// A list of loans that has been read.
@@ -190,7 +195,7 @@ enum Class {
 }
 
 /// The fields that this node and the sharing of loans require, for [`Draft::require`](crate::Draft::require).
-pub async fn required_fields(node: &Client, record_activity: bool) -> Vec<&'static str> {
+pub async fn required_fields(node: &Client, sharing: Option<Sharing>) -> Vec<&'static str> {
     let request = v1::ListImportsRequest {
         limit: 1,
         ..Default::default()
@@ -199,7 +204,7 @@ pub async fn required_fields(node: &Client, record_activity: bool) -> Vec<&'stat
     let needs_notice = node.call(&request).await.is_ok_and(|it| it.require_notice);
 
     let mut fields = Vec::new();
-    fields.extend(record_activity.then_some(Field::GrantedAt.name()));
+    fields.extend((sharing == Some(Sharing::Shared)).then_some(Field::GrantedAt.name()));
     fields.extend(needs_notice.then_some(Field::Notice.name()));
     fields
 }
@@ -213,47 +218,27 @@ impl LoanList {
     /// Reads a file.
     ///
     /// # Errors
-    /// [`Error::File`] or [`Error::MeasureNeeded`].
+    /// [`Error::File`], [`Error::MapRequired`], [`Error::MapOutdated`] or [`Error::MeasureNeeded`].
     pub fn read(
         source: Source,
         map: &Map,
-        options: Options,
+        mut options: Options,
         progress: OnProgress<'_>,
     ) -> Result<Self, Error> {
+        options.sharing = options
+            .sharing
+            .or(map.sharing())
+            .filter(|_| !options.backfill);
         let mut reader = LoanReader {
             options: &options,
+            end_of_day: source.zone(map).day_later(options.as_of).just_before(),
             has_days_of_running_loans: map.has_days_of_running_loans(),
             has_due_dates: map.has_due_dates(),
             remainders: BTreeMap::new(),
             skipped: Vec::new(),
-            fillers: Fillers::default(),
             negatives: NegativeAmounts::default(),
-            unread: UnreadColumns::default(),
-            doubted_units: 0,
-            omitted: Vec::new(),
         };
-        let (mut input, mut items) = Input::read(source.clone(), map, &mut reader, progress)?;
-
-        // Columns with the same amount in every row (fillers) are known only at the end of the file,
-        // which is then read again without them.
-        reader.omitted = reader.fillers.titles();
-        if !reader.omitted.is_empty() && !map.is_confirmed() {
-            drop((input, items));
-            reader.reset();
-            (input, items) = Input::read(source, map, &mut reader, progress)?;
-            let titles = reader
-                .omitted
-                .iter()
-                .map(ToString::to_string)
-                .collect::<Vec<_>>()
-                .join(", ");
-            let warning = cause!(
-                Filler,
-                "every row has the same amount, so it is not checked against the status"
-            );
-            input.warnings.push(warning.under(titles));
-        }
-        reader.unread.warn(&mut input.rows);
+        let (mut input, mut items) = Input::read(source, map, &mut reader, progress)?;
 
         // A loan is sent only if all of its rows agree, and then only its first row is sent.
         let mut repeated = Vec::new();
@@ -312,7 +297,7 @@ impl LoanList {
         for group in repeated {
             keep_common_details(&mut input, &mut items, &group);
         }
-        withhold_other_units(&mut input, &mut items, reader.doubted_units);
+        withhold_other_units(&mut input, &mut items);
 
         let LoanReader {
             remainders,
@@ -431,6 +416,11 @@ impl Plan {
         is_slow.then(|| quota.hourly_for(loans))
     }
 
+    /// When the loans were in the listed state.
+    pub const fn as_of(&self) -> Time {
+        self.options.as_of
+    }
+
     /// Whether the list only adds to the loans' histories.
     pub const fn is_backfill(&self) -> bool {
         self.options.backfill
@@ -441,6 +431,8 @@ impl Plan {
         let report = |id| {
             let text = self.items.text(id);
             let loan = self.items.get(id).data;
+            let is_running = loan.is_in_arrears() || loan.status == v1::LoanStatus::Current;
+            let sharing = self.options.sharing.filter(|_| is_running);
             v1::LoanReport {
                 borrower: Some(Borrower::new(subjects(text.identifiers)).into()),
                 loan: text.key,
@@ -448,8 +440,8 @@ impl Plan {
                 status: loan.status.into(),
                 days_overdue: loan.days_overdue.into(),
                 applied_measure: loan.applied_measure.map(wire),
-                record_activity: self.options.record_activity
-                    && (loan.is_in_arrears() || loan.status == v1::LoanStatus::Current),
+                record_activity: sharing == Some(Sharing::Shared),
+                keep_private: sharing == Some(Sharing::Private),
                 granted_at: loan.granted_at.or(loan.stated_grant).map(timestamp),
                 correction: self.options.correction,
                 notice_ref: text.note,

@@ -28,6 +28,10 @@ const NO_MOVE: Cause = Cause::fixed(
     CauseKind::MovesLoan,
     "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers. If this is the same person with a new document, send both documents once instead, because a correction withdraws the earlier reports",
 );
+const NO_SHARING: Cause = Cause::fixed(
+    CauseKind::NoSharing,
+    "nothing says whether other lenders may count this new running loan: add --record-activity if its borrower has consented, and otherwise --keep-private. A map remembers that as running_loans = \"shared\" or \"private\"",
+);
 const UNIDENTIFIED: Cause = Cause::fixed(
     CauseKind::Unidentified,
     "nothing in this row identifies the loan's borrower: add the identity number",
@@ -55,7 +59,7 @@ impl LoanList {
     /// Asks the node what would change, and how much of it fits the quota at `now`.
     ///
     /// # Errors
-    /// [`Error::File`] for a suspicious unread column, [`Error::InvalidDate`] or [`Error::Node`].
+    /// [`Error::MapOutdated`], [`Error::InvalidDate`] or [`Error::Node`].
     pub async fn plan(
         self,
         node: &Client,
@@ -69,8 +73,6 @@ impl LoanList {
             remainders,
             skipped,
         } = self;
-        input.check_columns()?;
-        input.check_confirmation(node).await?;
 
         let mut plan = Plan {
             input,
@@ -304,7 +306,7 @@ impl Plan {
     /// Refuses the rows that would move a loan to another person, and the rows without arrears that
     /// do not identify their loan's borrower.
     fn refuse_moves(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) {
-        if self.options.correction || !self.input.map().is_confirmed() {
+        if self.options.correction {
             return;
         }
 
@@ -507,6 +509,9 @@ impl Plan {
 
         let why = &why;
         match outcome.result() {
+            LoanResult::Refused if code(outcome) == DiagnosticCode::LoanNotShared => {
+                self.set(id, RowOutcome::Refused, &NO_SHARING);
+            }
             LoanResult::Refused | LoanResult::Unspecified => {
                 let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic.clone());
                 self.set(

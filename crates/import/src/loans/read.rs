@@ -6,21 +6,20 @@ use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
-use super::Options;
-use super::agreement::{Claim, Fillers, NegativeAmounts};
+use super::agreement::{Claim, NegativeAmounts};
 use super::days::days_overdue;
 use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
 use super::relief::unreadable_extras;
 use super::remainders::{without_remainder, without_waived_arrears};
-use super::unread::UnreadColumns;
 use super::write_offs::{advise, after_recovery, unused_sum};
+use super::{Options, Sharing};
 use crate::borrower::IdentifierUse;
 use crate::field::Field;
 use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
-use crate::mapping::{Cell, Fields, Stated, Title, contradiction};
+use crate::mapping::{Cell, Fields, Stated, contradiction};
 use crate::rows::RowId;
-use crate::status::{DAY, Ending, quoted};
+use crate::status::{Ending, LONGEST_DAY, quoted};
 use crate::{Error, Kind, Status};
 
 const UNREAD_GRANT: Cause = Cause::of_field(
@@ -56,6 +55,8 @@ pub(super) struct Loan {
 /// Reads the rows, and collects the facts for the checks that need the whole file.
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
+    /// The last instant before a day has passed since the list's date.
+    pub end_of_day: Time,
     /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
     pub has_days_of_running_loans: bool,
     /// See [`Map::has_due_dates`](crate::Map::has_due_dates).
@@ -64,13 +65,7 @@ pub(super) struct LoanReader<'a> {
     pub remainders: BTreeMap<RowId, Cause>,
     /// The numbers and rows of those whose status says that they are not loans.
     pub skipped: Vec<(String, RowId)>,
-    pub fillers: Fillers,
     pub negatives: NegativeAmounts,
-    pub unread: UnreadColumns,
-    /// How many rows have amounts that may not be in yuan.
-    pub doubted_units: usize,
-    /// The titles of the columns that are [`Fillers`]. They are not checked against a row's status.
-    pub omitted: Vec<Title>,
 }
 
 /// A row's status, its days overdue, and any warning.
@@ -101,12 +96,7 @@ impl Reader for LoanReader<'_> {
     }
 
     fn reset(&mut self) {
-        (
-            self.fillers,
-            self.negatives,
-            self.unread,
-            self.doubted_units,
-        ) = Default::default();
+        self.negatives = NegativeAmounts::default();
         self.remainders.clear();
         self.skipped.clear();
     }
@@ -117,9 +107,6 @@ impl Reader for LoanReader<'_> {
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
-        // This comes before any refusal, because a filler may be the reason for it.
-        self.fillers.add(row);
-
         let key = number(row)?;
         let as_of = self.options.as_of;
         let status = row.stated_status()?;
@@ -128,15 +115,12 @@ impl Reader for LoanReader<'_> {
         let grant = row.date(Field::GrantedAt);
         let unread_grant = match &grant {
             Ok(date) => date
-                .is_some_and(|it| it.0 > self.end_of_day())
+                .is_some_and(|it| it.0 > self.end_of_day)
                 .then_some(FUTURE_GRANT),
             Err(_) => Some(UNREAD_GRANT),
         };
         let granted_at = grant.as_ref().ok().copied().flatten();
 
-        if status.is_some() {
-            row.omit(|it| self.omitted.contains(it.title()));
-        }
         let (status, days_overdue, warning) = self
             .final_state(id, row, status, granted_at)
             .inspect_err(|it| {
@@ -144,19 +128,17 @@ impl Reader for LoanReader<'_> {
                     self.skipped.push((key.clone(), id));
                 }
             })?;
-        self.unread.count(id, row, status);
         self.negatives.add(id, row, status);
 
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
-        self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
 
         let stated_grant = granted_at
             .map(|it| it.0)
-            .filter(|at| *at <= self.end_of_day())
+            .filter(|at| *at <= self.end_of_day)
             .map(|at| at.min(as_of));
         let granted_at = match status {
-            _ if !self.options.record_activity => None,
+            _ if self.options.sharing != Some(Sharing::Shared) => None,
             // Without a date, the node accepts only a current loan that it already knows.
             LoanStatus::Current => stated_grant,
             _ if is_in_arrears => {
@@ -183,8 +165,7 @@ impl Reader for LoanReader<'_> {
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
 
-        row.omit(|it| self.omitted.contains(it.title()));
-        let amounts = self.amounts(row, status, &mut warnings);
+        let amounts = Self::amounts(row, status, &mut warnings);
         let buyer = buyer(row, status);
         warnings.extend(application.is_none().then_some(BAD_APPLICATION));
         let application = application.unwrap_or_default();
@@ -225,17 +206,8 @@ impl Reader for LoanReader<'_> {
 }
 
 impl LoanReader<'_> {
-    fn end_of_day(&self) -> Time {
-        self.options.as_of.plus(DAY).just_before()
-    }
-
     /// Reads a row's amounts. Adds a warning for each that is changed or left out.
-    fn amounts(
-        &mut self,
-        row: &Fields<'_>,
-        status: LoanStatus,
-        warnings: &mut Vec<Cause>,
-    ) -> Amounts {
+    fn amounts(row: &Fields<'_>, status: LoanStatus, warnings: &mut Vec<Cause>) -> Amounts {
         let (amounts, mut doubt) = Amounts::of(row, status);
         if status == LoanStatus::WrittenOff {
             doubt = unused_sum(row).or(doubt);
@@ -251,7 +223,6 @@ impl LoanReader<'_> {
             }
             warnings.extend(doubt);
             if covers_both {
-                self.doubted_units += 1;
                 return amounts;
             }
         }
@@ -273,7 +244,7 @@ impl LoanReader<'_> {
             |first: Time, last: Time, slack| last.plus(slack) < as_of || as_of.plus(slack) < first;
 
         if let Some((date, cell)) = row.date(Field::AsOf)?
-            && is_too_far(date, date, DAY)
+            && is_too_far(date, date, LONGEST_DAY)
         {
             let cause = cause!(
                 OtherDate,
@@ -292,14 +263,14 @@ impl LoanReader<'_> {
                 continue;
             };
             let (last, slack, away) = match cell.field() {
-                Field::ListDay => (last, DAY, "more than a day away"),
+                Field::ListDay => (last, LONGEST_DAY, "more than a day away"),
                 // A spreadsheet stores a month as its first day.
                 Field::ListMonth => (first.plus(MONTH), MONTH, "more than a month away"),
                 _ => (last, MONTH, "more than a month away"),
             };
 
             if is_too_far(first, last, slack) {
-                let kind = if slack == DAY {
+                let kind = if slack == LONGEST_DAY {
                     CauseKind::OtherDate
                 } else {
                     CauseKind::OtherMonth
@@ -328,7 +299,7 @@ impl LoanReader<'_> {
         status: Stated<'a, Status>,
         granted_at: Stated<'a, Time>,
     ) -> Result<State, Unusable> {
-        let until = self.end_of_day();
+        let until = self.end_of_day;
         let status = after_recovery(row, status, until)?;
         let mut refusal = match self.state(row, status, granted_at) {
             Err(Unusable::Refused(cause)) if cause.kind() == CauseKind::Contradiction => cause,
@@ -361,17 +332,16 @@ impl LoanReader<'_> {
 
     /// The state on which all of the row's cells agree.
     fn state<'a>(
-        &mut self,
+        &self,
         row: &mut Fields<'a>,
         status: Stated<'a, Status>,
         granted_at: Stated<'a, Time>,
     ) -> Result<State, Unusable> {
-        let until = self.end_of_day();
-        let has_status = status.is_some();
+        let until = self.end_of_day;
         let marked = row.status(status, until)?;
         let is_settled = matches!(marked, Some((Status::Settled, _)));
         let closed_at = match row.closed_at() {
-            Err(_) if is_settled && row.is_confirmed => None,
+            Err(_) if is_settled => None,
             date => date?,
         };
 
@@ -424,10 +394,7 @@ impl LoanReader<'_> {
             granted_at: &granted_at,
             as_of,
         };
-        let warning = claim
-            .check(row)
-            .inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
-        let warning = warning.or(claim.check_signs(row)?);
+        let warning = claim.check(row)?.or(claim.check_signs(row)?);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
     }
 

@@ -85,7 +85,7 @@ impl LoanList {
     }
 
     /// Without a node: accepts the remainders that a node with this `min_overdue_amount` would.
-    pub fn accept_remainders(&mut self, minimum: Option<u64>) {
+    pub fn accept_remainders(&mut self, minimum: u64) {
         for id in std::mem::take(&mut self.remainders) {
             let state = self.state(id).reported(self.options.as_of);
             if !state.has_contradicting_arrears(minimum)

@@ -126,11 +126,6 @@ impl StandingFlags {
 impl Plan {
     /// Drops the warning that a repayment matches nothing, if an earlier list has reported it.
     pub(super) async fn accept_known_repayments(&mut self, node: &Client) -> Result<(), Error> {
-        // Without a confirmed map, the stored loan may be another person's.
-        if !self.input.map().is_confirmed() {
-            return Ok(());
-        }
-
         let mut ids: Vec<_> = self.queue.iter().map(|it| it.id).collect();
         ids.retain(|id| {
             self.input

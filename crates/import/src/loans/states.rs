@@ -26,8 +26,6 @@ pub struct LoanState {
     pub amounts: Amounts,
     /// Who bought a sold loan, as the file names them.
     pub buyer: Option<String>,
-    /// Whether the row counts even if earlier lists have the loan under another borrower.
-    pub may_move: bool,
 }
 
 impl LoanState {
@@ -64,7 +62,6 @@ impl LoanList {
         let text = self.items.text(id);
         LoanState {
             line: self.input.rows.line(item.row).unwrap_or_default(),
-            may_move: self.options.correction || !self.input.map().is_confirmed(),
             loan: text.key,
             borrower: text.identifiers,
             status: item.data.status,

@@ -129,9 +129,9 @@ fn full_recovery<'a>(row: &Fields<'a>, until: Time) -> Result<Option<Cell<'a>>, 
     Ok(is_recovered.then_some(*first))
 }
 
-/// A written-off sum whose unit a confirmed map does not give. It may be in thousands.
+/// A written-off sum whose unit the map does not give. It may be in thousands.
 fn lacks_unit<'c, 'a>(row: &'c Fields<'a>) -> Option<&'c Cell<'a>> {
-    sums(row, Field::WrittenOff).find(|it| row.is_confirmed && it.unit().is_none())
+    sums(row, Field::WrittenOff).find(|it| it.unit().is_none())
 }
 
 /// The total of a field's sums, such as principal and interest; `None` if one is unclear.

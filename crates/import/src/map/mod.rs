@@ -7,8 +7,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use interlock_record::Country;
-use interlock_tables::{HiddenRows, Options, UtcOffset};
+use interlock_tables::{HiddenRows, Options, Zone};
 use sha2::{Digest as _, Sha256};
 
 pub use self::save::SavedMap;
@@ -22,18 +21,16 @@ use crate::{Answer, CodeMeaning};
 
 /// The newest version of the format. A map without a number has version 1.
 const VERSION: i64 = 2;
-/// The zone of dates without an offset, unless the map names another.
-const CHINA: &str = "+08:00";
 /// In place of a column's name, says that a title is deliberately not read.
 pub(crate) const IGNORE: &str = "ignore";
 
-/// How a file is read. The default finds the sheet and the columns by their usual titles.
+/// How a file is read. The default serves only files with our own titles and codes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Map {
     /// The sheets to read, in order.
     pub sheets: Vec<String>,
-    /// The offset of dates that have none. Default: China time.
-    pub time_zone: Option<UtcOffset>,
+    /// The zone of times without an offset. Default: the node's.
+    pub time_zone: Option<Zone>,
     /// Whether hidden rows are read instead of skipped.
     pub read_hidden_rows: bool,
     /// The titles of columns that are deliberately not read.
@@ -53,12 +50,9 @@ pub struct Map {
     pub(crate) guessed: GuessedEntries,
     settings: BTreeMap<Setting, String>,
     is_confirmed: bool,
-    /// Whether UTC applies for lack of a time zone.
-    assumes_utc: bool,
 }
 
-/// The entries that a draft proposes. Until they are confirmed, each file is guessed anew, so that a
-/// script can use the draft on files whose columns vary.
+/// The entries that a draft proposes. Until they are confirmed, each file is guessed anew.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct GuessedEntries {
     pub columns: BTreeMap<String, String>,
@@ -73,26 +67,10 @@ impl Map {
         self.is_confirmed
     }
 
-    /// The offset of dates that have none.
-    pub fn offset(&self) -> UtcOffset {
-        match self.time_zone {
-            Some(offset) => offset,
-            None if self.assumes_utc => UtcOffset::default(),
-            None => CHINA.parse().unwrap_or_default(),
-        }
-    }
-
-    /// Gives this machine's offset to an unconfirmed map that has none. Servers run on UTC wherever they
-    /// are, so outside China a draft asks instead of saving that.
-    pub fn assume_zone(&mut self, offset: UtcOffset, country: Country) {
-        if !self.is_confirmed && self.time_zone.is_none() {
-            self.assumes_utc = country != Country::CHINA && offset == UtcOffset::default();
-            self.time_zone = (!self.assumes_utc).then_some(offset);
-        }
-    }
-
-    pub(crate) const fn lacks_zone(&self) -> bool {
-        self.assumes_utc && self.time_zone.is_none()
+    /// The zone of a map that [`Source::localised`](crate::Source::localised) has completed.
+    pub(crate) fn zone(&self) -> &Zone {
+        static UTC: Zone = Zone::UTC;
+        self.time_zone.as_ref().unwrap_or(&UTC)
     }
 
     /// Adds an answer, in place of any earlier entry for the same thing. An invalid one is dropped.
@@ -181,7 +159,6 @@ impl Map {
         self.ignore.sort_unstable();
         self.ignore.dedup();
         self.is_confirmed = true;
-        self.assumes_utc = false;
     }
 
     /// A column's own codes, together with those under `[status]` if they apply to its field.

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_tables::{UtcOffset, match_titles};
-use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp};
+use interlock_tables::{Zone, match_titles};
 use serde::{Deserialize, Deserializer, de};
 use toml::{Spanned, Value};
 
@@ -27,7 +25,7 @@ struct Document {
     #[serde(alias = "sheet", deserialize_with = "names")]
     sheets: Vec<String>,
     #[serde(deserialize_with = "read_zone")]
-    time_zone: Option<UtcOffset>,
+    time_zone: Option<Zone>,
     read_hidden_rows: bool,
     date_format: Option<Spanned<Value>>,
     decimal_mark: Option<Spanned<Value>>,
@@ -35,6 +33,7 @@ struct Document {
     days_apply_to: Option<Spanned<Value>>,
     caption_date: Option<Spanned<Value>>,
     days_since: Option<Spanned<Value>>,
+    running_loans: Option<Spanned<Value>>,
     #[serde(deserialize_with = "names")]
     ignore: Vec<String>,
     columns: Entries,
@@ -126,6 +125,7 @@ impl Document {
             self.days_apply_to,
             self.caption_date,
             self.days_since,
+            self.running_loans,
         ];
         for (setting, value) in Setting::ALL.into_iter().zip(settings) {
             if let Some(value) = value {
@@ -339,21 +339,7 @@ fn names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::E
     })
 }
 
-fn read_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<UtcOffset>, D::Error> {
+fn read_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Zone>, D::Error> {
     let text = String::deserialize(deserializer)?;
-    let offset = text.parse().ok().or_else(|| fixed_offset(&text));
-    offset.map(Some).ok_or_else(|| {
-        de::Error::custom(format!(
-            "expected an offset like \"+08:00\", or a zone without daylight saving time like \"Asia/Shanghai\", got {text:?}"
-        ))
-    })
-}
-
-/// The offset of a named zone, if it has not changed since 2020.
-fn fixed_offset(name: &str) -> Option<UtcOffset> {
-    const YEARS_TO_2020: i64 = 50;
-    let zone = TimeZone::get(name).ok()?;
-    let since = Timestamp::UNIX_EPOCH + SignedDuration::from_hours(YEARS_TO_2020 * 365 * 24);
-    let is_fixed = zone.following(since).next().is_none();
-    is_fixed.then(|| zone.to_offset(since).to_string().parse().ok())?
+    text.parse().map(Some).map_err(de::Error::custom)
 }

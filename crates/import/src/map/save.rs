@@ -3,8 +3,8 @@
 use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
 use super::{GuessedEntries, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
-use crate::field::{Field, field_of};
-use crate::{Answer, CodeMeaning, Error, Question};
+use crate::field::field_of;
+use crate::{CodeMeaning, Error, Question};
 
 /// Begins the comments that are written anew each time.
 const TO_DO: &str = "# To do: ";
@@ -89,7 +89,7 @@ impl Map {
             }
         }
 
-        self.add_guesses(&old, questions, &mut document);
+        self.add_guesses(&old, &mut document);
         for (title, unit) in self.units.iter().filter(|it| !old.units.contains_key(it.0)) {
             set(
                 table(&mut document, &["units"]),
@@ -131,7 +131,7 @@ impl Map {
         document.retain(|key, _| match key {
             "guessed" | "ignore" => false,
             "sheet" | "sheets" => old.sheets == self.sheets,
-            "time_zone" => old.offset() == self.offset(),
+            "time_zone" => old.time_zone == self.time_zone,
             "read_hidden_rows" => old.read_hidden_rows == self.read_hidden_rows,
             _ => Setting::ALL
                 .into_iter()
@@ -165,7 +165,7 @@ impl Map {
         }
     }
 
-    fn add_guesses(&self, old: &Self, questions: &[Question], document: &mut DocumentMut) {
+    fn add_guesses(&self, old: &Self, document: &mut DocumentMut) {
         let GuessedEntries {
             mut columns,
             mut settings,
@@ -174,21 +174,8 @@ impl Map {
         columns.retain(|title, _| old.entry(title).is_none());
         settings.retain(|setting, _| old.setting(*setting).is_none());
 
-        let is_key =
-            |entry: &String| Field::named(field_of(entry)).is_some_and(Field::is_loan_number);
-        let has_key = columns.values().chain(self.columns.values()).any(is_key);
-        let answers = questions.iter().flat_map(|it| &it.choices).map(|it| &it.1);
-        for (title, entry) in &old.guessed.columns {
-            let is_asked = answers.clone().any(
-                |it| matches!(it, Answer::Columns(all) if all.iter().any(|it| it.0 == *title)),
-            );
-            // A list that has lost its loan numbers must still stop after it has been drafted again.
-            if is_key(entry) && !has_key && !is_asked {
-                columns.retain(|it, entry| entry != IGNORE || old.guessed.columns.contains_key(it));
-                columns
-                    .entry(title.clone())
-                    .or_insert_with(|| entry.clone());
-            } else if !columns.contains_key(title) {
+        for title in old.guessed.columns.keys() {
+            if !columns.contains_key(title) {
                 retain(&mut document["guessed"], "columns", |key| key != title);
             }
         }
@@ -240,12 +227,10 @@ impl Map {
             conflicts.push("sheets".to_owned());
         }
 
-        let needs_zone = *old == Self::default()
-            || (old.time_zone.is_none() && (self.is_confirmed || self.offset() != old.offset()));
-        if needs_zone && !self.lacks_zone() {
-            document["time_zone"] = value(self.offset().to_string());
-        } else if self.time_zone.is_some() && self.offset() != old.offset() {
-            conflicts.push("time_zone".to_owned());
+        match (&old.time_zone, &self.time_zone) {
+            (None, Some(zone)) => document["time_zone"] = value(zone.to_string()),
+            (Some(before), Some(zone)) if before != zone => conflicts.push("time_zone".to_owned()),
+            _ => {}
         }
 
         if self.read_hidden_rows && !document.contains_key("read_hidden_rows") {

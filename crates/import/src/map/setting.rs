@@ -1,6 +1,7 @@
-//! The settings of a map that say how cells are written.
+//! The settings of a map that say how cells are written, and whether loans are shared.
 
 use super::{Map, TermKind};
+use crate::loans::Sharing;
 use crate::notation::{DateOrder, Notation, Unit};
 
 /// A setting that a file cannot always settle by itself.
@@ -18,16 +19,19 @@ pub enum Setting {
     CaptionDate,
     /// Which date the days overdue are counted from, if no column counts them.
     DaysSince,
+    /// Whether other members count the running loans, unless the import says so itself.
+    RunningLoans,
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 6] = [
+    pub(crate) const ALL: [Self; 7] = [
         Self::DateFormat,
         Self::DecimalMark,
         Self::AmountUnit,
         Self::DaysApplyTo,
         Self::CaptionDate,
         Self::DaysSince,
+        Self::RunningLoans,
     ];
 
     /// Its key in a map.
@@ -39,6 +43,7 @@ impl Setting {
             Self::DaysApplyTo => "days_apply_to",
             Self::CaptionDate => "caption_date",
             Self::DaysSince => "days_since",
+            Self::RunningLoans => "running_loans",
         }
     }
 
@@ -53,6 +58,7 @@ impl Setting {
             Self::DaysApplyTo => &["running", "all"],
             Self::CaptionDate => &["none"],
             Self::DaysSince => &["due_date", "first_day"],
+            Self::RunningLoans => &["shared", "private", "per_import"],
         }
     }
 
@@ -97,12 +103,19 @@ impl Map {
                 .collect()
         };
         Notation {
-            offset: self.offset(),
+            zone: self.zone().clone(),
             order,
             decimal_mark,
-            is_confirmed: self.is_confirmed,
             months: table(TermKind::Month),
             symbols: table(TermKind::Symbol),
+        }
+    }
+
+    pub(crate) fn sharing(&self) -> Option<Sharing> {
+        match self.setting(Setting::RunningLoans)? {
+            "shared" => Some(Sharing::Shared),
+            "private" => Some(Sharing::Private),
+            _ => None,
         }
     }
 

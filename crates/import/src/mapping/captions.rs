@@ -9,7 +9,7 @@ use crate::field::Field;
 use crate::loans::Options;
 use crate::map::{Setting, TermKind};
 use crate::notation::{DateOrder, Notation, is_grouped_number};
-use crate::status::DAY;
+use crate::status::{DAY, LONGEST_DAY};
 use crate::vocabulary::caption::{subject, unit_note};
 use crate::vocabulary::list_date::{self, OtherDate, SLACK, dates_in, has_label, other_date};
 
@@ -23,8 +23,6 @@ pub(crate) struct Captions {
     pub samples: Vec<String>,
     /// A caption that gives the amounts in thousands or more, such as 单位:万元.
     pub unit_note: Option<String>,
-    /// A caption that consists of words in brackets.
-    pub bracketed: Option<String>,
     /// The dates above the headers.
     pub dates: Vec<CaptionDate>,
     /// Each different wording of each sheet.
@@ -110,11 +108,6 @@ impl Captions {
             self.samples.push(mask_caption(&text));
         }
 
-        // The vocabulary knows the Chinese units.
-        let is_bracketed = text.starts_with('(') && text.ends_with(')');
-        if is_above && is_bracketed && text.is_ascii() && !text.contains(char::is_numeric) {
-            self.bracketed.get_or_insert_with(|| text.clone());
-        }
         if is_above {
             self.add_dates(row, &text, map);
         }
@@ -198,7 +191,7 @@ impl Captions {
         const MAX_PER_SHEET: usize = 20;
         let notation = map.notation();
         let wording = map.wording(text);
-        let Notation { offset, order, .. } = notation;
+        let Notation { zone, order, .. } = &notation;
         let is_in_map = wording.is_empty()
             || map.term(TermKind::Caption, &wording).is_some()
             || self.all.last().is_some_and(|it| it.similar.is_some());
@@ -216,13 +209,11 @@ impl Captions {
             .rev()
             .take_while(|it| it.sheet.as_deref() == row.sheet)
             .count();
-        let dates = dates_in(&one, offset)
-            .into_iter()
-            .zip(dates_in(&other, offset));
+        let dates = dates_in(&one, zone).into_iter().zip(dates_in(&other, zone));
         for (number, readings) in (before + 1..=MAX_PER_SHEET).zip(dates) {
             // `other_date` returns only dates that do not fit, so it is asked about a time beyond all slack.
             let later = readings.0.1.plus(SLACK).plus(SLACK);
-            let known = other_date(row, later, offset);
+            let known = other_date(row, later, zone);
             let yearless = written_dates(text).into_iter().find_map(|it| {
                 let year = it.year;
                 let month = notation.month(&it)?;
@@ -276,7 +267,7 @@ impl Captions {
         let mut others = own.filter(|it| !it.fits(options.as_of));
         let found = match (
             stated.map(str::parse),
-            other_date(row, options.as_of, map.offset()),
+            other_date(row, options.as_of, map.zone()),
         ) {
             (Some(Ok::<usize, _>(number)), _) => {
                 others.find(|it| it.number == number).map(|it| OtherDate {
@@ -322,9 +313,13 @@ impl CaptionDate {
         };
         self.yearless.as_deref().is_some_and(is_near)
             || self.readings.iter().any(|&(first, last)| {
-                let slack = if first == last { DAY } else { SLACK };
+                let (slack, after) = if first == last {
+                    (LONGEST_DAY, DAY)
+                } else {
+                    (SLACK, SLACK)
+                };
                 // The import may have a time of day.
-                first.minus(slack) <= as_of && as_of < last.plus(slack).plus(DAY)
+                first.minus(slack) <= as_of && as_of < last.plus(after).plus(DAY)
             })
     }
 }

@@ -31,7 +31,6 @@ pub(crate) struct Label {
     pub(super) rough_multiple: u64,
     pub(super) notation: Notation,
     pub(super) title: Title,
-    pub(super) phone_beside: Title,
 }
 
 /// A cell that is not empty.
@@ -58,10 +57,6 @@ impl<'a> Cell<'a> {
 
     pub(crate) const fn title(&self) -> &'a Title {
         &self.label.title
-    }
-
-    pub(crate) const fn phone_beside(&self) -> &'a Title {
-        &self.label.phone_beside
     }
 
     pub(crate) const fn is(&self, qualifier: Qualifier) -> bool {
@@ -211,24 +206,16 @@ impl<'a> Cell<'a> {
     pub(crate) fn is_positive(&self) -> bool {
         // In `KES-42000` and `Rp 42.000 -`, the dash may be punctuation.
         let is_loose = |(before, _): (&str, &str)| before.contains(char::is_alphabetic);
-        if self.label.notation.is_confirmed
-            && self
-                .literal()
-                .and_then(|it| it.split_once('-'))
-                .is_some_and(is_loose)
+        if self
+            .literal()
+            .and_then(|it| it.split_once('-'))
+            .is_some_and(is_loose)
             && self.symbol().is_some()
         {
             return self.has_figure();
         }
-        let may_be_negative = || {
-            if self.label.notation.is_confirmed {
-                self.is_negative()
-            } else {
-                self.figure().contains(['-', '('])
-            }
-        };
         self.amount()
-            .map_or_else(|| self.has_figure() && !may_be_negative(), |sum| sum > 0)
+            .map_or_else(|| self.has_figure() && !self.is_negative(), |sum| sum > 0)
     }
 
     /// Whether it is a sum below zero. Some ledgers write the sign last.
@@ -312,8 +299,8 @@ impl<'a> Cell<'a> {
 
     /// The calendar days from its date to `until`, in the map's time zone.
     pub(crate) fn days_until(&self, until: Time) -> Option<i64> {
-        let offset = self.label.notation.offset;
-        Some(offset.day_number(until) - offset.day_number(self.date()?))
+        let zone = &self.label.notation.zone;
+        Some(zone.day_number(until) - zone.day_number(self.date()?))
     }
 
     pub(super) fn moment(&self) -> Result<Option<Time>, MomentError> {
@@ -322,7 +309,7 @@ impl<'a> Cell<'a> {
             .literal()
             .map(|it| notation.date(it))
             .filter(|it| !is_no_date(it));
-        text.map(|it| Ok(moment(&it, notation.offset)?.at))
+        text.map(|it| Ok(moment(&it, &notation.zone)?.at))
             .transpose()
     }
 
@@ -330,8 +317,8 @@ impl<'a> Cell<'a> {
     pub(crate) fn period(&self) -> Option<(Time, Time)> {
         let notation = &self.label.notation;
         let text = notation.date(self.text);
-        let found = dates_in(&text, notation.offset).first().copied();
-        if found.is_some() || !notation.is_confirmed {
+        let found = dates_in(&text, &notation.zone).first().copied();
+        if found.is_some() {
             return found;
         }
         // A spreadsheet may give a day as a number, and a month as `Jun-26`.
@@ -345,13 +332,7 @@ impl<'a> Cell<'a> {
         }
         let by_date = || match self.moment().ok()? {
             // A sum such as 50000 or 1052050 would pass for a date in the future.
-            Some(at)
-                if at > until
-                    && self.label.notation.is_confirmed
-                    && self.text.parse::<f64>().is_ok() =>
-            {
-                None
-            }
+            Some(at) if at > until && self.text.parse::<f64>().is_ok() => None,
             date => Some(date.is_some_and(|at| at <= until)),
         };
         self.reading

@@ -22,7 +22,6 @@ pub(crate) struct Fields<'a> {
     pub(super) columns: &'a [Column],
     pub(super) row: Row<'a>,
     pub(super) has_rounded_ids: bool,
-    pub is_confirmed: bool,
 }
 
 impl<'a> Fields<'a> {
@@ -97,8 +96,8 @@ impl<'a> Fields<'a> {
         Ok((identifiers, warnings))
     }
 
-    /// A cell for each column of the overdue amount; `None` where it is empty or damaged. Under a confirmed
-    /// map, the dash of an accounting format is given as 0.
+    /// A cell for each column of the overdue amount; `None` where it is empty or damaged. The dash
+    /// of an accounting format is given as 0.
     pub(crate) fn overdue_amounts(&self) -> impl Iterator<Item = Option<Cell<'a>>> {
         self.columns
             .iter()
@@ -113,11 +112,7 @@ impl<'a> Fields<'a> {
                     .is_some_and(|currency| {
                         !currency.contains(|it: char| it == '-' || it.is_numeric())
                     });
-                let text = if self.is_confirmed && is_dash {
-                    "0"
-                } else {
-                    &column.value.text
-                };
+                let text = if is_dash { "0" } else { &column.value.text };
                 Some((!text.is_empty()).then_some(Cell {
                     text,
                     reading: &column.value.reading,
@@ -143,7 +138,7 @@ impl<'a> Fields<'a> {
             .map(|it| it.place.title.as_str())
     }
 
-    /// The fields that are damaged or, under a confirmed map, cannot be read.
+    /// The fields that are damaged or cannot be read.
     pub(crate) fn unreadable(
         &self,
         is_checked: impl Fn(Field) -> bool + Copy,
@@ -151,7 +146,7 @@ impl<'a> Fields<'a> {
         let cells = self
             .cells
             .iter()
-            .filter(move |it| self.is_confirmed && is_checked(it.field()) && !it.is_readable());
+            .filter(move |it| is_checked(it.field()) && !it.is_readable());
         let damaged = self
             .damaged
             .iter()
@@ -168,11 +163,8 @@ impl<'a> Fields<'a> {
             .filter(|it| LOAN_CHECKS.contains(&it.0.name()))
     }
 
-    /// Under a confirmed map, refuses a row in which one of these fields is filled but cannot be read.
+    /// Refuses a row in which one of these fields is filled but cannot be read.
     pub(crate) fn check_readable(&self, is_checked: impl Fn(Field) -> bool) -> Result<(), Cause> {
-        if !self.is_confirmed {
-            return Ok(());
-        }
         if let Some((_, cause)) = self.damaged.iter().copied().find(|it| is_checked(it.0)) {
             return Err(cause.clone());
         }

@@ -1,4 +1,4 @@
-//! How well a map fits a file: what has changed since it was confirmed, or what had to be guessed.
+//! How well a map fits a file: what has changed since it was confirmed, or what would have to be guessed.
 
 use std::fmt;
 
@@ -8,17 +8,17 @@ use interlock_tables::{
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS};
 use super::{Column, Mapping, mask_caption};
-use crate::code::{Role, look_up};
+use crate::code::look_up;
 use crate::field::{Field, field_of};
 use crate::map::{IGNORE, Setting};
 use crate::notation::{DateOrder, Sample, Unit};
-use crate::status::{in_quotes, is_harmless};
+use crate::status::in_quotes;
 use crate::{Error, Kind, TermKind};
 
-/// What was taken for granted in reading a file without a confirmed map.
+/// What a file without a confirmed map leaves to be guessed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Guesses {
-    /// The titles that the map does not assign, each with the field that it was taken for.
+    /// The titles that the map does not assign, each with the field that it seems to have.
     pub columns: Vec<(String, &'static str)>,
     /// The same for codes.
     pub codes: Vec<(String, &'static str)>,
@@ -27,7 +27,7 @@ pub struct Guesses {
 }
 
 impl Mapping {
-    /// What was guessed; nothing if the map is confirmed, or the file has only our titles and codes.
+    /// What would be guessed; nothing if the map is confirmed, or the file has only our titles and codes.
     pub(crate) fn guesses(&self) -> Option<Guesses> {
         fn add<T: PartialEq>(list: &mut Vec<T>, item: T) {
             if !list.contains(&item) {
@@ -37,7 +37,10 @@ impl Mapping {
 
         let mut guesses = Guesses::default();
         let mut is_own = self.dates.all().next().is_none();
-        is_own &= self.terms().iter().all(|it| it.kind == TermKind::Caption);
+        is_own &= self
+            .terms()
+            .iter()
+            .all(|it| it.kind == TermKind::Caption && !it.is_needed);
         for column in self.columns() {
             let title = mask_identifiers(&column.place.name);
             match column.read_as() {
@@ -63,12 +66,6 @@ impl Mapping {
                         if column
                             .default_meaning(&code.text)
                             .is_some_and(|it| meaning.unwrap_or(it) == it) => {}
-                    None if code.reading.role == Some(Role::Unstated)
-                        && column.place.named_by.is_some()
-                        && is_harmless(&code.text) =>
-                    {
-                        add(&mut guesses.codes, (code.text.clone(), "BORROWER"));
-                    }
                     Some(it) if it.days.is_none() && folded(it.code) == folded(&code.text) => {}
                     Some(it) if code.reading.meaning.is_none() => {
                         add(&mut guesses.codes, (code.text.clone(), it.code));
@@ -124,11 +121,6 @@ impl Mapping {
             .any(|it| it.reading.lacks_days())
     }
 
-    pub(crate) fn has_unknown_codes(&self) -> bool {
-        self.columns()
-            .any(|column| column.used_codes().any(|it| column.is_unknown(it)))
-    }
-
     /// Whether the file needs a setting that the map lacks, or contradicts the map's.
     pub(crate) fn needs(&self, setting: Setting) -> bool {
         match setting {
@@ -137,7 +129,7 @@ impl Mapping {
             _ if self.map.setting(setting).is_some() => false,
             Setting::AmountUnit => self.has_sums_without_unit(),
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
-            Setting::DaysSince => false,
+            Setting::DaysSince | Setting::RunningLoans => false,
             Setting::CaptionDate => {
                 self.kind == Kind::Loans
                     && self
@@ -196,10 +188,12 @@ impl Mapping {
 
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
-        let is_confirmed = self.map.is_confirmed();
+        if let Some(guesses) = self.guesses() {
+            let file = file.to_owned();
+            return Err(Error::MapRequired { file, guesses });
+        }
 
-        if is_confirmed
-            && self.kind != Kind::Customers
+        if self.kind != Kind::Customers
             && let Some(line) = self.captions.overflow
         {
             let cause = cause!(
@@ -209,48 +203,30 @@ impl Mapping {
             return Err(Error::at(file, line, cause));
         }
 
-        let is_drafted = |it: &Column| {
-            self.map
-                .guessed
-                .columns
-                .contains_key(it.place.anchored.as_ref().unwrap_or(&it.place.name))
-        };
-        let new: Vec<_> = self
-            .columns()
-            .filter(|it| it.is_unread() && !is_drafted(it))
-            .collect();
-        let gone = if is_confirmed {
-            self.gone()
-        } else {
-            self.lost_key().into_iter().collect()
-        };
-
-        // A new column without digits, such as a name, is not the renamed loan number.
-        let may_be_renamed = !gone.is_empty() && new.iter().any(|it| it.has_digits);
         let mut changes = Mistakes::new(file);
-        if is_confirmed || may_be_renamed {
-            for (title, name) in gone {
-                changes.add(
-                    line,
-                    format!(
-                        "the header has changed: the map's column {} ({name}) is missing",
-                        in_quotes(title)
-                    ),
-                );
-            }
-            for title in new
-                .into_iter()
-                .map(|it| in_quotes(&mask_identifiers(&it.place.name)))
-            {
-                changes.add(line, format!("column {title} is not in the map"));
-            }
-        }
-
+        self.check_header(&mut changes, line);
         self.check_codes(&mut changes);
-        if is_confirmed {
+        if self.map.is_confirmed() {
             self.check_terms_and_settings(&mut changes, line);
         }
         changes.or(()).map_err(Error::MapOutdated)
+    }
+
+    fn check_header(&self, changes: &mut Mistakes, line: u64) {
+        if !self.map.is_confirmed() {
+            return;
+        }
+        for (title, name) in self.gone() {
+            let title = in_quotes(title);
+            changes.add(
+                line,
+                format!("the header has changed: the map's column {title} ({name}) is missing"),
+            );
+        }
+        for column in self.columns().filter(|it| it.is_unread()) {
+            let title = in_quotes(&mask_identifiers(&column.place.name));
+            changes.add(line, format!("column {title} is not in the map"));
+        }
     }
 
     fn check_codes(&self, changes: &mut Mistakes) {
@@ -375,20 +351,6 @@ impl Mapping {
         });
         added.chain(repeated).chain(reversed).collect()
     }
-
-    /// A draft's column of loan numbers, if other numbers would silently take its place.
-    pub(super) fn lost_key(&self) -> Option<(&str, &str)> {
-        let mut drafted = self
-            .map
-            .guessed
-            .columns
-            .iter()
-            .map(|(title, it)| (title.as_str(), field_of(it)));
-        let key = drafted.find(|it| Field::named(it.1).is_some_and(Field::is_loan_number))?;
-        let is_there =
-            |it: &Column| it.place.name == key.0 || it.field().is_some_and(Field::is_loan_number);
-        (self.has(Field::Contract) && !self.columns().any(is_there)).then_some(key)
-    }
 }
 
 impl fmt::Display for Guesses {
@@ -399,13 +361,10 @@ impl fmt::Display for Guesses {
             .chain(&self.codes)
             .map(|(it, name)| format!("{} as {name}", in_quotes(it)));
         let unread = self.unread.iter().map(|it| in_quotes(it));
-        f.write_str("no map is confirmed")?;
-        if *self == Self::default() {
-            f.write_str(", and the file has other titles, codes or formats than Interlock's own")?;
-        }
+        f.write_str("it has other titles, codes, formats or captions than Interlock's own")?;
         for (label, list) in [
-            ("guessed", guessed.collect::<Vec<_>>()),
-            ("columns that are not read", unread.collect()),
+            ("a draft would read", guessed.collect::<Vec<_>>()),
+            ("unknown columns", unread.collect()),
         ] {
             if !list.is_empty() {
                 write!(f, "; {label}: {}", list.join(", "))?;

@@ -11,7 +11,7 @@ use crate::vocabulary::caption::subject;
 use crate::{Kind, TermKind};
 
 impl Mapping {
-    /// What a row is under a confirmed map.
+    /// What a row is, by its shape and the map.
     pub(crate) fn classify(&mut self, row: &Row<'_>, outcome: Outcome) -> Outcome {
         let skip = match outcome {
             Outcome::Skipped(skip) => (skip == Skip::Heading).then_some(skip),

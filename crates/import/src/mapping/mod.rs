@@ -1,5 +1,5 @@
-//! Turns the rows of a table into typed [`Fields`], by the map and, where that is not confirmed, by
-//! the vocabulary. Titles and codes go no further than this module and the draft.
+//! Turns the rows of a table into typed [`Fields`], by the map and, for a draft or our own titles,
+//! by the vocabulary. Titles and codes go no further than this module and the draft.
 
 mod captions;
 mod cell;
@@ -25,11 +25,11 @@ pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
 use self::terms::{CellTerms, SUBJECTS};
-use crate::code::{CellReading, Role};
+use crate::code::CellReading;
 use crate::field::{Field, Qualifiers};
-use crate::notation::{Notation, NotationSamples, Unit, has_foreign_month};
+use crate::notation::{NotationSamples, Unit, has_foreign_month};
 use crate::refused::ADDED_TITLES;
-use crate::vocabulary::{caption, hints, values};
+use crate::vocabulary::hints;
 use crate::{Kind, Map, Status, TermKind};
 
 /// A map applied to one file, and what the rows so far have shown.
@@ -53,12 +53,10 @@ pub(crate) struct Mapping {
     labels: Vec<(Option<String>, u64, String, Skip)>,
     /// Those that head the current section.
     headings: Vec<String>,
-    /// The index of the current row's sheet, and its section's heading.
-    section: Option<(usize, Option<String>)>,
-    /// What the names of that sheet and section say about their rows.
+    /// The index of the current row's sheet.
+    sheet: Option<usize>,
+    /// What the names of that sheet and its section say about their rows.
     names: Vec<(Label, String, CellReading)>,
-    /// Whether the file lacks the draft's column of loan numbers.
-    has_lost_key: bool,
 }
 
 impl Mapping {
@@ -85,7 +83,7 @@ impl Mapping {
             (name.map(str::to_owned), columns(&places, kind, map))
         });
 
-        let mut this = Self {
+        Self {
             sheets: sheets.collect(),
             kind,
             map: map.clone(),
@@ -96,14 +94,11 @@ impl Mapping {
             cell_terms: CellTerms::default(),
             is_read: false,
             has_rounded_ids: false,
-            section: None,
+            sheet: None,
             labels: Vec::new(),
             headings: Vec::new(),
             names: Vec::new(),
-            has_lost_key: false,
-        };
-        this.has_lost_key = this.lost_key().is_some();
-        this
+        }
     }
 
     /// The columns of all sheets that are read, without those that a file of refused rows adds.
@@ -125,46 +120,9 @@ impl Mapping {
             .any(|it| it.place.title == ADDED_TITLES[1])
     }
 
-    /// Whether an assigned role has one unknown value, and no other that could be the borrower's. A list is about
-    /// borrowers, so that value is theirs. Beside types of customer, such as 农户, a word is another type, but
-    /// an abbreviation may still be a guarantor.
-    pub(crate) fn has_one_unknown_role(&self) -> bool {
-        const MAX_ABBREVIATION_CHARS: usize = 4;
-        let roles = self
-            .columns()
-            .filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
-        let has_types = roles
-            .clone()
-            .flat_map(Column::used_codes)
-            .any(|it| it.reading.role == Some(Role::Unstated));
-        let mut codes = roles
-            .flat_map(|column| column.used_codes().map(move |it| (column, it)))
-            .filter(|it| {
-                !matches!(
-                    it.1.reading.role,
-                    Some(Role::Other | Role::Company | Role::Unstated)
-                )
-            });
-        let Some((column, first)) = codes.next() else {
-            return false;
-        };
-        !self.map.is_confirmed()
-            && !self.is_refused_rows()
-            && column.codes.is_empty()
-            && column.is_unknown(first)
-            && (!has_types || first.text.chars().count() > MAX_ABBREVIATION_CHARS)
-            && codes.all(|it| it.1.text == first.text)
-    }
-
-    pub(crate) fn accept_any_role(&mut self) {
-        for column in self.sheets.iter_mut().flat_map(|it| &mut it.1) {
-            column.accepts_any_role = true;
-        }
-    }
-
     /// The columns of the current row.
     pub(crate) fn current(&self) -> &[Column] {
-        self.section.as_ref().map_or(&[], |it| &self.sheets[it.0].1)
+        self.sheet.map_or(&[], |it| &self.sheets[it].1)
     }
 
     /// Moves on to a row.
@@ -174,19 +132,14 @@ impl Mapping {
             .iter()
             .position(|it| it.0.as_deref() == row.sheet)
         else {
-            self.section = None;
+            self.sheet = None;
             return;
         };
-        if self.section.as_ref().is_some_and(|it| it.0 != sheet) {
+        if self.sheet.is_some_and(|it| it != sheet) {
             self.headings.clear();
         }
-        if self.take_headings(row)
-            || self
-                .section
-                .as_ref()
-                .is_none_or(|it| (it.0, it.1.as_deref()) != (sheet, row.heading))
-        {
-            self.section = Some((sheet, row.heading.map(str::to_owned)));
+        if self.take_headings(row) || self.sheet != Some(sheet) {
+            self.sheet = Some(sheet);
             self.read_names(row);
         }
         let mut cells = row.cells();
@@ -227,14 +180,13 @@ impl Mapping {
         if !is_row {
             return false;
         }
-        let Some((sheet, _)) = &self.section else {
+        let Some(sheet) = self.sheet else {
             return false;
         };
 
         let mut has_new_code = false;
-        for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
+        for (column, raw) in self.sheets[sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
-            column.has_digits |= self.has_lost_key && raw.contains(char::is_numeric);
             if column.place.usage == ColumnUsage::Read("id_number") {
                 self.has_rounded_ids |= is_rounded_id(&clean(raw), row.country);
             }
@@ -288,13 +240,7 @@ impl Mapping {
     pub(crate) fn fields<'a>(&'a self, row: &Row<'a>) -> Fields<'a> {
         let columns = self.current();
         let mut cells = Vec::with_capacity(2 * columns.len());
-        // A message names a column that is read in preference to one that is not.
-        for is_read in [true, false] {
-            columns
-                .iter()
-                .filter(|it| it.label.is_some() == is_read)
-                .for_each(|it| cells.extend(it.cells()));
-        }
+        cells.extend(columns.iter().flat_map(Column::cells));
         cells.extend(self.names.iter().map(|(label, text, reading)| Cell {
             text,
             reading,
@@ -309,7 +255,6 @@ impl Mapping {
             columns,
             row: self.with_bvn_mark(*row),
             has_rounded_ids: self.has_rounded_ids,
-            is_confirmed: self.map.is_confirmed(),
         }
     }
 
@@ -320,40 +265,19 @@ impl Mapping {
     }
 
     fn read_names(&mut self, row: &Row<'_>) {
-        let is_confirmed = self.map.is_confirmed();
         let mut names = Vec::new();
-        let names_borrower = self
-            .current()
-            .iter()
-            .any(|it| caption::is_borrowers(&it.place.title));
         let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
-        let subject = |wording: &str, guess: Option<Field>| {
-            if is_confirmed {
-                SUBJECTS
-                    .iter()
-                    .find(|it| Some(it.1) == stated(wording))
-                    .map(|it| it.0)
-            } else {
-                guess.filter(|it| *it != Field::OthersList || !names_borrower)
-            }
+        let subject = |wording: &str| {
+            let found = SUBJECTS.iter().find(|it| Some(it.1) == stated(wording));
+            found.map(|it| it.0)
         };
 
-        let (own_headings, table_heading) = if is_confirmed {
-            (self.headings.as_slice(), None)
-        } else {
-            (&[][..], row.heading)
-        };
-        for text in own_headings.iter().map(String::as_str).chain(table_heading) {
+        for text in self.headings.iter().map(String::as_str) {
             let wording = self.map.wording(text);
-            let remark = if is_confirmed {
-                stated(&wording)
-                    .map(CellReading::of_remark)
-                    .unwrap_or_default()
-            } else {
-                values::of_remark(text)
-            };
-            let others =
-                subject(&wording, caption::subject(text)).filter(|it| *it == Field::OthersList);
+            let remark = stated(&wording)
+                .map(CellReading::of_remark)
+                .unwrap_or_default();
+            let others = subject(&wording).filter(|it| *it == Field::OthersList);
             names.extend(
                 [Field::Remark]
                     .into_iter()
@@ -373,7 +297,7 @@ impl Mapping {
                 .filter(|it| (it.position, it.sheet.as_deref()) == (position, row.sheet));
             names.extend(own.filter_map(|it| {
                 Some((
-                    subject(&it.wording, it.subject)?,
+                    subject(&it.wording)?,
                     title,
                     &*it.text,
                     CellReading::default(),
@@ -391,9 +315,8 @@ impl Mapping {
                 qualifiers: Qualifiers::default(),
                 unit: None,
                 rough_multiple: 1,
-                notation: Notation::default(),
+                notation: self.map.notation(),
                 title: Title(title.into()),
-                phone_beside: Title::default(),
             };
             self.names.push((label, text.to_owned(), reading));
         }
@@ -408,27 +331,6 @@ impl Mapping {
             .unit_note
             .as_ref()
             .filter(|note| !is_stated(note))
-    }
-
-    /// The columns of overdue and written-off amounts for which nothing states a unit.
-    fn bare_amounts(&self) -> impl Iterator<Item = &Title> {
-        let labels = self.columns().filter_map(|it| it.label.as_ref());
-        labels
-            .filter(|it| matches!(it.field, Field::OverdueAmount | Field::WrittenOff))
-            .filter(|it| it.field.is_sum(it.qualifiers) && it.unit.is_none())
-            .map(|it| &it.title)
-    }
-
-    /// A note in brackets, which may give their unit in words that are not known.
-    pub(crate) fn unexplained_note(&self) -> Option<&String> {
-        self.bare_amounts()
-            .next()
-            .and(self.captions.bracketed.as_ref())
-    }
-
-    /// One of them that may be in 万元 without saying so.
-    pub(crate) fn amount_without_unit(&self) -> Option<&Title> {
-        self.bare_amounts().find(|it| hints::may_omit_unit(&it.0))
     }
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct FileTerm {
     pub sample: String,
     pub line: u64,
     pub guess: Option<&'static str>,
-    /// Whether the import stops if a confirmed map lacks it.
+    /// Whether the import stops unless a confirmed map has it.
     pub is_needed: bool,
 }
 

@@ -1,7 +1,7 @@
 //! The column `application` changes nothing else about a list of loans.
 
-use super::drafts::{parsed, reports};
-use super::{loans, source};
+use super::drafts::{parsed, reports, scripted};
+use super::source;
 use crate::Map;
 
 #[test]
@@ -27,13 +27,10 @@ fn no_application_cell_or_title_refuses_a_row_or_withholds_its_amounts() {
 }
 
 #[test]
-fn the_application_column_needs_no_map_and_still_reveals_a_guarantor() {
-    let text = "loan,id_number,days_overdue,application\nA,ID,9,A-1\nB,ID,9,guarantor\n";
-    assert_eq!(reports(source(text), &Map::default()), "A Overdue 9");
-    assert_eq!(
-        loans(text, &Map::default()).expect("a table").guesses(),
-        None
-    );
+fn the_application_column_needs_no_map() {
+    let text = "loan,id_number,days_overdue,application\nA,ID,9,A-1\n";
+    let list = scripted(text, &Map::default()).expect("a table");
+    assert_eq!(list.states().count(), 1);
 }
 
 #[test]

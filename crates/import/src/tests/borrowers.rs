@@ -2,16 +2,22 @@
 
 use interlock_record::Country;
 
-use super::{ID, customers, loan_list, refused_lines, source};
-use crate::{Map, RowOutcome};
+use super::{ID, customers, loan_list, refused_lines, source, source_in};
+use crate::{ColumnDoubt, Draft, DraftColumn, Kind, Map, RowOutcome};
 
 const OTHER: &str = "932682198501010017";
 const PHONE: &str = "13912345678";
 
-/// The identifiers of the first loan, `?` if the file has an open question, and its remarks.
+/// The identifiers of the first loan, `?` if the draft asks whose one is, and its remarks.
 fn read(header: &str, row: &str) -> String {
     let row = row.replace("OTHER", OTHER).replace("PHONE", PHONE);
-    let list = loan_list(source(&format!("{header}\n{row}\n")), &Map::default()).expect(header);
+    let file = source(&format!("{header}\n{row}\n"));
+    let draft = Draft::read(&file, Kind::Loans, &Map::default()).expect(header);
+    let is_doubted = |it: &DraftColumn| matches!(it.doubt, Some(ColumnDoubt::Owner(_)));
+    let list = match loan_list(file, &Map::default()) {
+        Ok(list) => list,
+        Err(error) => return error.to_string(),
+    };
     let borrower = list
         .states()
         .next()
@@ -21,7 +27,7 @@ fn read(header: &str, row: &str) -> String {
         .iter()
         .map(|(id_type, value)| format!("{id_type}={value}"))
         .collect();
-    parts.extend(list.input.has_questions().then(|| "?".to_owned()));
+    parts.extend(draft.columns.iter().any(is_doubted).then(|| "?".to_owned()));
     parts.extend(
         list.input
             .rows
@@ -156,11 +162,6 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
         ),
         ("借据号,dpd,户主姓名,身份证号", "甲,ID", "ID_NUMBER=ID"),
         (
-            "借据号,dpd,姓名,英文姓名,身份证号",
-            "甲,Jia,ID",
-            "ID_NUMBER=ID",
-        ),
-        (
             "借据号,dpd,身份证号,销售顾问,联系电话",
             "ID,丙,PHONE",
             "ID_NUMBER=ID ?",
@@ -187,8 +188,8 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
             "ID_NUMBER=ID",
         ),
         (
-            "借据号,dpd,身份证号,还款账号,起诉日期",
-            "ID,6299991234567890122,2026-01-05",
+            "借据号,dpd,身份证号,还款账号",
+            "ID,6299991234567890122",
             "ID_NUMBER=ID",
         ),
     ] {
@@ -200,7 +201,6 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
 fn the_document_type_says_what_a_number_is() {
     for (cells, expected) in [
         ("居民身份证,ID", "ID_NUMBER=ID"),
-        ("01,ID", "ID_NUMBER=ID"),
         (",ID", "ID_NUMBER=ID"),
         (
             "港澳居民来往内地通行证,H09990001",
@@ -208,12 +208,6 @@ fn the_document_type_says_what_a_number_is() {
         ),
         ("台胞证,09990001", "TRAVEL_PERMIT=09990001"),
         ("护照,USA 123456789", "PASSPORT=USA 123456789"),
-        (
-            "营业执照,990102610214357",
-            "证件类型 \"营业执照\": this document type is not supported",
-        ),
-        ("军官证,ID", "证件类型 \"军官证\": this document"),
-        ("22,990102610214357", "证件类型 \"22\": this document"),
         ("身份证,11010519491231002Ⅹ", "ID_NUMBER=ID"),
         ("身份证,11010519491231002×", "ID_NUMBER=ID"),
         (
@@ -331,12 +325,6 @@ fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
         ("第三方,与借款人关系", "乙,配偶", "ID_NUMBER=ID"),
         ("Contact,Relationship", "Y,Guarantor", "ID_NUMBER=ID"),
         ("推荐人,关系", "乙,朋友", "ID_NUMBER=ID"),
-        ("客户关系", "友好", "ID_NUMBER=ID"),
-        (
-            "客户类型,与借款人关系",
-            "个人,担保人",
-            "not about the borrower",
-        ),
         (
             "客户姓名,客户经理姓名,担保人数,关系",
             "甲,乙,1,保证人",
@@ -352,11 +340,6 @@ fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
             "经办人,与借款人关系",
             "丙,配偶",
             "the row is not about the borrower",
-        ),
-        (
-            "联系电话,与借款人关系",
-            "PHONE,配偶",
-            "or ignore both columns",
         ),
     ] {
         let got = read(
@@ -397,8 +380,7 @@ fn doubtful_kenyan_numbers_are_not_silently_taken() {
         ("700000002,", Some("a mobile number")),
     ] {
         let text = format!("loan,id_number,passport_country,days_overdue\nL-1,{cells},95\n");
-        let list =
-            loan_list(source(&text).in_country(Country::KENYA), &Map::default()).expect(cells);
+        let list = loan_list(source_in(Country::KENYA, &text), &Map::default()).expect(cells);
         let causes: String = list
             .input
             .rows

@@ -3,7 +3,7 @@
 use interlock_record::Country;
 
 use super::drafts::{parsed, reports};
-use super::{loan_list, source};
+use super::{loan_list, source, source_in};
 use crate::items::hash;
 use crate::kind::LOAN_CHECKS;
 use crate::{Draft, Kind, Map};
@@ -225,10 +225,10 @@ fn junk_in_a_column_that_could_show_arrears_eases_no_loan() {
 
 #[test]
 fn days_that_may_be_grouped_are_refused_outside_china() {
-    let list = source("loan;passport;days_overdue\nA;USA 123456789;1.000\n");
-    assert_eq!(reports(list.clone(), &Map::default()), "A Overdue 1");
+    let list = "loan;passport;days_overdue\nA;USA 123456789;1.000\n";
+    assert_eq!(reports(source(list), &Map::default()), "A Overdue 1");
     assert_eq!(
-        reports(list.in_country(Country::INDONESIA), &Map::default()),
+        reports(source_in(Country::INDONESIA, list), &Map::default()),
         "refused 2"
     );
 }

@@ -1,8 +1,8 @@
 //! What happens when captions and columns change after a map was confirmed, on a screen or by editing.
 
 use super::drafts::{confirmed, parsed, reports, written};
-use super::{ID, loan_list, loans, source};
-use crate::{Draft, Kind, Map, Source};
+use super::{ID, loan_list, loans, source, workbook_source};
+use crate::{Draft, Kind, Map};
 
 fn list(caption: &str, amount: &str) -> String {
     format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,9,{amount}\n")
@@ -168,10 +168,8 @@ fn a_renamed_charge_does_not_lose_its_unit() {
 
 #[test]
 fn a_meaning_that_the_field_lacks_is_not_dropped() {
-    let got = reports(
-        source("loan,id_number,status\nA,ID,Settled\n"),
-        &parsed("codes.status.Settled = 'LOSS'"),
-    );
+    let map = "version = 2\nconfirmed = true\ncolumns = { a = 'loan', b = 'id_number', c = 'status' }\ncodes.c.Settled = 'LOSS'";
+    let got = reports(source("a,b,c\nA,ID,Settled\n"), &parsed(map));
     assert!(got.contains("cannot mean LOSS"), "{got}");
 }
 
@@ -277,7 +275,7 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
         sheet
             .write_row_matrix(0, 0, [["loan", "id_number", "dpd"], ["A", ID, "0"]])
             .expect("rows");
-        Source::bytes("f", workbook.save_to_buffer().expect("a workbook"))
+        workbook_source(workbook.save_to_buffer().expect("a workbook"))
     };
     let mut draft =
         Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
@@ -343,10 +341,5 @@ fn no_number_of_notes_hides_a_new_heading() {
             .collect();
         let found = read(&notes.concat());
         assert!(found.contains("at most 1000 different headings"), "{found}");
-        let text = list("", &format!("8500\n{}", notes.concat()));
-        assert!(
-            loans(&text, &Map::default()).is_ok(),
-            "only a confirmed map has the limit"
-        );
     }
 }

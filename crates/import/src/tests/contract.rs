@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, XlsxError};
 
 use super::drafts::{confirmed, parsed, reports};
-use super::{ID, loan_list, loans, source};
+use super::{ID, loan_list, loans, source, workbook_source};
 use crate::items::hash;
-use crate::{Kind, Map, Source};
+use crate::{Kind, Map};
 
 const MAP: &str = "version = 2\nconfirmed = true\ndate_format = 'DMY'\ndecimal_mark = ','\namount_unit = 1000\n\
     [columns]\n# Agreed with the risk department.\nNo = 'loan'\nKTP = 'id_number'\nKol = 'status'\nLunas = 'closed_at'\n\
@@ -44,17 +44,17 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
         &Format::new().set_num_format("mm/dd/yy"),
     )?;
     assert_eq!(
-        reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)),
+        reports(workbook_source(workbook.save_to_buffer()?), &parsed(MAP)),
         REPORTS
     );
     workbook
         .add_worksheet()
         .write_row_matrix(0, 0, LIST.lines().map(|it| it.split(';')))?;
     assert!(
-        reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)).contains("sheets = ")
+        reports(workbook_source(workbook.save_to_buffer()?), &parsed(MAP)).contains("sheets = ")
     );
     let map = parsed(&format!("sheets = 'Sheet1'\n{MAP}"));
-    let list = loan_list(Source::bytes("f", workbook.save_to_buffer()?), &map).expect("a table");
+    let list = loan_list(workbook_source(workbook.save_to_buffer()?), &map).expect("a table");
     assert!(list.input.warnings[0].contains("\"Sheet2\" is not in the map"));
     Ok(())
 }
@@ -152,26 +152,6 @@ fn refused_rows_are_imported_again_with_the_same_map() {
 }
 
 #[test]
-fn a_loan_stays_with_its_borrower_only_under_a_confirmed_map() {
-    for (text, map, expected) in [
-        (LIST, parsed(MAP), false),
-        (
-            "Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n",
-            Map::default(),
-            true,
-        ),
-        (
-            "Folio,Loan No,id_number,dpd\nF-7001,L-1,ID,9\n",
-            Map::default(),
-            true,
-        ),
-    ] {
-        let first = loan_list(source(text), &map).expect(text).states().next();
-        assert_eq!(first.map(|it| it.may_move), Some(expected), "{text}");
-    }
-}
-
-#[test]
 fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
     let list = |caption: &str, cells: &str| {
         format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,{cells}\n")
@@ -189,11 +169,6 @@ fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
     }
     let repaid = source("loan,id_number,status,balance\nA,ID,SETTLED,Rs. 500/-\n");
     assert_eq!(reports(repaid, &Map::default()), "refused 2");
-    let scaled = loans(
-        "loan,id_number,days_overdue,balance\nA,ID,9,5\n",
-        &parsed("amount_unit = 1000"),
-    );
-    assert!(scaled.expect("a table").guesses().is_some());
 }
 
 #[test]

@@ -1,9 +1,12 @@
 //! What a draft asks about, and how a list is read once its map is confirmed.
 
-use super::{loan_list, loans, now, source};
+use super::{loan_list, loans, now, options, source};
 use crate::activity::Book;
 use crate::customers::CustomerList;
-use crate::{Answer, CodeMeaning, Draft, Error, Kind, Map, Source};
+use crate::loans::LoanList;
+use crate::{
+    Answer, BLANK, CodeMeaning, ColumnDoubt, Draft, Error, Kind, Map, Question, Setting, Source,
+};
 
 /// Each loan's number, state, days and overdue amount, then the refused rows; or the error.
 pub(super) fn reports(file: Source, map: &Map) -> String {
@@ -73,6 +76,56 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
         "{saved}"
     );
     map
+}
+
+/// The map of a person who accepts every guess, reads no doubtful identifier, and refuses unknown
+/// codes. An empty status says nothing, and an unknown currency is another.
+pub(super) fn accepted(file: &Source, kind: Kind, map: &Map) -> Map {
+    const ROUNDS: usize = 10;
+    let draft = Draft::read(file, kind, map).ok();
+    let Some(mut draft) = draft.filter(|it| !map.is_confirmed() && !it.needs_no_map) else {
+        return map.clone();
+    };
+    for _ in 0..ROUNDS {
+        if let Some(form) = &mut draft.form {
+            for field in form.fields().into_iter().filter(|it| it.is_open) {
+                form.choose(field.name, &field.columns);
+            }
+            draft.accept_form();
+        } else if let Some(confirmed) = draft.confirm() {
+            return confirmed;
+        } else if let Some(answer) = draft.questions().first().and_then(|it| guess(&draft, it)) {
+            draft.answer(&answer);
+        }
+        draft.refresh(file).expect("a table");
+    }
+    map.clone()
+}
+
+fn guess(draft: &Draft, question: &Question) -> Option<Answer> {
+    let is_guess = |answer: &Answer| match answer {
+        Answer::Columns(entries) => draft.columns.iter().any(|column| {
+            let is_doubted = matches!(column.doubt, Some(ColumnDoubt::Owner(_)));
+            let name = column.read_as.filter(|_| !is_doubted).unwrap_or("ignore");
+            column.title == entries[0].0 && name == entries[0].1
+        }),
+        Answer::Code { value, meaning, .. } if value == BLANK => meaning.code == "RUNNING",
+        Answer::Code { meaning, .. } => ["OTHER_UNIT", "REFUSE"].contains(&meaning.code),
+        Answer::Setting(Setting::DaysApplyTo, value) => value == "all",
+        Answer::Setting(Setting::DaysSince, value) => value == "first_day",
+        Answer::Setting(Setting::CaptionDate, value) => value == "none",
+        _ => true,
+    };
+    question
+        .choices
+        .iter()
+        .map(|it| it.1.clone())
+        .find(is_guess)
+}
+
+/// Reads a list as a script does.
+pub(super) fn scripted(text: &str, map: &Map) -> Result<LoanList, Error> {
+    LoanList::read(source(text), map, options(), &|_| ())
 }
 
 pub(super) fn parsed(text: &str) -> Map {
@@ -327,12 +380,13 @@ fn what_is_ambiguous_is_asked_and_then_read_as_answered() {
 }
 
 #[test]
-fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions() {
+fn a_written_draft_imports_nothing_and_cannot_be_confirmed_with_open_questions() {
     for (text, answers, _) in CASES {
         let draft = written(text, "");
-        assert_eq!(
-            reports(source(text), &parsed(&draft)),
-            reports(source(text), &Map::default())
+        let refusal = scripted(text, &parsed(&draft)).err();
+        assert!(
+            answers.is_empty() || refusal.is_some_and(|it| it.asks_for_map()),
+            "{draft}"
         );
         assert_eq!(written(text, &draft), draft);
         assert!(
@@ -354,38 +408,15 @@ fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions()
 }
 
 #[test]
-fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
-    let draft = written(
-        "Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,Team One\n",
-        "",
-    );
-    let read = |text| reports(source(text), &parsed(&draft));
-    assert_eq!(
-        read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"),
-        "K Overdue 9"
-    );
-    assert_eq!(
-        read("Contract,id_number,dpd,Town\nK,ID,9,Bogor\n"),
-        "K Overdue 9"
-    );
-    assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
-    assert_eq!(
-        read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"),
-        "refused 2"
-    );
-    assert!(
-        read("Folio,Contract,id_number,dpd\nA1,K,ID,0\n").contains("\"Loan No\" (loan) is missing")
-    );
-
+fn an_edited_guess_is_an_answer() {
+    let text = "loan,id_number,dpd,Queue\nA,ID,0,yes\n";
+    let draft = written(&text.replace("yes", "Team One"), "");
     let edited = parsed(&draft.replace("Queue = \"ignore\"", "Queue = \"sold\""));
-    assert_eq!(
-        reports(source("loan,id_number,dpd,Queue\nA,ID,0,yes\n"), &edited),
-        "A Sold 0"
-    );
+    assert_eq!(reports(source(text), &edited), "A Sold 0");
 }
 
 #[test]
-fn drafting_again_replaces_old_guesses_except_a_lost_loan_number() {
+fn drafting_again_replaces_old_guesses() {
     let draft = written("Loan No,Contract,id_number,dpd,Sisa\nA,K,ID,9,700\n", "");
     let next = "Folio,Contract,id_number,status,Sisa\nA1,K,ID,repaid,700\n";
     let again = written(next, &draft);
@@ -393,143 +424,88 @@ fn drafting_again_replaces_old_guesses_except_a_lost_loan_number() {
         !again.contains("dpd") && !again.contains("Sisa = \"ignore\""),
         "{again}"
     );
-    assert!(reports(source(next), &parsed(&again)).contains("\"Loan No\" (loan) is missing"));
 }
 
 #[test]
-fn a_released_map_keeps_signs_and_roles() {
+fn a_map_of_version_1_is_the_start_of_a_draft() {
     let map = parsed(
         "[columns]\nWho = 'role'\n[status]\n2 = 'WRITTEN_OFF'\n-2 = 'SKIP'\n'Paid-up' = 'SETTLED'",
     );
     let text = "loan,id_number,status,Who\nA,ID,2.0,borrower\nB,ID,-2,\nC,ID,paid up,\nD,ID,2,1\n";
+    assert!(matches!(
+        scripted(text, &map),
+        Err(Error::MapRequired { .. })
+    ));
+    let map = confirmed(text, Kind::Loans, &map, &["(blank)=BORROWER", "1=REFUSE"]);
     assert_eq!(
         reports(source(text), &map),
         "A WrittenOff 0, C Settled 0, refused 5"
     );
-    assert!(loans(text, &map).expect("a table").has_questions());
-}
 
-#[test]
-fn without_a_confirmed_map_odd_lists_are_read_as_released() {
-    for (map, caption, title, cells, expected) in [
-        ("", "(内部资料)", "逾期金额", "9,35", "A Overdue 9 3500"),
-        ("", "", "逾期金额(万美元)", "0,0.004", "refused 3"),
-        (
-            "",
-            "(Confidential)",
-            "Past Due Amount",
-            "9,35",
-            "A Overdue 9 3500",
-        ),
-        (
-            "columns.'类别' = 'role'",
-            "",
-            "类别",
-            "9,农户\nB,ID,9,个体户",
-            "A Overdue 9, B Overdue 9",
-        ),
-        (
-            "columns.'类别' = 'role'",
-            "",
-            "类别",
-            "9,农户\nB,ID,9,OTHER",
-            "A Overdue 9, B Overdue 9",
-        ),
-        (
-            "columns.Who = 'role'",
-            "",
-            "Who",
-            "9,借款人\nB,ID,9,G",
-            "A Overdue 9, refused 4",
-        ),
-        (
-            "columns.Who = 'role'",
-            "",
-            "Who",
-            "9,个人客户\nB,ID,9,GTR",
-            "A Overdue 9, refused 4",
-        ),
-        (
-            "columns.Who = 'role'",
-            "",
-            "Who,逾期金额",
-            "9,农户,0.8213\nB,ID,9,OTHER,5000\nC,ID,9,OTHER,5000",
-            "A Overdue 9, B Overdue 9 500000, C Overdue 9 500000",
-        ),
-        ("columns.'本人' = 'role'", "", "本人", "9,是", "A Overdue 9"),
-        (
-            "columns.Who = 'role'",
-            "",
-            "Who",
-            "9,Holder\nB,ID,9,Guarantor",
-            "A Overdue 9",
-        ),
-        (
-            "columns.Who = 'role'",
-            "",
-            "Who",
-            "9,H\nB,ID,9,G",
-            "refused 3, refused 4",
-        ),
-        ("", "", "List Month", "9,2026-01", "A Overdue 9"),
-        ("", "", "status", "9,SKIP", "refused 3"),
-        (
-            "columns.'客户类型' = 'role'",
-            "",
-            "客户类型",
-            "9,农户",
-            "A Overdue 9",
-        ),
-        (
-            "columns.'是否本人' = 'role'",
-            "",
-            "是否本人",
-            "9,是",
-            "A Overdue 9",
-        ),
-        ("status.'-' = 'SKIP'", "", "status", "0,--", ""),
-    ] {
-        let text = format!("{caption}\nloan,id_number,dpd,{title}\nA,ID,{cells}\n");
-        assert_eq!(reports(source(&text), &parsed(map)), expected, "{text}");
-    }
+    let draft = written(text, "# Ours.\n[columns]\nWho = 'role'\n");
+    assert!(
+        [
+            "version = 2",
+            "confirmed = false",
+            "# Ours.",
+            "Who = 'role'"
+        ]
+        .iter()
+        .all(|it| draft.contains(it)),
+        "{draft}"
+    );
 }
 
 #[test]
 fn only_our_own_titles_and_codes_need_no_map() {
-    let warning = |text| {
-        loans(text, &Map::default())
-            .expect(text)
-            .guesses()
-            .map(ToString::to_string)
-    };
-    let dated = warning("loan,id_number,closed_at\nA,ID,17/05/2026\n");
-    assert!(dated.is_some_and(|it| it.contains("formats")));
-    assert_eq!(
-        warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"),
-        None
-    );
-    assert_eq!(
-        warning("loan,id_number,status,days_overdue,buyer,paid_by_other\nA,ID,,9,bolt,NO\n"),
-        None
-    );
-    assert_eq!(
-        warning("loan,id_number,status,dpd,Branch\nA,ID,late,9,x\n").as_deref(),
-        Some(
-            r#"no map is confirmed; guessed: "dpd" as days_overdue, "late" as OVERDUE; columns that are not read: "Branch""#
-        )
-    );
-}
+    for text in [
+        "Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n",
+        "loan,id_number,status,days_overdue,buyer,paid_by_other\nA,ID,,9,bolt,NO\n",
+        "Overdue loans\nloan,id_number,days_overdue,overdue_amount\nA,ID,9,2500\n",
+    ] {
+        scripted(text, &Map::default()).expect(text);
+    }
 
-#[test]
-fn captions_in_unknown_words_are_noticed_without_a_map() {
-    let text = "Corte al 2026-01-31\n(en miles)\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n";
-    assert_eq!(reports(source(text), &Map::default()), "A Overdue 9 250");
-    assert_eq!(
-        loans(text, &Map::default())
-            .expect("a table")
-            .warnings
-            .len(),
-        2
+    for (text, map) in [
+        (
+            "loan,id_number,status,Close Date\nA,ID,WRITTEN_OFF,2026-05-01\n",
+            "",
+        ),
+        ("loan,id_number,status\nA,ID,Recovered\n", ""),
+        (
+            "loan,id_number,closed_at\nA,ID,17/05/2026\n",
+            "date_format = 'DMY'",
+        ),
+        (
+            "loan,id_number,days_overdue,balance\nA,ID,9,5\n",
+            "amount_unit = 1000",
+        ),
+        (
+            "loan,id_number,days_overdue,Name\nA,ID,9,x\n",
+            "ignore = 'Name'",
+        ),
+        (
+            "(en miles)\nloan,id_number,days_overdue,overdue_amount\nA,ID,9,2.5\n",
+            "",
+        ),
+        (
+            "loan,id_number,days_overdue\nA,ID,9\nHapus buku,,\nB,ID,0\n",
+            "",
+        ),
+    ] {
+        let read = scripted(text, &parsed(map));
+        assert!(matches!(read, Err(Error::MapRequired { .. })), "{text}");
+    }
+
+    let refusal = scripted(
+        "loan,id_number,status,dpd,Branch\nA,ID,late,9,x\n",
+        &Map::default(),
+    );
+    let refusal = refusal.expect_err("it needs a map").to_string();
+    let guesses = r#"read: "dpd" as days_overdue, "late" as OVERDUE; unknown columns: "Branch""#;
+    assert!(
+        refusal.starts_with("f.csv needs a confirmed map") && refusal.ends_with(guesses),
+        "{refusal}"
     );
 }
 
@@ -572,6 +548,46 @@ fn books_and_customer_lists_have_maps_too() {
 }
 
 #[test]
+fn no_unit_is_guessed_where_a_caption_or_another_column_casts_doubt_on_it() {
+    for (caption, titles, cells) in [
+        ("金额单位：人民币万元", "逾期金额", "8200"),
+        ("All amounts in RMB '000", "overdue amount", "8200"),
+        ("币种：美元", "逾期金额", "8200"),
+        ("", "贷款余额(万元),逾期金额", "20,8200"),
+        ("", "贷款金额,逾期金额", "20,8"),
+        ("", "逾期金额", "0.8213"),
+    ] {
+        let text = format!("{caption}\n借据号,身份证号,逾期天数,{titles}\nA,ID,40,{cells}\n");
+        let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect(&text);
+        let unit = draft
+            .settings
+            .iter()
+            .find(|it| it.setting == Setting::AmountUnit);
+        assert_eq!(unit.expect(&text).value, None, "{text}");
+    }
+}
+
+#[test]
+fn a_value_without_a_safe_meaning_is_asked_about() {
+    for (title, value) in [
+        ("客户类型", "抵押客户"),
+        ("客户关系", "友好"),
+        ("转让对象", "某资产公司"),
+        ("证件类型", "营业执照"),
+        ("证件类型", "01"),
+        ("IFRS9 Stage", "3"),
+        ("减值阶段", "第三阶段"),
+        ("诉讼状态", "已撤诉"),
+    ] {
+        let got = super::agreement::outcome(&format!("逾期天数,{title}"), &format!("0,{value}"));
+        assert_eq!(
+            got,
+            format!("{title} {value:?}: the map refuses this value")
+        );
+    }
+}
+
+#[test]
 fn units_and_empty_dates_are_asked_about() {
     for (title, cell, answers) in [
         ("Bakaya", "42000", &["balance:Bakaya", "amount_unit=1"][..]),
@@ -584,24 +600,6 @@ fn units_and_empty_dates_are_asked_about() {
             answers,
         );
     }
-}
-
-#[test]
-fn outside_china_a_servers_utc_is_not_saved() {
-    let (kenya, mut map) = ("KE".parse().expect("a country"), Map::default());
-    map.assume_zone("+00:00".parse().expect("an offset"), kenya);
-    let file = source("loan,id_number,dpd\nA,28471936,9\n").in_country(kenya);
-    let mut draft = Draft::read(&file, Kind::Loans, &map).expect("a table");
-    let text = draft.save(&file, "map", "").expect("a map").text;
-    assert!(
-        draft.confirm().is_none() && text.contains("# time_zone = "),
-        "{text}"
-    );
-    let forced = parsed(&text.replace("confirmed = false", "confirmed = true"));
-    assert!(loan_list(file, &forced).expect("a table").input.warnings[0].contains("time_zone"));
-    super::form::fill(&mut draft, &[]);
-    draft.map.time_zone = Some(map.offset());
-    assert!(draft.confirm().is_some());
 }
 
 #[test]

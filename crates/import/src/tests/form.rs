@@ -3,7 +3,7 @@
 use interlock_record::Country;
 
 use super::drafts::{confirmed, reports, written};
-use super::source;
+use super::{source, source_in};
 use crate::{Draft, Kind, Map, Source};
 
 /// Gives answers such as `overdue_amount:A+B`, chooses none for the other open fields, and accepts the form.
@@ -262,7 +262,7 @@ fn a_map_file_suggests_the_columns_that_the_form_would_ask_for() {
 
 #[test]
 fn a_nigerian_lender_says_which_number_it_has() {
-    let file = source("loan,id_number,dpd\nA,99000000901,95\n").in_country(Country::NIGERIA);
+    let file = source_in(Country::NIGERIA, "loan,id_number,dpd\nA,99000000901,95\n");
     let mut draft = read(&file);
     assert_eq!(open_fields(&draft), "bvn id_number status overdue_amount");
     fill(&mut draft, &["bvn:id_number"]);

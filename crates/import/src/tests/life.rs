@@ -27,7 +27,7 @@ fn judged(entries: &str, cells: &str) -> String {
 
     let text = format!("a;b;c;{}\nA;ID;{cells}\n", titles.join(";"));
     let mut list = loan_list(source(&text), &map).expect(&text);
-    list.accept_remainders(Some(MINIMUM));
+    list.accept_remainders(MINIMUM);
     let units = |it: Option<u64>| it.map_or("-".to_owned(), |it| (it / 100).to_string());
     match list.states().next() {
         Some(it) => {
@@ -68,7 +68,7 @@ fn a_paid_loan_may_keep_a_remainder_that_the_node_can_judge() {
     // Neither would it get the amounts of a loan with several rows.
     let text = "loan,id_number,days_overdue,overdue_amount\nA,ID,0,0\nA,ID,0,40\n";
     let mut list = loan_list(source(text), &Map::default()).expect("a table");
-    list.accept_remainders(Some(MINIMUM));
+    list.accept_remainders(MINIMUM);
     assert_eq!(list.states().count(), 0);
 }
 

@@ -1,94 +1,59 @@
 //! The questions about a file, and the maps that answer them.
 
+use super::drafts::{parsed, reports, written};
 use super::{loans, source};
-use crate::{Answer, CodeMeaning, Kind, Map, Question, Questions};
+use crate::{Answer, CodeMeaning, Draft, Kind, Map};
 
-const LIST: &str = "单据,身份证号,5月末违约时长,客户经理,电话,处理状态,产品\n\
-    L-1,ID,0,丙,13912345678,完结,A\nL-2,ID,5,丙,13912345678,逾期,A\n";
-
-fn questions(text: &str, kind: Kind, map: &Map) -> Vec<Question> {
-    Questions::find(&source(text), kind, map)
-        .expect("a table")
-        .list
-}
-
-fn entries(questions: &[Question]) -> Vec<&str> {
-    questions.iter().map(|it| it.entry.line.as_str()).collect()
-}
-
-fn saved(map: &Map, text: &str, questions: &[Question]) -> String {
-    map.save("map", text, questions).expect("a map").text
+/// The draft of a list of customers, and its text.
+fn drafted(text: &str) -> (Draft, String) {
+    let draft = Draft::read(&source(text), Kind::Customers, &Map::default()).expect("a table");
+    let saved = draft.save(&source(text), "map", "").expect("a map");
+    (draft, saved.text)
 }
 
 #[test]
-fn one_draft_lists_everything_and_its_answers_last_into_the_next_month() {
-    let open = questions(LIST, Kind::Loans, &Map::default());
-    let expected = [
-        r#""电话" = """#,
-        r#""处理状态" = """#,
-        r#""TITLE" = "loan""#,
-        r#""TITLE" = "days_overdue""#,
-        r#""完结" = """#,
-    ];
-    assert_eq!(entries(&open), expected);
-    assert!(
-        open[0].text.contains("(13****78)") && open[0].text.contains("客户经理"),
-        "{open:?}"
+fn the_answers_in_a_draft_last_into_the_next_month() {
+    let list = "单据,身份证号,5月末违约时长,客户经理,电话,处理状态\n\
+        L-1,ID,0,丙,13912345678,完结\nL-2,ID,5,丙,13912345678,逾期\n";
+    let mut draft = written(list, "");
+    assert!(draft.contains(r#"# "电话" = """#), "{draft}");
+    let answers = "[columns]\n'电话' = 'ignore'\n'处理状态' = 'status'\n'单据' = 'loan'\n'5月末违约时长' = 'days_overdue'";
+    draft = written(list, &draft.replacen("[columns]", answers, 1));
+    draft = written(
+        list,
+        &draft.replace(r#"# "完结" = """#, r#""完结" = "SETTLED""#),
     );
-    let draft = saved(&Map::default(), "", &open);
-    let unanswered = Map::parse("map", &draft).expect("the draft is a map");
-    assert_eq!(
-        entries(&questions(LIST, Kind::Loans, &unanswered)),
-        expected
-    );
-    assert_eq!(saved(&unanswered, &draft, &open), draft);
 
-    let answers = [
-        r#""电话" = "ignore""#,
-        r#""处理状态" = "status""#,
-        r#""单据" = "loan""#,
-        r#""5月末违约时长" = "days_overdue""#,
-        r#""完结" = "SETTLED""#,
-    ];
-    let edit = |text: String, (gap, answer)| text.replace(&format!("# {gap}"), answer);
-    let edited = expected.into_iter().zip(answers).fold(draft, edit);
-    let map = Map::parse("map", &edited).expect("a map");
-    for list in [LIST.to_owned(), LIST.replace("5月", "6月")] {
-        let input = loans(&list, &map).expect("a table");
+    let map = parsed(&draft.replace("confirmed = false", "confirmed = true"));
+    for list in [list.to_owned(), list.replace("5月", "6月")] {
         assert_eq!(
-            (input.has_questions(), input.rows.counts().applied),
-            (false, 2)
+            reports(source(&list), &map),
+            "L-1 Settled 0, L-2 Overdue 5",
+            "{draft}"
         );
     }
-    assert!(!saved(&map, &edited, &[]).contains('#'));
 }
 
 #[test]
 fn an_obstacle_does_not_hide_the_other_questions() {
-    let twice = "身份证号,身份证号,号码\nID,ID,13912345678\n";
-    let open = questions(twice, Kind::Customers, &Map::default());
-    let expected = [
+    let (_, text) = drafted("身份证号,身份证号,号码\nID,ID,13912345678\n");
+    for entry in [
         r#""TITLE" = "id_number""#,
         r#""号码" = """#,
         r#""TITLE" = "reference""#,
-    ];
-    assert_eq!(entries(&open), expected);
-    let open = questions(
-        "借据号,身份证号,状态\nA,ID,逾期\n",
-        Kind::Loans,
-        &Map::default(),
-    );
-    assert_eq!(
-        (entries(&open), open[0].is_required),
-        (vec![r#""TITLE" = "days_overdue""#], false)
-    );
+    ] {
+        assert!(text.contains(entry), "{text}");
+    }
 }
 
 #[test]
 fn saving_keeps_a_persons_entries_and_comments() {
     let text =
         "# Agreed with the risk department.\nignore = '甲'\nstatus = { '完结' = 'SETTLED' }\n";
-    assert_eq!(saved(&Map::default(), text, &[]), text);
+    assert_eq!(
+        Map::default().save("map", text, &[]).expect("a map").text,
+        text
+    );
     let mut map = Map::default();
     map.answer(&Answer::Columns(vec![
         ("甲".into(), "loan"),
@@ -118,31 +83,26 @@ fn a_map_that_names_a_title_without_its_group_still_applies() {
         .map(|it| it.0.as_str())
         .collect();
     assert_eq!(read, ["单据", "dpd", "借款人 手机号", "借款人 身份证号"]);
-    assert_eq!(input.unread_columns().count(), 0);
 }
 
 #[test]
 fn a_draft_has_no_sample_values() {
-    let open = questions(
-        "借据号,身份证号,dpd,进度\nA,ID,0,张三已结清\n",
-        Kind::Customers,
-        &Map::default(),
-    );
+    let (draft, text) = drafted("借据号,身份证号,dpd,进度\nA,ID,0,张三已结清\n");
+    let open = draft.questions();
     assert!(open.iter().any(|it| it.text.contains("张三")), "{open:?}");
-    let draft = saved(&Map::default(), "", &open);
-    assert!(draft.contains("进度") && !draft.contains("张三"), "{draft}");
+    assert!(text.contains("进度") && !text.contains("张三"), "{text}");
 }
 
 #[test]
 fn a_confirmed_map_may_have_an_old_and_a_renewed_passport() {
-    let map = super::drafts::parsed(
+    let map = parsed(
         "version = 2\nconfirmed = true\n[columns]\nloan = 'loan'\ndays_overdue = 'days_overdue'\n\
         Old = 'passport'\nNew = 'passport'",
     );
     let text = "loan,days_overdue,Old,New\n\
         A,0,UTO:100000001,UTO:100000002\nB,0,UTO:100000003,\nC,0,,UTO:100000004\n";
     assert_eq!(
-        super::drafts::reports(source(text), &map),
+        reports(source(text), &map),
         "A Current 0, B Current 0, C Current 0"
     );
 }

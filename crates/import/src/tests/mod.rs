@@ -10,21 +10,36 @@ mod drafts;
 mod form;
 mod life;
 mod maps;
+mod node_context;
 mod repayments;
-mod unread;
+mod signs;
 
-use interlock_record::{ActivityKind, IdType, Measure, Time};
+use interlock_record::{ActivityKind, Country, IdType, Measure, Time};
 
+use self::drafts::accepted;
 use crate::activity::Book;
 use crate::customers::CustomerList;
 use crate::items::{Items, Text};
 use crate::loans::{LoanList, Options, Quota, hourly_quota};
-use crate::{Error, Input, Map, RowOutcome, Source};
+use crate::{Draft, Error, Input, Kind, Map, NodeContext, RowOutcome, Source};
 
 const ID: &str = "11010519491231002X";
 
 fn source(text: &str) -> Source {
-    Source::bytes("f.csv", text.replace("ID", ID).into_bytes())
+    source_in(Country::CHINA, text)
+}
+
+fn source_in(country: Country, text: &str) -> Source {
+    Source::bytes("f.csv", text.replace("ID", ID).into_bytes(), node(country))
+}
+
+fn workbook_source(bytes: Vec<u8>) -> Source {
+    Source::bytes("f", bytes, node(Country::CHINA))
+}
+
+/// Its time zone is China's in every country.
+fn node(country: Country) -> NodeContext {
+    NodeContext::without_counter(country, "Asia/Shanghai".parse().expect("a zone"))
 }
 
 fn now() -> Time {
@@ -35,8 +50,15 @@ fn loans(text: &str, map: &Map) -> Result<Input, Error> {
     loan_list(source(text), map).map(|list| list.input)
 }
 
+/// Reads a list with a confirmed map, or else with the guesses of its draft confirmed.
 fn loan_list(source: Source, map: &Map) -> Result<LoanList, Error> {
-    LoanList::read(source, map, options(), &|_| ())
+    let map = accepted(&source, Kind::Loans, map);
+    LoanList::read(source, &map, options(), &|_| ())
+}
+
+fn book(text: &str, kind: Option<ActivityKind>) -> Result<Book, Error> {
+    let map = accepted(&source(text), Kind::Activity, &Map::default());
+    Book::read(source(text), &map, kind, now(), &|_| ())
 }
 
 /// The list's date is 1 June 2026 in China.
@@ -44,7 +66,7 @@ fn options() -> Options {
     Options {
         as_of: now(),
         applied_measure: Some(Measure::Lock),
-        record_activity: false,
+        sharing: None,
         correction: false,
         backfill: false,
         trust_as_of: false,
@@ -53,7 +75,8 @@ fn options() -> Options {
 }
 
 fn customers(text: &str) -> Input {
-    CustomerList::read(source(text), &Map::default(), &|_| ())
+    let map = accepted(&source(text), Kind::Customers, &Map::default());
+    CustomerList::read(source(text), &map, &|_| ())
         .expect("a table")
         .input
 }
@@ -90,8 +113,8 @@ fn a_loan_row_is_refused_unless_its_cells_agree() {
         ("逾期,3,2026-05-01", "has a repayment date"),
         ("结清,,2026-07-01", "has not been reached"),
         (",,2025-12-01", "before the loan date"),
-        ("closed,,", "\"closed\" is unknown"),
-        ("ID,3,", "the value is unknown"),
+        ("closed,,", "the map refuses this value"),
+        ("ID,3,", "cannot be a code"),
     ] {
         let text = format!(
             "借据号,身份证号,放款日期,贷款状态,逾期天数,结清日期\nL-1,ID,2026-01-05,{cells}\n"
@@ -136,8 +159,8 @@ fn a_title_with_an_unknown_note_is_not_read() {
         ("max ever", false),
     ] {
         let text = format!("借据号,身份证号,状态,逾期天数({note})\nA,ID,逾期,95\n");
-        let input = loans(&text, &Map::default()).expect(note);
-        assert_eq!(refused_lines(&input).is_empty(), is_read, "{note}");
+        let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect(note);
+        assert_eq!(draft.reads("days_overdue"), is_read, "{note}");
     }
 }
 
@@ -164,7 +187,7 @@ fn a_customer_is_imported_with_all_rows_or_none() {
 fn applications_are_not_taken_for_loans() {
     let read = |header: &str, kind| {
         let text = format!("{header},身份证号\nS-1,2026-05-01,ID\n");
-        Book::read(source(&text), &Map::default(), kind, now(), &|_| ())
+        book(&text, kind)
     };
     for header in [
         "申请编号,申请时间",
@@ -190,7 +213,7 @@ fn a_mistake_in_a_map_is_named_by_line() {
     for (text, expected) in [
         ("\nignored = []", "map:2: unknown field"),
         ("[status]\nx = 'PAID'", "map:2: unknown variant"),
-        ("time_zone = 'Europe/Paris'", "daylight saving"),
+        ("time_zone = 'Europe/Pari'", "expected a time zone"),
         ("[columns]\n状态 = 'status'", "quotation marks"),
         (
             "ignore = 'a'\n[columns]\na = 'status'",

@@ -3,7 +3,7 @@
 use interlock_record::Country;
 
 use super::drafts::{parsed, reports};
-use super::{loan_list, refused_lines, source};
+use super::{loan_list, refused_lines, source, source_in};
 use crate::Map;
 
 /// The report of loan A under a confirmed map. `cells` has its status, and then a value for each entry.
@@ -44,13 +44,8 @@ fn days_are_counted_from_the_start_of_the_arrears() {
     ] {
         assert_eq!(read("1", &["overdue_since"], cells), expected, "{cells}");
     }
-    for (title, expected) in [
-        ("overdue_since", "A Overdue 92"),
-        ("逾期起始日", "refused 2"),
-    ] {
-        let list = source(&format!("loan,id_number,{title}\nA,ID,2026-03-01\n"));
-        assert_eq!(reports(list, &Map::default()), expected);
-    }
+    let list = source("loan,id_number,overdue_since\nA,ID,2026-03-01\n");
+    assert_eq!(reports(list, &Map::default()), "A Overdue 92");
 }
 
 #[test]
@@ -161,7 +156,7 @@ fn one_rounded_number_casts_doubt_on_those_that_end_in_zero() {
         ("D,0000000000000000,9", vec![5]),
         ("D,9999990202900000,9", vec![2, 5]),
     ] {
-        let list = source(&format!("{genuine}{more}")).in_country(Country::INDONESIA);
+        let list = source_in(Country::INDONESIA, &format!("{genuine}{more}"));
         let input = loan_list(list, &Map::default()).expect("a table").input;
         assert_eq!(refused_lines(&input), refused);
         assert_eq!(
@@ -174,7 +169,7 @@ fn one_rounded_number_casts_doubt_on_those_that_end_in_zero() {
 #[test]
 fn only_a_map_marks_a_column_as_bvns() {
     for (entry, is_bvn) in [("id_number", false), ("id_number, bvn", true)] {
-        let list = source("loan,BVN,dpd\nA,99000000901,9\n").in_country(Country::NIGERIA);
+        let list = source_in(Country::NIGERIA, "loan,BVN,dpd\nA,99000000901,9\n");
         let list = loan_list(list, &parsed(&format!("columns.BVN = '{entry}'"))).expect("a table");
         let loan = list.states().next().expect("a loan");
         assert_eq!(loan.borrower[0].1.contains("BVN"), is_bvn);

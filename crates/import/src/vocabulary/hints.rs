@@ -83,7 +83,7 @@ const TOPICS: [(Topic, &[&str], &str); 5] = [
 pub(crate) struct Hints {
     pub(super) title: String,
     pub(super) topic: Topic,
-    /// The checks that apply although the column is not read.
+    /// The checks that a draft proposes if no field is known for the title.
     pub fields: Vec<Field>,
     /// The title of a phone next to it.
     pub phone: Option<String>,
@@ -112,8 +112,6 @@ impl Hints {
             is_currency(title).then_some(Field::Currency),
             is_own_relationship(titles, place).then_some(Field::Relationship),
             (is_running_total(title) && is_beside_period()).then_some(Field::Owed),
-            Some(Field::Unread),
-            matches!(topic, Topic::Remaining | Topic::Unknown).then_some(Field::Unexplained),
         ];
         let fields = if title.is_empty() {
             Vec::new()
@@ -266,20 +264,6 @@ fn has_unknown_unit(title: &str) -> bool {
     let mut words = title.split(|it: char| !it.is_ascii_alphanumeric());
     has_word(title, "美元 港元 港币 欧元 (千) /千 千万 (分)")
         || words.any(|word| UNITS.split(' ').any(|it| it.eq_ignore_ascii_case(word)))
-}
-
-/// Whether a column's sums hint at the unit of an overdue amount that has none.
-pub(crate) fn is_loan_size(title: &str) -> bool {
-    (has_word(title, "万 千元") && has_word(title, "金额 余额 本金 额度"))
-        || has_word(
-            title,
-            "贷款金额 借款金额 放款金额 发放金额 合同金额 借据金额",
-        )
-}
-
-/// Whether amounts under this title are often given in 万元 without saying so.
-pub(crate) fn may_omit_unit(title: &str) -> bool {
-    !title.is_ascii()
 }
 
 pub(super) fn is_currency(title: &str) -> bool {

@@ -2,7 +2,7 @@
 
 use interlock_record::{Span, Time};
 use interlock_tables::{
-    Cause, Layout, Row, UtcOffset, cause, clean, english_month, has_word, mask_identifiers, moment,
+    Cause, Layout, Row, Zone, cause, clean, english_month, has_word, mask_identifiers, moment,
     month,
 };
 
@@ -43,7 +43,7 @@ struct Period {
 }
 
 /// The text in a row that dates the list differently, if there is one. A certain one is preferred.
-pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Option<OtherDate> {
+pub(crate) fn other_date(row: &Row<'_>, as_of: Time, zone: &Zone) -> Option<OtherDate> {
     let cells: Vec<_> = row
         .cells()
         .map(|it| with_year_first(&clean(it)))
@@ -68,7 +68,7 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
                 first,
                 last,
                 is_certain,
-            } = period(phrase, cells.len() == 1, offset).or_else(|| bare_month(phrase, as_of))?;
+            } = period(phrase, cells.len() == 1, zone).or_else(|| bare_month(phrase, as_of))?;
             let is_export = as_of < first && has_word(phrase, EXPORT_LABELS);
             (as_of < first || last < as_of).then(|| OtherDate {
                 text: mask_identifiers(phrase.trim().trim_end_matches("T00:00:00.000")),
@@ -96,8 +96,8 @@ pub(super) fn date_column(title: &str) -> Option<Field> {
 }
 
 /// The days and months in a text, whatever their labels, each as its first and last day.
-pub(crate) fn dates_in(text: &str, offset: UtcOffset) -> Vec<(Time, Time)> {
-    dates(&with_year_first(text), offset).collect()
+pub(crate) fn dates_in(text: &str, zone: &Zone) -> Vec<(Time, Time)> {
+    dates(&with_year_first(text), zone).collect()
 }
 
 /// Whether a caption has a word that says what its date is.
@@ -113,14 +113,14 @@ pub(crate) fn has_label(text: &str) -> bool {
 
 /// A warning if the name of a sheet that is read has another date. People reuse last month's sheet
 /// without renaming it, so this does not stop the import.
-pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<Cause> {
+pub(crate) fn check_sheets(layout: &Layout, as_of: Time, zone: &Zone) -> Option<Cause> {
     let mut names = layout
         .sheets
         .iter()
         .filter(|it| it.is_read)
         .filter_map(|it| it.name.as_deref());
     let other = names.find(|name| {
-        period(&with_year_first(&clean(name)), true, offset)
+        period(&with_year_first(&clean(name)), true, zone)
             .or_else(|| bare_month(name, as_of))
             .is_some_and(|it| as_of < it.first || it.last < as_of)
     })?;
@@ -206,7 +206,7 @@ fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
 }
 
 /// The period of a phrase, if it dates the list.
-fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
+fn period(phrase: &str, is_alone: bool, zone: &Zone) -> Option<Period> {
     let plain = phrase.to_lowercase().replace([' ', '_'], "");
     // These are not due dates.
     let plain = plain.replace("overdue", "late").replace("pastdue", "late");
@@ -222,7 +222,7 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     // What follows the next label is another date. Of a range, the end counts. "20" begins a year.
     let own = after.split("日期:").find(|it| it.contains("20"))?;
     let own = own.split("时间:").find(|it| it.contains("20"))?;
-    let (first, last) = dates(own, offset).last()?;
+    let (first, last) = dates(own, zone).last()?;
 
     let about = after.split("20").next().unwrap_or_default();
     if has_word(about, OF_LOANS) || OF_LOANS.split(' ').any(|word| before.ends_with(word)) {
@@ -296,7 +296,7 @@ fn bare_month(phrase: &str, as_of: Time) -> Option<Period> {
 }
 
 /// The days and months in a text without spaces, each as its first and last day.
-fn dates(text: &str, offset: UtcOffset) -> impl Iterator<Item = (Time, Time)> {
+fn dates(text: &str, zone: &Zone) -> impl Iterator<Item = (Time, Time)> {
     const MAX_TRIES: usize = 4;
     const MONTH: Span = Span::from_days(30);
     let runs = text.split(|it: char| !it.is_ascii_digit() && !"-/.年月".contains(it));
@@ -310,7 +310,7 @@ fn dates(text: &str, offset: UtcOffset) -> impl Iterator<Item = (Time, Time)> {
             .filter(|end| *end >= 8);
         let day = ends
             .take(MAX_TRIES)
-            .find_map(|end| moment(&run[..end], offset).ok());
+            .find_map(|end| moment(&run[..end], zone).ok());
         match day {
             Some(day) => Some((day.at, day.at)),
             None if run.len() > 4 => month(run).map(|first| (first, first.plus(MONTH))),

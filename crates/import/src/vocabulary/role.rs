@@ -59,23 +59,6 @@ pub(super) fn phone_beside<'a>(titles: &[&'a str], place: usize) -> Option<&'a s
         .copied()
 }
 
-pub(super) fn of_relationship(text: &str, phone: Option<&str>) -> Role {
-    let text = folded(text);
-    if has_word(&text, KIN) {
-        if phone.is_some() {
-            Role::Unclear
-        } else {
-            Role::Other
-        }
-    } else if has_word(&text, OTHER_ROLES) {
-        Role::Other
-    } else if has_word(&text, BORROWER_ROLES) {
-        Role::Borrower
-    } else {
-        Role::Unstated
-    }
-}
-
 /// The role that a value gives. `unknown` is the result for other words, unless the title says "role".
 pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option<Role> {
     const MAIN: &str = "主借 主贷 primary";

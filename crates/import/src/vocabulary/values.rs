@@ -174,8 +174,6 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
         reading.mark = Some(!is_yuan(text));
     } else if *topic == Topic::Impersonation {
         reading.mark = yes_or_no(title, text);
-    } else if hints.fields.contains(&Field::Relationship) {
-        reading.role = Some(role::of_relationship(text, hints.phone.as_deref()));
     }
 
     let has_words = text.contains(char::is_alphabetic);

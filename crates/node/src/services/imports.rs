@@ -28,15 +28,14 @@ use super::review::pages::ANY_PAGE;
 use super::write::Submission;
 use super::{ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store};
 use crate::access::{Caller, require_role_of};
-use crate::config::ImportsConfig;
 
 const MAX_NAME_BYTES: usize = 255;
 const MAX_WARNING_BYTES: usize = 32_768;
-const MAP_REQUIRED: &str = "nothing was imported: this node requires a confirmed map ([imports] require_map). Import the file with the command or the console, and confirm its map there";
+const MAP_REQUIRED: &str = "nothing was imported: the file was read without a confirmed map. Import the file with the command or the console, and confirm its map there";
 
 /// The `Imports` service.
 #[derive(Clone)]
-pub(crate) struct ImportsService(pub LoansService, pub ImportsConfig);
+pub(crate) struct ImportsService(pub LoansService);
 
 #[tonic::async_trait]
 impl Imports for ImportsService {
@@ -45,7 +44,7 @@ impl Imports for ImportsService {
         let is_map_confirmed = call.get_ref().map_confirmed;
         let file = read_file(&self.0, call.into_inner())?;
         require_role(file.kind())?;
-        if self.1.require_map && !is_map_confirmed {
+        if !is_map_confirmed {
             return Err(refusal(ErrorReason::ImportRefused, MAP_REQUIRED));
         }
         require_reason(&origin)?;
@@ -141,7 +140,6 @@ impl Imports for ImportsService {
         let last = violations.finish(last)?;
 
         let this = self.0.read.clone();
-        let require_map = self.1.require_map;
         let require_notice = self.0.needs_notice;
         let listed = read_store(move || {
             let mut rows = match id {
@@ -180,7 +178,7 @@ impl Imports for ImportsService {
             Ok(v1::ListImportsResponse {
                 imports,
                 next_page,
-                require_map,
+                require_map: true,
                 require_notice,
             })
         });

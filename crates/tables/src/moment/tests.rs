@@ -3,7 +3,7 @@
 use super::*;
 
 fn read(text: &str) -> String {
-    let offset = "+08:00".parse().expect("an offset");
+    let offset: UtcOffset = "+08:00".parse().expect("an offset");
     match moment(text, offset) {
         Ok(Moment { at, has_offset }) => {
             format!("{at}{}", if has_offset { "" } else { " local" })

@@ -11,7 +11,7 @@ mod xls;
 use std::io::Cursor;
 
 use interlock_tables::{
-    Column, Entry, Layout, OpenError, Options, Outcome, Row, Summary, Table, UtcOffset,
+    Column, Entry, Layout, OpenError, Options, Outcome, Row, Summary, Table, Zone,
     identifier_columns,
 };
 
@@ -123,7 +123,7 @@ fn values(row: &Row<'_>) -> Result<String, String> {
             .map(|(_, it)| it.replace(A, "A").replace(B, "B")),
     );
     for (column, word) in [(GRANTED, "from"), (REPAID, "to")] {
-        let day = row.moment(column, UtcOffset::default())?;
+        let day = row.moment(column, &Zone::UTC)?;
         values.extend(day.map(|day| format!("{word} {}", &day.at.to_string()[..10])));
     }
     Ok(values.join(" "))

@@ -60,7 +60,7 @@ fn compare(seed: u64) -> Vec<String> {
                 if dice.permille(700) {
                     let (row, mut report) = random_row(&mut dice, (lender, loan), now);
                     text.push_str(&row);
-                    report.state = report.state.with_minimum(Some(minimum * UNIT));
+                    report.state = report.state.with_minimum(minimum * UNIT);
                     reports.push(report);
                 }
             }
@@ -168,6 +168,8 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             state,
             correction: false,
             new_facts: false,
+            keep_private: false,
+            has_entry: false,
             granted_at: None,
             application: None,
             lost_entry: None,

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use interlock_client::ActivityKind;
 use interlock_i18n::{Message, msg};
 use interlock_import::customers::Others;
-use interlock_import::{Answer, Draft, Error, Kind, Map, loans};
-use interlock_tables::moment;
+use interlock_import::loans::Sharing;
+use interlock_import::{Answer, Draft, Error, Kind, loans};
+use interlock_tables::{Zone, moment};
 use serde::Deserialize;
 
 use super::plan::Request;
@@ -40,6 +41,15 @@ impl Fields {
 
     pub(super) fn has(&self, name: &str) -> bool {
         !self.get(name).is_empty()
+    }
+
+    /// What this import says about the running loans, in place of its map.
+    pub(super) fn sharing(&self) -> Option<Sharing> {
+        match self.get("sharing") {
+            "shared" => Some(Sharing::Shared),
+            "private" => Some(Sharing::Private),
+            _ => None,
+        }
     }
 
     /// A field's value, if it has one that differs from the one shown.
@@ -104,7 +114,7 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
 
     let options = (Some(zone), fields.has("hidden_rows"));
     if answers.is_empty() && qualifiers.is_empty() {
-        let is_same = options == (Some(draft.map.offset()), draft.map.read_hidden_rows);
+        let is_same = options == (Some(draft.zone().clone()), draft.map.read_hidden_rows);
         edit = if is_same {
             Edit::Nothing
         } else {
@@ -128,18 +138,18 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
 }
 
 /// The import that the answers describe.
-pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request, Trouble> {
+pub(super) fn request(kind: Kind, fields: &Fields, zone: &Zone) -> Result<Request, Trouble> {
     let as_of = format!("{} {}", fields.get("as_of"), fields.get("as_of_time"));
     Ok(match kind {
-        Kind::Loans if fields.has("backfill") && fields.has("record_activity") => {
+        Kind::Loans if fields.has("backfill") && fields.sharing() == Some(Sharing::Shared) => {
             return Err(Trouble::Answer("BACKFILL_ACTIVITY"));
         }
         Kind::Loans => Request::Loans(loans::Options {
-            as_of: moment(as_of.trim(), map.offset())
+            as_of: moment(as_of.trim(), zone)
                 .or(Err(Trouble::Answer("DATE")))?
                 .at,
             applied_measure: fields.get("measure").parse().ok(),
-            record_activity: fields.has("record_activity"),
+            sharing: fields.sharing(),
             correction: fields.has("correction"),
             backfill: fields.has("backfill"),
             trust_as_of: fields.has("trust_as_of"),
@@ -198,7 +208,7 @@ impl From<Error> for Trouble {
                 ))
             }
             Error::MapOutdated(_) => Self::Answer("MAP_OUTDATED"),
-            Error::MapRequired => Self::Answer("MAP_REQUIRED"),
+            Error::MapRequired { .. } => Self::Answer("MAP_REQUIRED"),
             Error::KindNeeded(_) => Self::Answer("KIND"),
             Error::MeasureNeeded => Self::Answer("MEASURE"),
             Error::InvalidDate(_) => Self::Answer("INVALID_DATE"),

@@ -42,6 +42,8 @@ struct CheckPage<'a> {
     cautions: Vec<Message>,
     measures: Vec<(&'static str, Message)>,
     has_measure_column: bool,
+    /// The choices for the running loans; none without a counter.
+    sharing: Vec<(&'static str, Message)>,
     /// How many removals the person is asked to confirm.
     removals: Option<String>,
     today: String,
@@ -118,12 +120,21 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         settled,
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
+        sharing: sharing_choices(staff),
         has_measure_column: draft.reads("applied_measure"),
         form: draft.form.as_ref().map(|it| FieldsForm::new(draft, it)),
         cautions: draft.cautions(shown),
         removals,
         today: today.unwrap_or_default(),
     })
+}
+
+fn sharing_choices(staff: &Staff) -> Vec<(&'static str, Message)> {
+    let choices = ["shared", "private"]
+        .into_iter()
+        .filter(|_| staff.uses_counter);
+    let label = |it: &str| msg!(ui_import_setting_value, value = it.to_ascii_uppercase());
+    choices.map(|it| (it, label(it))).collect()
 }
 
 /// Text from a file as it may appear on a page.

@@ -458,13 +458,20 @@ fn unit(value: &str) -> Message {
 #[cfg(test)]
 mod tests {
     use interlock_client::Language;
-    use interlock_import::{Map, Source};
+    use interlock_import::{Map, NodeContext, Source};
+    use interlock_record::Country;
+    use interlock_tables::Zone;
 
     use super::*;
 
     #[test]
     fn every_field_and_each_of_its_codes_has_a_chinese_name() {
-        let source = Source::bytes("t", "id_number,x\n999999199001010016,q\n".into());
+        let node = NodeContext {
+            country: Country::CHINA,
+            zone: Zone::UTC,
+            has_counter: true,
+        };
+        let source = Source::bytes("t", "id_number,x\n999999199001010016,q\n".into(), node);
         for kind in [Kind::Loans, Kind::Activity, Kind::Customers] {
             for name in kind.column_names() {
                 let map = Map::parse("map", &format!("[columns]\nx = '{name}'")).expect("a map");

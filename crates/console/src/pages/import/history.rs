@@ -127,7 +127,7 @@ async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -
     let page = ImportPage {
         next_step: if is_waiting { Some(upload_again) } else { None },
         has_map,
-        needs_approval: staff.strict_four_eyes && import.file.kind == ImportKind::Loans,
+        needs_approval: staff.four_eyes && import.file.kind == ImportKind::Loans,
         details: ImportDetails::read(&staff, import, may_undo).await?,
         is_undo_pending: pending_undo != 0,
         request: staff

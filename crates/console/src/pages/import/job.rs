@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use interlock_client::{Client, Time};
 use interlock_i18n::{Message, msg};
-use interlock_import::loans::required_fields;
+use interlock_import::loans::{Sharing, required_fields};
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, Progress, Source};
 use interlock_record::Span;
 use tokio::runtime::Handle;
@@ -214,8 +214,8 @@ impl Upload {
     /// Goes as far towards a plan as the task, the map and the answers allow.
     async fn prepare(&self, task: &Task, caller: &Caller) -> Result<(Plan, Reservation), Stage> {
         let required = if self.kind == Kind::Loans {
-            let shares_loans = self.state().answers.has("record_activity");
-            required_fields(&caller.client, shares_loans).await
+            let sharing = self.state().answers.sharing();
+            required_fields(&caller.client, sharing).await
         } else {
             Vec::new()
         };
@@ -237,7 +237,7 @@ impl Upload {
             Some(map) if !matches!(task, Task::Inspect) => map,
             _ => return Err(Stage::Checking(None)),
         };
-        let request = answers::request(self.kind, &state.answers, &map).map_err(ask)?;
+        let request = answers::request(self.kind, &state.answers, draft.zone()).map_err(ask)?;
 
         let bytes = usize::try_from(draft.plan_bytes).unwrap_or(usize::MAX);
         let memory = self
@@ -337,7 +337,8 @@ impl State {
 
     /// Takes the form of the check page, and returns the task that it asks for.
     fn submit(&mut self, kind: Kind, fields: Fields) -> Result<Task, Trouble> {
-        let starts_sharing = fields.has("record_activity") && !self.answers.has("record_activity");
+        let is_shared = |fields: &Fields| fields.sharing() == Some(Sharing::Shared);
+        let starts_sharing = is_shared(&fields) && !is_shared(&self.answers);
         self.answers = Arc::new(fields);
         let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else {
             return Ok(Task::Inspect);

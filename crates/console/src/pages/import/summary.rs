@@ -8,7 +8,7 @@ use interlock_client::v1::Role;
 use interlock_client::view::ChangeView;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
-use interlock_import::{Counts, Draft, Input, Kind, Measures, RowOutcome, activity, customers};
+use interlock_import::{Counts, Input, Kind, Measures, RowOutcome, activity, customers};
 
 use super::answers::Trouble;
 use super::causes::{self, Wording};
@@ -393,10 +393,14 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
                 ("correction", msg!(ui_import_correction)),
                 ("backfill", msg!(ui_import_backfill)),
                 ("trust_as_of", msg!(ui_import_trust_as_of)),
-                ("record_activity", msg!(ui_import_record_activity)),
             ];
             let ticked = ticked.into_iter().filter(|(name, _)| answers.has(name));
             settings.extend(ticked.map(|(_, label)| (msg!(ui_import_option), label)));
+            settings.extend(answers.sharing().map(|_| {
+                let value = answers.get("sharing").to_ascii_uppercase();
+                let name = msg!(ui_import_setting, setting = "RUNNING_LOANS");
+                (name, msg!(ui_import_setting_value, value))
+            }));
             settings.extend(
                 answers
                     .has("label")
@@ -419,14 +423,14 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
         }
     }
 
-    let Some(Draft { map, columns, .. }) = draft.as_deref() else {
+    let Some(draft) = draft.as_deref() else {
         return settings;
     };
     settings.push((
         msg!(ui_import_zone),
-        Message::verbatim(format!("UTC{}", map.offset())),
+        Message::verbatim(draft.zone().to_string()),
     ));
-    for column in columns {
+    for column in &draft.columns {
         let title = || Message::verbatim(format!("“{}”", shown(&column.title)));
         settings.extend(column.read_as.map(|name| (field(name), title())));
     }

@@ -11,8 +11,7 @@ use axum::http::header::CONTENT_LENGTH;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::Role;
 use interlock_i18n::{Message, msg};
-use interlock_import::Map;
-use interlock_import::{Kind, Source};
+use interlock_import::{Kind, Map, NodeContext, Source};
 use interlock_tables::{Limits, decode, mask_identifiers};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio_stream::StreamExt as _;
@@ -133,7 +132,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         kind: (kind, role),
         name,
         bytes,
-        mut map,
+        map,
     } = match read.unwrap_or(Err(Refusal::Broken)) {
         Ok(file) => file,
         Err(refusal) => return Ok(refusal.page(&staff)),
@@ -141,16 +140,12 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     staff.require(&[role])?;
 
     let (wanted, is_wanted) = watch::channel(());
-    let source = Source::bytes(&name, bytes)
-        .with_limits(LIMITS)
-        .in_country(staff.country);
-    let offset = staff
-        .locale
-        .zoned(staff.source.as_of)
-        .map(|now| now.strftime("%:z").to_string());
-    if let Some(offset) = offset.and_then(|it| it.parse().ok()) {
-        map.assume_zone(offset, staff.country);
-    }
+    let node = NodeContext {
+        country: staff.country,
+        zone: staff.source.zone().clone().into(),
+        has_counter: staff.uses_counter,
+    };
+    let source = Source::bytes(&name, bytes, node).with_limits(LIMITS);
 
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
     lock(&uploads.held).push(Held {
@@ -217,7 +212,9 @@ async fn ignore_body(request: Request) {
 }
 
 fn page(staff: &Staff, refusal: Option<Message>) -> Response {
-    let allowed = KINDS.into_iter().filter(|(_, role)| staff.may(&[*role]));
+    let allowed = KINDS.into_iter().filter(|(kind, role)| {
+        staff.may(&[*role]) && (staff.uses_counter || *kind != Kind::Activity)
+    });
     let describe = |held: &Held| {
         let (state, class) = match &held.upload.state().stage {
             Stage::Working(_) => ("WORKING", ""),

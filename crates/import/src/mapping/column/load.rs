@@ -21,7 +21,7 @@ impl Column {
     /// Moves on to a row, whose cell at `index` is `raw`.
     pub(in crate::mapping) fn load(&mut self, row: &Row<'_>, index: usize, raw: &str) {
         let text = match self.field() {
-            None if self.implied.is_empty() && self.possible.is_empty() => return,
+            None if !self.may_be_check => return,
             // Remarks may be long, and have several lines.
             None | Some(Field::Remark) => Ok(clean(raw).into_owned()),
             Some(field) => {
@@ -88,14 +88,9 @@ impl Column {
     /// The current cell, once for each field that it has.
     pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
         let CurrentCell { text, reading, .. } = &self.value;
-        let of_value = reading
-            .field
-            .and_then(|field| self.possible.iter().find(|it| it.field == field));
-        let labels = self.label.iter().chain(&self.implied).chain(of_value);
+        let labels = self.label.iter().chain(&self.implied);
         labels
-            .filter(|it| {
-                !text.is_empty() || matches!(it.field, Field::Unexplained | Field::Instalment)
-            })
+            .filter(|it| !text.is_empty() || it.field == Field::Instalment)
             .map(|label| Cell {
                 text,
                 reading,
@@ -134,7 +129,7 @@ impl Column {
             | Field::LoanApplication
             | Field::Reference
             | Field::Notice => false,
-            _ => text.contains('?') && (self.is_confirmed || !self.choices.is_empty()),
+            _ => text.contains('?'),
         };
         !is_word && look_up(&self.codes, text).is_none()
     }
@@ -148,11 +143,7 @@ impl Column {
                     .bytes()
                     .all(|it| it.is_ascii_digit() || b",.".contains(&it))
         };
-        let field = if self.possible.is_empty() {
-            self.field()
-        } else {
-            None
-        };
+        let field = self.field();
         let text = match field {
             // Any number says the same as any other here.
             None if is_figure() && !self.hints.tells_numbers_apart() => "10",
@@ -227,7 +218,9 @@ impl Column {
             self.seen.len() - 1
         });
 
-        if self.is_confirmed && !is_in_map {
+        // A value that no draft can list must not be guessed either.
+        let is_unlisted = index.is_none() && self.default_meaning(text).is_none();
+        if !is_in_map && (self.is_confirmed || is_unlisted) {
             return (CellReading::of(CodeMeaning::of(REFUSE)), index);
         }
         (reading, index)
@@ -236,7 +229,9 @@ impl Column {
     fn guess(&self, field: Field, text: &str) -> CellReading {
         let reading = match field {
             Field::Status | Field::Role if text == BLANK => CellReading::default(),
-            Field::Role if !self.accepts_any_role => values::of_assigned_role(&self.hints, text),
+            Field::Role if self.place.named_by.is_some() => {
+                values::of_assigned_role(&self.hints, text)
+            }
             _ => values::of_recognised(field, &self.hints, text),
         };
         // Under our own title, our own codes need no map. To a collector, SKIP is a debtor who has vanished.

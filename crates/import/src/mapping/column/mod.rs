@@ -14,19 +14,6 @@ use crate::status::is_harmless;
 use crate::vocabulary::hints::{self, Hints};
 use crate::{Kind, Map, Status};
 
-/// The fields that single values can have in a column that is not read.
-const OF_VALUES: [Field; 9] = [
-    Field::Role,
-    Field::Classification,
-    Field::PaidByOther,
-    Field::NotGranted,
-    Field::Extended,
-    Field::Arrears,
-    Field::Owed,
-    Field::Interest,
-    Field::Currency,
-];
-
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Column {
@@ -42,20 +29,17 @@ pub(crate) struct Column {
     pub(super) is_identifier: bool,
     /// Whether the map marks its identity numbers as Nigerian BVNs.
     pub(crate) has_bvns: bool,
-    /// Whether an unknown role is taken for a type of borrower.
-    pub(super) accepts_any_role: bool,
     /// The codes that its cells have had.
     pub seen: Vec<FileCode>,
     pub hints: Hints,
     /// Whether a row of data has anything in it.
     pub is_filled: bool,
-    /// Whether one has a digit in it. Checked only if the draft's column of loan numbers is missing.
-    pub(super) has_digits: bool,
     /// The current row's cell.
     pub value: CurrentCell,
-    /// The checks that its title implies, and those that its values may.
-    implied: Vec<Label>,
-    possible: Vec<Label>,
+    /// A second field that its qualifiers imply.
+    implied: Option<Label>,
+    /// Whether it is not read, and a draft looks for a check that its values could serve.
+    may_be_check: bool,
     choices: Vec<&'static str>,
     is_confirmed: bool,
     remembered: HashMap<String, (CellReading, Option<usize>)>,
@@ -118,7 +102,6 @@ impl Column {
             rough_multiple: hints::multiple(title).unwrap_or(1),
             notation: map.notation(),
             title: Title(place.title.as_str().into()),
-            phone_beside: Title(hints.phone.as_deref().unwrap_or_default().into()),
         };
 
         let field = if let ColumnUsage::Read(name) = place.usage {
@@ -128,25 +111,9 @@ impl Column {
         };
         let field = field.map(|it| hints::in_context(it, title, titles));
 
-        let mut implied = Vec::new();
-        let mut possible = Vec::new();
-        // A column that is merely titled "application" may hold anything, such as the applicant's role.
-        let is_guess = field == Some(Field::LoanApplication) && place.named_by.is_none();
-        if (place.usage == ColumnUsage::Unread || is_guess) && kind != Kind::Customers {
-            implied.extend(hints.fields.iter().copied().map(label));
-            possible.extend(OF_VALUES.map(label));
-        }
-        if field == Some(Field::Remaining)
-            && label(Field::Remaining).qualifiers.has(Qualifier::Interest)
-        {
-            implied.push(label(Field::Interest));
-        }
-        if kind == Kind::Loans && hints::is_loan_size(title) {
-            implied.push(Label {
-                unit: hints::multiple(title).map(Unit::Times),
-                ..label(Field::LoanSize)
-            });
-        }
+        let is_interest = field == Some(Field::Remaining)
+            && label(Field::Remaining).qualifiers.has(Qualifier::Interest);
+        let implied = is_interest.then(|| label(Field::Interest));
 
         let choices = field.map(Field::codes).unwrap_or_default();
         let (codes, misfits) = map
@@ -157,19 +124,17 @@ impl Column {
             label: field.map(label),
             is_identifier: matches!(place.usage, ColumnUsage::Read(name) if column_id_type(name).is_some()),
             has_bvns: stated.is_some_and(|it| it.has(Qualifier::Bvn)),
-            accepts_any_role: place.named_by.is_none(),
+            may_be_check: place.usage == ColumnUsage::Unread && kind != Kind::Customers,
             misfits,
             place,
             unit,
             codes,
             hints,
             implied,
-            possible,
             choices,
             is_confirmed,
             seen: Vec::new(),
             is_filled: false,
-            has_digits: false,
             value: CurrentCell::default(),
             remembered: HashMap::new(),
         }
@@ -238,15 +203,5 @@ impl Column {
     pub(crate) fn has_own_title(&self) -> bool {
         self.read_as()
             .is_some_and(|it| folded(it) == folded(&self.place.name))
-    }
-
-    /// Whether a status or a role has no meaning, so that its rows are refused.
-    pub(crate) fn is_unknown(&self, code: &FileCode) -> bool {
-        matches!(self.field(), Some(Field::Status | Field::Role))
-            && !code.is_in_map
-            && is_harmless(&code.text)
-            && !is_placeholder(&code.text)
-            && code.reading.status.is_none()
-            && code.reading.role.is_none()
     }
 }

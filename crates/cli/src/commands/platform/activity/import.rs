@@ -7,7 +7,7 @@ use interlock_client::Client;
 use interlock_import::activity::{Book, Changes, Plan};
 use interlock_import::{Kind, Map};
 use interlock_record::ActivityKind;
-use interlock_tables::UtcOffset;
+use interlock_tables::Zone;
 use serde::Serialize;
 
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, history};
@@ -16,13 +16,14 @@ use crate::clock::now;
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::term;
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 
 /// Record a whole loan book, or a list of applications.
 ///
 /// Each row has this platform's loan number, a borrower identifier, the date granted and, if
 /// applicable, a status or the date repaid. Existing entries are left unchanged, so the same book
-/// can be imported again. Repaid and sold loans are closed.
+/// can be imported again. Repaid and sold loans are closed. Without a counter, only that is
+/// possible, and the other rows are refused.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -35,17 +36,17 @@ pub(crate) struct Import {
     /// applications.
     #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
-    /// UTC offset for times that have none. Default: the map's time zone, else +08:00, or local
-    /// time if the node has another `country`.
-    #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
-    utc_offset: Option<UtcOffset>,
+    /// The time zone of the table's times that have no offset, such as +07:00 or Asia/Jakarta. Default:
+    /// the map's, else the node's.
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    utc_offset: Option<Zone>,
     /// Undo the latest import of this file: withdraw what it added as a mistake. The file must be
     /// unchanged since then; otherwise use `interlock imports undo ID`.
     #[arg(long)]
     undo: bool,
     /// With --undo, withdraw all of the file's rows that were recorded at or after this time.
     #[arg(long, value_name = "TIME", value_parser = times::since, requires = "undo")]
-    since: Option<Moment>,
+    since: Option<TypedTime>,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -60,8 +61,8 @@ struct Imported {
 
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (source, mut map) = self.table.open()?;
-        map.time_zone = self.utc_offset.or(map.time_zone);
+        let mut map = self.table.map()?;
+        map.time_zone = self.utc_offset.clone().or(map.time_zone);
 
         let reading = Reading {
             kind: Kind::Activity,
@@ -71,9 +72,8 @@ impl Import {
             },
             input: |book: &Book| &book.input,
             lacks_measure: false,
-            shares_loans: false,
+            sharing: None,
             is_undo: self.undo,
-            no_changes: Changes::default(),
         };
         let preview = async |book: Book, node: &Client| {
             if self.undo {
@@ -82,13 +82,12 @@ impl Import {
             let plan = book.plan(node, &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (book, node) = self
-            .table
-            .read(output, &self.node, (source, map), reading, preview)
-            .await?;
+        let (book, node) = self.table.read(&self.node, map, reading, preview).await?;
 
         let plan = if self.undo {
-            let since = self.since.map(|it| it.told("--since"));
+            let since = times::at(self.since, &node)
+                .await?
+                .map(|it| it.told("--since"));
             book.plan_undo(&node, since, &Bar::new().callback()).await
         } else {
             book.plan(&node, &Bar::new().callback()).await

@@ -54,7 +54,7 @@ struct Imported<'a> {
 
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (source, map) = self.table.open()?;
+        let map = self.table.map()?;
 
         let reading = Reading {
             kind: Kind::Customers,
@@ -62,19 +62,15 @@ impl Import {
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
             lacks_measure: false,
-            shares_loans: false,
+            sharing: None,
             is_undo: false,
-            no_changes: Changes::default(),
         };
         let preview = async |mut list: CustomerList, node: &Client| {
             list.is_correction = self.correction;
             let plan = list.plan(node, Others::Keep, &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (mut list, node) = self
-            .table
-            .read(output, &self.node, (source, map), reading, preview)
-            .await?;
+        let (mut list, node) = self.table.read(&self.node, map, reading, preview).await?;
 
         list.is_correction = self.correction;
         let others = if self.remove_others {

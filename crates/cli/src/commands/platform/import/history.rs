@@ -9,7 +9,7 @@ use interlock_client::Client;
 use interlock_client::view::{
     ChangeView, EffectView, EffectWarningView, ImportKind, ImportState, ImportView, UndoPreviewView,
 };
-use interlock_import::Source;
+use interlock_import::file_digest;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -99,7 +99,7 @@ impl ImportsCommand {
 impl List {
     async fn run(self) -> anyhow::Result<Listed> {
         let file_digest = match &self.file {
-            Some(path) => Source::bytes("", read_bytes(path)?).digest()?,
+            Some(path) => file_digest(&read_bytes(path)?[..])?,
             None => Vec::new(),
         };
         let PageArgs { limit, page } = self.page;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use interlock_import::{Draft, Kind, Map, Questions, SavedMap, Source};
+use interlock_import::{Draft, Kind, Map, SavedMap, Source};
 
 use super::{failure, is_same, replace};
 use crate::consent::{confirm, prompt};
@@ -45,8 +45,8 @@ pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<St
     Ok(Some(text.ok_or_else(refusal)?))
 }
 
-/// Writes the draft of a table's map, with its open questions. An existing file keeps its entries,
-/// comments and version. `prefix` is as in [`Destination`], and `required` as in [`Draft::require`].
+/// Writes the draft of a table's map, with its open questions. An existing file keeps its entries
+/// and comments. `prefix` is as in [`Destination`], and `required` as in [`Draft::require`].
 pub(in crate::commands) fn write_draft(
     path: &Path,
     prefix: &str,
@@ -58,17 +58,10 @@ pub(in crate::commands) fn write_draft(
     let name = path.display().to_string();
     let before = check_target(path)?;
     let old = before.as_deref().unwrap_or_default();
-    let saved = if is_first_version(old) && !map.is_confirmed() {
-        // A map of version 1 has no codes but statuses.
-        let mut questions = Questions::find(source, kind, map).unwrap_or_default().list;
-        questions.retain(|it| ["", "columns", "status"].contains(&it.entry.table.as_str()));
-        map.save(&name, old, &questions)
-    } else {
-        Draft::read(source, kind, map).and_then(|mut draft| {
-            draft.require(required);
-            draft.save(source, &name, old)
-        })
-    };
+    let saved = Draft::read(source, kind, map).and_then(|mut draft| {
+        draft.require(required);
+        draft.save(source, &name, old)
+    });
     let SavedMap { text, conflicts } = saved.map_err(failure)?;
     if before.as_ref() != Some(&text) {
         write(path, &text)?;
@@ -89,11 +82,7 @@ pub(in crate::commands) fn write_draft(
         ));
     }
 
-    if is_first_version(&text) {
-        say(&format!(
-            "{name} stays a map of version 1. For a draft that you can confirm, pass it as --map, and a new file as --write-map"
-        ));
-    } else if !Map::parse(&name, &text).map_err(failure)?.is_confirmed() {
+    if !Map::parse(&name, &text).map_err(failure)?.is_confirmed() {
         say(&format!(
             "{name} is a draft: to confirm it, check its entries, answer each \"To do\", and set confirmed = true"
         ));
@@ -140,10 +129,7 @@ impl Destination<'_> {
     async fn save_as(&self, path: &Path, map: &Map) -> anyhow::Result<()> {
         let name = path.display().to_string();
         let before = check_target(path)?;
-        if before.as_deref().is_some_and(is_first_version) {
-            let question = format!("{name} has a map of version 1. Replace it?");
-            confirm(&printable(&question)).await?;
-        } else if before.is_some() && !self.origin.is_some_and(|origin| is_same(origin, path)) {
+        if before.is_some() && !self.origin.is_some_and(|origin| is_same(origin, path)) {
             confirm(&printable(&format!(
                 "{name} already has a map. Replace it?"
             )))
@@ -154,17 +140,6 @@ impl Destination<'_> {
             .map_err(failure)?;
         write(path, &saved.text)
     }
-}
-
-/// Whether a valid map has version 1. An empty file has none.
-fn is_first_version(text: &str) -> bool {
-    let version = || {
-        text.parse::<toml::Table>()
-            .ok()?
-            .get("version")?
-            .as_integer()
-    };
-    !text.trim().is_empty() && version().is_none_or(|it| it == 1)
 }
 
 fn write(path: &Path, text: &str) -> anyhow::Result<()> {

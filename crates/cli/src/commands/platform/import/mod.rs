@@ -17,22 +17,19 @@ use anyhow::Context as _;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_client::view::EffectView;
-use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Source, Stage};
+use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Stage};
 use serde::Serialize;
 
 pub(super) use self::reading::Reading;
-pub(in crate::commands) use self::reading::local_offset;
 pub(in crate::commands) use self::view::remarks;
 use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
 use crate::consent::{self, Consent};
 use crate::exit::{Exit, Failure, say};
-use crate::file::{is_gzipped, read_bytes};
+use crate::file::is_gzipped;
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
 use crate::view::Render as _;
-
-const MAP_ADVICE: &str = "run the command in a terminal with --confirm-map and without --yes, or edit the draft from --write-map FILE";
 
 /// The options of every import.
 #[derive(Debug, Args)]
@@ -40,15 +37,15 @@ pub(super) struct ImportArgs {
     /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// The map: a TOML file that says what the table's columns and codes mean. The first import in a
-    /// terminal drafts one for you to confirm. --yes confirms no map.
+    /// The map: a TOML file that says what the table's columns and codes mean. Only a table with
+    /// Interlock's own titles needs none. The first import in a terminal drafts one for you to confirm.
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
     /// Write the map to this file. Unless you confirm it in this run, it is a draft with its open
-    /// questions as comments, and an existing map keeps its entries and its version.
+    /// questions as comments, and an existing map keeps its entries.
     #[arg(long, value_name = "FILE")]
     write_map: Option<PathBuf>,
-    /// Show the map for confirmation even in a dry run, or if it is confirmed already. Needs a terminal.
+    /// Show the map for confirmation even if it is confirmed already. Needs a terminal.
     #[arg(long, conflicts_with = "yes")]
     confirm_map: bool,
     /// Write the refused rows to this CSV file, to correct and import again.
@@ -75,8 +72,8 @@ pub(super) struct Summary<'a, C> {
 pub(super) struct Bar(ProgressBar);
 
 impl ImportArgs {
-    /// Opens the table and reads the map, after checking that the output files can be written.
-    pub(super) fn open(&self) -> anyhow::Result<(Source, Map)> {
+    /// Reads the map, after checking that the output files can be written.
+    pub(super) fn map(&self) -> anyhow::Result<Map> {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
@@ -104,18 +101,8 @@ impl ImportArgs {
             map_file::check_target(path)?;
         }
 
-        let map = self
-            .map
-            .as_deref()
-            .map(map_file::read)
-            .transpose()?
-            .unwrap_or_default();
-        let name = self.file.display().to_string();
-        let source = match streamable(&self.file) {
-            Some(file) => Source::file(name, file),
-            None => Source::bytes(name, read_bytes(&self.file)?),
-        };
-        Ok((source, map))
+        let map = self.map.as_deref().map(map_file::read).transpose()?;
+        Ok(map.unwrap_or_default())
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.
@@ -159,12 +146,11 @@ impl ImportArgs {
         for line in remarks(input) {
             say(&line);
         }
-        if let Some(guesses) = input.guesses() {
+        if input.has_questions() {
             say(&format!(
-                "warning: {guesses}. To confirm a map, {MAP_ADVICE}"
+                "the file leaves questions open: {}",
+                Self::map_advice()
             ));
-        } else if input.has_questions() {
-            say(&format!("the file leaves questions open: {MAP_ADVICE}"));
         }
 
         match &self.refused {
@@ -204,10 +190,8 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
         Error::Node(error) => return error.into(),
         Error::Write(error) => return error.into(),
         Error::InvalidDate(why) => return Failure::usage(format!("--as-of: {why}")).into(),
-        Error::UnknownImport => return Failure::new(Exit::Refused, error.to_string()).into(),
-        Error::MapRequired => {
-            let text = format!("{error}. To confirm one, {MAP_ADVICE}");
-            return Failure::new(Exit::Refused, text).into();
+        Error::UnknownImport | Error::MapRequired { .. } => {
+            return Failure::new(Exit::Refused, error.to_string()).into();
         }
         Error::ApprovalPending { approval, .. } => return pending(&error.to_string(), approval),
         Error::EffectExceeded {

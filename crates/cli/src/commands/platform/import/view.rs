@@ -20,7 +20,6 @@ pub(super) struct Outcome<'a, C> {
     #[serde(flatten)]
     changes: &'a C,
     refused: u64,
-    columns_unread: Vec<&'a str>,
     dry_run: bool,
     import: Option<u64>,
     rows: Counts,
@@ -70,7 +69,6 @@ impl<'a, C> Outcome<'a, C> {
         Self {
             changes,
             refused: rows.refused,
-            columns_unread: input.unread_columns().collect(),
             dry_run,
             import: input.import_id(),
             rows,
@@ -104,7 +102,7 @@ impl<'a> FileView<'a> {
             format: input.layout.format.to_string(),
             encoding: input.layout.encoding,
             separator: input.layout.separator,
-            time_zone: input.map().offset().to_string(),
+            time_zone: input.zone().to_string(),
             sheets: sheets.collect(),
             gaps: input.gaps.iter().map(|it| &*it.sentence).collect(),
         }
@@ -149,7 +147,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
         let name = printable(input.name());
         write!(
             f,
-            "File: {name} ({format}{encoding}{separator}), dates in UTC{time_zone}"
+            "File: {name} ({format}{encoding}{separator}), time zone {time_zone}"
         )?;
 
         for SheetView {

@@ -4,10 +4,10 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::Client;
-use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining};
-use interlock_import::{Error, Kind, Map};
+use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining, Sharing};
+use interlock_import::{Error, Kind, Map, Source};
 use interlock_record::{Measure, Span, Time};
-use interlock_tables::moment;
+use interlock_tables::{Zone, moment};
 use serde::Serialize;
 
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
@@ -43,15 +43,20 @@ pub(crate) struct Import {
     #[command(flatten)]
     table: ImportArgs,
     /// The date of the list, such as 2026-11-30, optionally with a time. Like the dates in the file,
-    /// it is in the map's time zone. Default: China time, or local time if the node has another `country`.
+    /// it is in the map's time zone, else in the node's.
     #[arg(long, value_name = "DATE")]
     as_of: String,
     /// The measure that this member applied to overdue loans whose rows give none.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
-    /// Let other members count the running loans; needs their loan dates.
+    /// Let other members count the running loans; needs their loan dates. Default: the map's
+    /// `running_loans`.
     #[arg(long)]
     record_activity: bool,
+    /// Do not let other members count the running loans. With a counter, a new current loan needs
+    /// this, --record-activity, or the map's answer.
+    #[arg(long, conflicts_with = "record_activity")]
+    keep_private: bool,
     /// Replace different reports with the same --as-of.
     #[arg(long)]
     correction: bool,
@@ -89,60 +94,44 @@ struct Imported<'a> {
 
 impl Import {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (source, map) = self.table.open()?;
-        // The map's time zone can change when a person confirms it.
-        let date = |map: &Map| match moment(&self.as_of, map.offset()) {
+        let map = self.table.map()?;
+        let date = |zone: &Zone| match moment(&self.as_of, zone) {
             Ok(moment) => Ok(moment.at),
             Err(error) => Err(Error::InvalidDate(error.to_string())),
         };
-        let as_of = date(&map).map_err(failure)?;
+        // A mistyped date is a usage error, whether or not the node answers.
+        date(&Zone::UTC).map_err(failure)?;
 
-        let options = Options {
-            as_of,
-            applied_measure: self.applied_measure,
-            record_activity: self.record_activity,
-            correction: self.correction,
-            backfill: self.backfill,
-            trust_as_of: self.trust_as_of,
-            rule_version: self.rule_version.clone().unwrap_or_default(),
-        };
+        let shared = self.record_activity.then_some(Sharing::Shared);
+        let sharing = shared.or(self.keep_private.then_some(Sharing::Private));
         let reading = Reading {
             kind: Kind::Loans,
             as_of: Some(self.as_of.clone()),
-            read: |source, map: &Map| {
+            read: |source: Source, map: &Map| {
                 let options = Options {
-                    as_of: date(map)?,
-                    ..options.clone()
+                    // The map's time zone can change when a person confirms it.
+                    as_of: date(source.zone(map))?,
+                    applied_measure: self.applied_measure,
+                    sharing,
+                    correction: self.correction,
+                    backfill: self.backfill,
+                    trust_as_of: self.trust_as_of,
+                    rule_version: self.rule_version.clone().unwrap_or_default(),
                 };
                 LoanList::read(source, map, options, &Bar::new().callback())
             },
             input: |list: &LoanList| &list.input,
             lacks_measure: self.applied_measure.is_none(),
-            shares_loans: self.record_activity,
+            sharing,
             is_undo: false,
-            no_changes: Imported {
-                as_of,
-                backfill: self.backfill,
-                changes: Changes::default(),
-                not_in_effect: 0,
-                withheld: 0,
-                missing: &[],
-                quota: None,
-                remaining: None,
-                propose: None,
-            },
         };
 
         let preview = async |list: LoanList, node: &Client| {
             let plan = list.plan(node, now(), &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (list, node) = self
-            .table
-            .read(output, &self.node, (source, map), reading, preview)
-            .await?;
+        let (list, node) = self.table.read(&self.node, map, reading, preview).await?;
 
-        let as_of = date(list.input.map()).map_err(failure)?;
         let mut plan = list
             .plan(&node, now(), &Bar::new().callback())
             .await
@@ -150,15 +139,13 @@ impl Import {
 
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
-            let exit = self
-                .table
-                .finish(output, &summary(&plan, as_of, plan.planned))?;
+            let exit = self.table.finish(output, &summary(&plan, plan.planned))?;
             warn_of_withheld(&plan);
             return Ok(exit);
         }
 
         self.table
-            .confirm(&summary(&plan, as_of, plan.planned), plan.is_empty())
+            .confirm(&summary(&plan, plan.planned), plan.is_empty())
             .await?;
         plan.apply(&node, now(), &Bar::new().callback())
             .await
@@ -167,9 +154,7 @@ impl Import {
             wait(&mut plan, &node).await?;
         }
 
-        let exit = self
-            .table
-            .finish(output, &summary(&plan, as_of, plan.sent))?;
+        let exit = self.table.finish(output, &summary(&plan, plan.sent))?;
         warn_of_withheld(&plan);
         let is_incomplete = plan.remaining.is_some() || plan.not_in_effect > 0;
         Ok(if exit == Exit::Done && is_incomplete {
@@ -219,7 +204,7 @@ async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'_>> {
+fn summary(plan: &Plan, changes: Changes) -> Summary<'_, Imported<'_>> {
     let Plan {
         input,
         measures,
@@ -233,7 +218,7 @@ fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'
     let propose =
         |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
     let changes = Imported {
-        as_of,
+        as_of: plan.as_of(),
         backfill: plan.is_backfill(),
         changes,
         not_in_effect: *not_in_effect,

@@ -14,24 +14,25 @@ use interlock_backtest::{
     html,
 };
 use interlock_i18n::Language;
-use interlock_import::Map;
-use interlock_node::config::Amount;
+use interlock_import::NodeContext;
+use interlock_node::config::{Amount, LoansConfig};
 use interlock_record::{Country, Measure, MemberId, Time};
 use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::Coverage;
-use interlock_tables::{Mistakes, UtcOffset};
+use interlock_tables::{Mistakes, Zone};
 use serde::Serialize;
 
 use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
-use crate::commands::platform::import::{local_offset, remarks};
+use crate::commands::platform::import::remarks;
 use crate::exit::{Exit, Failure, say};
 use crate::file::{read_bytes, read_text};
 use crate::gain::laid_out;
 use crate::language;
 use crate::output::{Output, counted};
 use crate::private_file::PrivateFile;
+use crate::screen;
 use crate::table::Table;
 use crate::term::term;
 
@@ -64,7 +65,7 @@ pub(crate) struct BacktestCommand {
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
     /// Do not flag smaller arrears in loan lists, like a node with `[loans] min_overdue_amount`. An
-    /// amount without a lender applies to every lender that has none of its own.
+    /// amount without a lender applies to every lender that has none of its own. Default: 1.
     #[arg(long = "min-overdue-amount", value_name = "[LENDER=]AMOUNT")]
     minimums: Vec<String>,
     /// Treat the loans as this lender's, and compare its own evidence with all the evidence.
@@ -85,9 +86,10 @@ pub(crate) struct BacktestCommand {
     /// In that file, append a tab to subjects that a spreadsheet would convert to numbers.
     #[arg(long, requires = "rows")]
     spreadsheet: bool,
-    /// The UTC offset of times in tables that have none. Default: +08:00, or local time with another --country.
-    #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
-    utc_offset: Option<UtcOffset>,
+    /// The time zone of times without an offset, such as +07:00 or Asia/Jakarta, unless a list's map
+    /// has one. Default: this machine's.
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    utc_offset: Option<Zone>,
     /// The country of identity numbers and phones that name none, as in the node's `country`.
     #[arg(long, value_name = "CODE", default_value = "CN")]
     country: Country,
@@ -117,7 +119,7 @@ impl BacktestCommand {
 
         let source = self.source()?;
         let name = self.loans.display().to_string();
-        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.offset()?)?;
+        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), &self.zone()?)?;
         loans
             .warnings
             .iter()
@@ -207,11 +209,10 @@ impl BacktestCommand {
         Ok(())
     }
 
-    fn offset(&self) -> anyhow::Result<UtcOffset> {
-        match self.utc_offset {
-            Some(offset) => Ok(offset),
-            None if self.country == Country::CHINA => Ok(Map::default().offset()),
-            None => local_offset(),
+    fn zone(&self) -> Result<Zone, Failure> {
+        match &self.utc_offset {
+            Some(zone) => Ok(zone.clone()),
+            None => screen::zone().map(Zone::from).map_err(Failure::usage),
         }
     }
 
@@ -239,20 +240,23 @@ impl BacktestCommand {
     }
 
     fn lists(&self) -> anyhow::Result<MonthlyLists> {
-        let offset = self.offset()?;
-        let mut reader = self.maps.reader(offset, self.applied_measure)?;
+        let zone = self.zone()?;
+        let node = NodeContext::without_counter(self.country, zone.clone());
+        let mut reader = self.maps.reader(node, self.applied_measure)?;
         let mut lists = ListsBuilder::default();
         let minimums = self.minimums()?;
 
-        let files = self.evidence.iter().map(|it| ListFile::parse(it, offset));
+        let files = self.evidence.iter().map(|it| ListFile::parse(it, &zone));
         let mut files = files.collect::<Result<Vec<_>, _>>()?;
         files.sort_by_key(|it| (it.lender, it.at));
         for named in &mut files {
             let ListFile { lender, file, .. } = *named;
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
-            named.minimum = minimum.map(|it| it.0);
+            named.minimum = minimum.map_or(LoansConfig::default().minimum().0, |it| it.0);
 
-            let (list, as_of) = reader.read(named, self.country)?;
+            let Some((list, as_of)) = reader.read(named)? else {
+                continue;
+            };
             for remark in remarks(&list.input) {
                 say(&remark);
             }
@@ -305,12 +309,6 @@ impl BacktestCommand {
             .into());
         }
 
-        if let Some((lender, as_of, line)) = lists.moved.first() {
-            let rows = counted(lists.moved.len(), "row");
-            say(&format!(
-                "warning: left out, because the loan was another person's in an earlier list: {rows}, such as line {line} of {lender}'s list as of {as_of}"
-            ));
-        }
         if lists.missing > 0 {
             let loans = counted(lists.missing, "overdue loan");
             say(&format!(

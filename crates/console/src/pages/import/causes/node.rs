@@ -87,6 +87,7 @@ static REMARKS: std::sync::LazyLock<Vec<(Code, &str, Message)>> = std::sync::Laz
     (Code::DocumentsReplaced, "no earlier identity document is kept", msg!(ui_cause_documents_replaced)),
     (Code::ActionKept, "stays with this customer", msg!(ui_cause_action_kept)),
     (Code::ActionLeftBehind, "no longer applies to this customer", msg!(ui_cause_action_left)),
+    (Code::LoanStaysShared, "keep_private does not end that", msg!(ui_cause_stays_shared)),
     (Code::LoanNotShared, "does not share the new loan", msg!(ui_cause_not_shared)),
 ]);
 

@@ -3,22 +3,30 @@
 use interlock_client::v1::DiagnosticCode as Code;
 use interlock_client::{IdType, Language, Measure};
 use interlock_import::loans::{LoanList, Options};
-use interlock_import::{Map, Source};
+use interlock_import::{Map, NodeContext, Source};
 use interlock_record::{Country, NEWEST_RULES, normalise};
+use interlock_tables::Zone;
 
 use super::*;
 
 const ID: &str = "999999199001010016";
 
 fn read(text: String) -> Result<LoanList, Error> {
-    read_with(Source::bytes("t", text.into()), &Map::default())
+    read_with(text, &Map::default())
 }
 
-fn read_with(source: Source, map: &Map) -> Result<LoanList, Error> {
+fn confirmed(entries: &str) -> Map {
+    let text = format!("version = 2\nconfirmed = true\n{entries}");
+    Map::parse("map.toml", &text).expect(entries)
+}
+
+fn read_with(text: String, map: &Map) -> Result<LoanList, Error> {
+    let node = NodeContext::without_counter(Country::CHINA, Zone::UTC);
+    let source = Source::bytes("t", text.into(), node);
     let options = Options {
         as_of: "2026-11-30T00:00:00Z".parse().expect("a time"),
         applied_measure: Some(Measure::Freeze),
-        record_activity: false,
+        sharing: None,
         correction: false,
         backfill: false,
         trust_as_of: false,
@@ -30,7 +38,7 @@ fn read_with(source: Source, map: &Map) -> Result<LoanList, Error> {
 #[test]
 fn an_unreadable_optional_grant_date_gets_a_warning() {
     let list = read(format!(
-        "loan,id_number,days_overdue,granted_at\nL,{ID},5,01/02/2026\n"
+        "loan,id_number,days_overdue,granted_at\nL,{ID},5,2026-02-31\n"
     ));
     let rows = list.expect("a table").input.rows;
     assert_eq!(
@@ -42,7 +50,7 @@ fn an_unreadable_optional_grant_date_gets_a_warning() {
 #[test]
 fn an_unusable_application_is_recognised() {
     let list = read(format!(
-        "loan,id_number,days_overdue,application\nL,{ID},5,online\n"
+        "loan,id_number,days_overdue,application\nL,{ID},5,#REF!\n"
     ));
     let rows = list.expect("a table").input.rows;
     assert_eq!(rows.remarks()[0].class.kind, CauseKind::BadApplication);
@@ -58,14 +66,12 @@ fn the_readers_causes_for_rows_have_their_kinds() {
         ("L,#N/A,,5,", CauseKind::Formula),
         ("L,ID,,,", CauseKind::NoDays),
         ("L,ID,,five,", CauseKind::BadDays),
-        ("L,ID,odd,5,", CauseKind::BadStatus),
+        ("L,ID,ID,5,", CauseKind::NotACode),
         ("L,ID,settled,5,", CauseKind::Contradiction),
         ("L,ID,overdue,0,", CauseKind::Contradiction),
         ("L,ID,overdue,5,2026-01-01", CauseKind::Contradiction),
-        ("L,ID,,0,01/02/2026", CauseKind::BadDate),
         ("L,ID,,0,2026-02-31", CauseKind::BadDate),
         ("L,ID,,0,ID", CauseKind::HasIdentifier),
-        ("L,ID,rejected,,", CauseKind::NotALoan),
         ("L,ID,,5", CauseKind::Fields),
         ("L,ID,,5,\nL,ID,,6,", CauseKind::Disagree),
         ("L,ID,,5,\nL,ID,,5,", CauseKind::Repeated),
@@ -73,7 +79,7 @@ fn the_readers_causes_for_rows_have_their_kinds() {
         ("L,ID,,5,\n合计,,,,", CauseKind::NotData),
     ] {
         let text = format!(
-            "loan,id_number,status,dpd,closed_at\n{}\n",
+            "loan,id_number,status,days_overdue,closed_at\n{}\n",
             rows.replace("ID", ID)
         );
         let list = read(text).expect("a table");
@@ -83,24 +89,59 @@ fn the_readers_causes_for_rows_have_their_kinds() {
 
 #[test]
 fn causes_name_the_columns_of_the_file_in_chinese() {
-    for (title, cell, expected) in [
-        ("逾期金额", "8200", "“逾期天数”与“逾期金额”相互矛盾"),
-        ("手机号", "空号", "手机号：不是一个有效的号码"),
-        ("客户角色", "保证人", "客户角色：该行不是借款人"),
-        ("客户角色", "7", "客户角色：无法识别"),
-        ("客户类型", "企业", "客户类型：借款人不是自然人"),
-        ("账龄", "M12", "账龄：按放款后的月数"),
-        ("数据月份", "202602", "数据月份：与所填"),
-        ("业务日期", "2026-02-01", "业务日期：与所填"),
-        ("贷款余额", "1.200", "贷款余额：无法识别该金额"),
-        ("贷款余额", "#REF!", "贷款余额：该金额不报送"),
-        ("罚息", "18", "罚息：没有逾期"),
-        ("是否转让", "部分", "是否转让：应填写"),
-        ("风险分类", "B2", "风险分类：无法识别"),
-        ("证件类型", "营业执照", "证件类型：不支持"),
+    for (title, entry, cell, code, expected) in [
+        (
+            "逾期金额",
+            "overdue_amount",
+            "8200",
+            "",
+            "“逾期天数”与“逾期金额”相互矛盾",
+        ),
+        ("手机号", "phone", "空号", "", "手机号：不是一个有效的号码"),
+        (
+            "客户角色",
+            "role",
+            "保证人",
+            "OTHER_PERSON",
+            "客户角色：该行不是借款人",
+        ),
+        (
+            "客户类型",
+            "role",
+            "企业",
+            "COMPANY",
+            "客户类型：借款人不是自然人",
+        ),
+        ("账龄", "arrears, or_age", "M12", "", "账龄：按放款后的月数"),
+        ("数据月份", "list_month", "202602", "", "数据月份：与所填"),
+        (
+            "业务日期",
+            "report_date",
+            "2026-02-01",
+            "",
+            "业务日期：与所填",
+        ),
+        (
+            "贷款余额",
+            "balance",
+            "1.200",
+            "",
+            "贷款余额：无法识别该金额",
+        ),
+        ("贷款余额", "balance", "#REF!", "", "贷款余额：该金额不报送"),
+        ("罚息", "owed", "18", "", "罚息：没有逾期"),
     ] {
-        let text = format!("借据号,证件号码,逾期天数,{title}\nL,{ID},0,{cell}\n");
-        let list = read(text).expect("a table");
+        let codes = if code.is_empty() {
+            String::new()
+        } else {
+            format!("codes.'{title}'.'{cell}' = '{code}'")
+        };
+        let map = confirmed(&format!(
+            "amount_unit = 1\ndecimal_mark = '.'\n{codes}\n\
+            columns = {{ a = 'loan', b = 'id_number', '逾期天数' = 'days_overdue', '{title}' = '{entry}' }}"
+        ));
+        let text = format!("a,b,逾期天数,{title}\nL,{ID},0,{cell}\n");
+        let list = read_with(text, &map).expect("a table");
         let text = Wording::of(list.input.rows.remarks()[0].class, "reworded")
             .message()
             .text(Language::Chinese);
@@ -110,18 +151,14 @@ fn causes_name_the_columns_of_the_file_in_chinese() {
 
 #[test]
 fn warnings_about_a_confirmed_map_are_in_chinese() {
-    let map = "version = 2\nconfirmed = true\ncolumns = { a = 'loan', b = 'id_number', c = 'days_overdue, signed' }";
-    let map = Map::parse("map.toml", map).expect("a map");
-    let source = Source::bytes("t", b"a,b,c\nL,99000002,-5\n".to_vec()).in_country(Country::KENYA);
-    let warnings = read_with(source, &map).expect("a table").input.warnings;
+    let map = confirmed("columns = { a = 'loan', b = 'id_number', c = 'days_overdue, signed' }");
+    let list = read_with(format!("a,b,c\nL,{ID},-5\n"), &map);
+    let warnings = list.expect("a table").input.warnings;
     let text: String = warnings
         .iter()
         .map(|it| message(it).text(Language::Chinese))
         .collect();
-    assert!(
-        text.contains("映射未指定时区") && text.contains("逾期天数均不大于零"),
-        "{text}"
-    );
+    assert!(text.contains("逾期天数均不大于零"), "{text}");
 }
 
 #[test]
@@ -129,18 +166,16 @@ fn the_readers_causes_for_files_have_their_kinds() {
     for (text, expected) in [
         ("%PDF-1.7", CauseKind::OtherFormat),
         ("PK\x03\x04", CauseKind::Damaged),
-        ("loan,dpd\n", CauseKind::NoRows),
+        ("loan,phone,days_overdue\n", CauseKind::NoRows),
         ("x,y\n1,2\n", CauseKind::NoHeader),
         ("loan,loan\n1,2\n", CauseKind::DuplicateColumn),
-        ("as of 2026-09-30\nloan,dpd\n1,2\n", CauseKind::ListDate),
+        (
+            "as of 2026-09-30\nloan,days_overdue\n1,2\n",
+            CauseKind::ListDate,
+        ),
         ("loan,stauts\n1,2\n", CauseKind::Misspelt),
     ] {
         let error = read(text.to_owned()).expect_err("no table");
-        assert_eq!(
-            error.asks_for_map(),
-            error.to_string().contains("; a map file "),
-            "{text}"
-        );
         let Error::File(errors) = error else {
             panic!("{error}")
         };
@@ -166,11 +201,11 @@ fn invalid_identifiers_are_described_in_chinese_with_their_column() {
 
 #[test]
 fn a_cell_that_looks_like_a_cause_does_not_change_the_text() {
-    let list = read(format!("loan,id_number,status\nL,{ID},did you mean\n")).expect("a table");
-    assert_eq!(
-        list.input.rows.remarks()[0].class.kind,
-        CauseKind::BadStatus
-    );
+    let list = read(format!(
+        "loan,id_number,days_overdue\nL,{ID},did you mean\n"
+    ))
+    .expect("a table");
+    assert_eq!(list.input.rows.remarks()[0].class.kind, CauseKind::BadDays);
 }
 
 fn of_node(code: Code, sentence: &str) -> Cause {
@@ -279,7 +314,7 @@ fn notes_keep_their_lines_and_do_not_repeat_the_counts() {
             Some(Message::verbatim("line 2"))
         ))
     );
-    let list = read(format!("loan,id_number,dpd\nL,{ID}\n")).expect("a table");
+    let list = read(format!("loan,id_number,days_overdue\nL,{ID}\n")).expect("a table");
     assert_eq!(note(&list.input.gaps[0]), None);
 }
 

@@ -49,9 +49,6 @@ pub(super) async fn answer_questions(
         }
         draft.refresh(source).map_err(failure)?;
     }
-    if draft.form.is_none() && draft.lacks_zone() {
-        change(draft, kind, Entry::TimeZone).await?;
-    }
     Ok(())
 }
 
@@ -81,9 +78,9 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
         Entry::Term(index) => term(&draft.terms[index]).await?,
         Entry::Sheets => sheets(draft).await?,
         Entry::TimeZone => {
-            let request = "Type the dates' offset from UTC, such as +07:00: ";
+            let request = "Type the dates' time zone, such as Asia/Jakarta or +07:00: ";
             let zone = ask("", request, |text| text.parse().ok()).await?;
-            draft.map.time_zone = zone.or(draft.map.time_zone);
+            draft.map.time_zone = zone.or(draft.map.time_zone.take());
             None
         }
         Entry::HiddenRows => {

@@ -6,12 +6,15 @@ mod edit;
 mod form;
 mod view;
 
+use std::env;
+
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, Source};
 
 use self::view::{Entry, Scope, Screen};
 use super::failure;
 use crate::consent::{is_interactive, prompt};
 use crate::exit::{Exit, Failure};
+use crate::output::quoted;
 
 /// The table whose map is confirmed.
 pub(in crate::commands) struct List<'a> {
@@ -39,6 +42,20 @@ pub(in crate::commands) fn require_terminal() -> Result<(), Failure> {
     Err(Failure::usage(
         "--confirm-map needs a terminal: without one, edit the draft from --write-map",
     ))
+}
+
+/// How to confirm a map: by this very command line with further options, or by editing a draft.
+pub(in crate::commands) fn advice(options: &[&str], draft_option: &str) -> String {
+    let added = [options, &["--confirm-map"]].concat();
+    let given = env::args_os().skip(1).map(|it| quoted(it.as_ref()));
+    let kept: Vec<_> = given
+        .filter(|it| it != "--yes" && !added.contains(&it.as_str()))
+        .collect();
+    format!(
+        "to confirm the map, edit the draft from {draft_option}, or run this in a terminal: interlock {} {}",
+        kept.join(" "),
+        added.join(" ")
+    )
 }
 
 /// Whether a table fits a confirmed map. Any other needs a draft, because even below our own titles,

@@ -187,10 +187,7 @@ impl Screen<'_> {
                 let text = samples(std::slice::from_ref(text));
                 (Section::Terms, vec![text, meaning.to_owned()])
             }
-            Entry::TimeZone if self.draft.lacks_zone() => {
-                format("time zone", String::new(), OPEN.to_owned())
-            }
-            Entry::TimeZone => format("time zone", String::new(), format!("UTC{}", map.offset())),
+            Entry::TimeZone => format("time zone", String::new(), self.draft.zone().to_string()),
             Entry::Sheets => {
                 let names = |it: &(String, bool)| mask_identifiers(&it.0);
                 let all: Vec<_> = sheets.iter().map(names).collect();
@@ -327,6 +324,7 @@ pub(super) const fn setting_name(setting: Setting) -> &'static str {
         Setting::DaysApplyTo => "days overdue",
         Setting::CaptionDate => "date of the list",
         Setting::DaysSince => "days count from",
+        Setting::RunningLoans => "running loans",
     }
 }
 
@@ -343,6 +341,7 @@ pub(super) fn setting_value(setting: &DraftSetting, value: &str) -> String {
         (Setting::DaysApplyTo, "running") => "apply to running loans only",
         (Setting::DaysSince, "due_date") => "the oldest unpaid due date",
         (Setting::DaysSince, "first_day") => "the first day of the arrears",
+        (Setting::RunningLoans, "per_import") => "as each import says",
         (Setting::CaptionDate, "none") => "not in the caption",
         (Setting::CaptionDate, _) => {
             super::numbered(&setting.samples, value).map_or(value, String::as_str)

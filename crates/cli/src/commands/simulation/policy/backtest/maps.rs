@@ -1,22 +1,20 @@
 //! Reads lenders' lists with their maps, which are drafted and confirmed as in `loan import`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_import::loans::{LoanList, Options};
-use interlock_import::{Draft, Error, Guesses, Input, Kind, Map, Source};
-use interlock_record::{Country, Measure, MemberId, Time};
-use interlock_tables::{UtcOffset, moment};
+use interlock_import::loans::{LoanList, Options, Sharing};
+use interlock_import::{Draft, Error, Guesses, Kind, Map, NodeContext, Source};
+use interlock_record::{Measure, MemberId, Time};
+use interlock_tables::{Zone, moment};
 
 use crate::commands::platform::import::map_file::{self, Destination};
 use crate::commands::platform::import::{confirmation, failure};
 use crate::consent::Consent;
-use crate::exit::{Failure, say};
+use crate::exit::{Exit, Failure, say};
 use crate::file::read_bytes;
 use crate::screen;
-
-const ADVICE: &str = "run the command in a terminal with --confirm-map and without --yes, or edit the draft from --write-map LENDER=FILE";
 
 #[derive(Debug, Args)]
 pub(super) struct MapArgs {
@@ -24,7 +22,7 @@ pub(super) struct MapArgs {
     /// that date on.
     #[arg(long = "map", value_name = "LENDER[@DATE]=FILE")]
     maps: Vec<String>,
-    /// Write the map for a lender's lists to this file. Without --confirm-map it is a draft, with its
+    /// Write the map for a lender's lists to this file. Unless you confirm it, it is a draft, with its
     /// open questions as comments.
     #[arg(long = "write-map", value_name = "LENDER=FILE")]
     targets: Vec<String>,
@@ -42,7 +40,7 @@ pub(super) struct ListFile<'a> {
     /// The date in the zone of `--utc-offset`. It selects the map, which may have another zone.
     pub at: Time,
     /// The lender's `min_overdue_amount`.
-    pub minimum: Option<u64>,
+    pub minimum: u64,
     date: &'a str,
 }
 
@@ -53,13 +51,11 @@ pub(super) struct ListReader {
     targets: BTreeMap<MemberId, PathBuf>,
     /// The lenders of the lists so far, each with the guesses about its first list.
     lenders: BTreeMap<MemberId, Option<Guesses>>,
-    /// A lender's lists mostly have the same warning, which is given once.
-    warnings: BTreeSet<String>,
-    /// Whether a person is asked about a list without a confirmed map.
-    confirms_drafts: bool,
-    /// The same for a list that differs from its confirmed map.
-    confirms_changes: bool,
-    offset: UtcOffset,
+    /// Whether a list was left out for lack of a map. The others are still read, for their drafts.
+    lacks_map: bool,
+    /// Whether a person is asked about a list that has no confirmed map, or differs from it.
+    is_asked: bool,
+    node: NodeContext,
     applied_measure: Option<Measure>,
 }
 
@@ -70,7 +66,7 @@ impl MapArgs {
 
     pub(super) fn reader(
         &self,
-        offset: UtcOffset,
+        node: NodeContext,
         applied_measure: Option<Measure>,
     ) -> anyhow::Result<ListReader> {
         if self.confirm_map {
@@ -82,7 +78,7 @@ impl MapArgs {
         let parse = |argument: &str| {
             let (name, file) = argument.split_once('=')?;
             let (lender, since) = match name.split_once('@') {
-                Some((lender, date)) => (lender, Some(moment(date, offset).ok()?.at)),
+                Some((lender, date)) => (lender, Some(moment(date, &node.zone).ok()?.at)),
                 None => (name, None),
             };
             Some((lender.parse::<MemberId>().ok()?, since, PathBuf::from(file)))
@@ -109,18 +105,17 @@ impl MapArgs {
             maps,
             targets,
             lenders: BTreeMap::new(),
-            warnings: BTreeSet::new(),
-            confirms_drafts: self.confirm_map,
+            lacks_map: false,
             // A script that captures the result may run in a terminal, and expects no prompt.
-            confirms_changes: self.consent.is_asked() && screen::is_for_people(),
-            offset,
+            is_asked: self.confirm_map || (self.consent.is_asked() && screen::is_for_people()),
+            node,
             applied_measure,
         })
     }
 }
 
 impl<'a> ListFile<'a> {
-    pub(super) fn parse(argument: &'a str, offset: UtcOffset) -> Result<Self, Failure> {
+    pub(super) fn parse(argument: &'a str, zone: &Zone) -> Result<Self, Failure> {
         let usage =
             |what: &dyn std::fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
         let parts = argument
@@ -130,38 +125,34 @@ impl<'a> ListFile<'a> {
             usage(&"expected one evidence file, or LENDER@DATE=FILE for each list")
         })?;
         let lender = lender.parse::<MemberId>().map_err(|error| usage(&error))?;
-        let at = moment(date, offset).map_err(|error| usage(&error))?.at;
+        let at = moment(date, zone).map_err(|error| usage(&error))?.at;
         Ok(Self {
             lender,
             file,
             at,
-            minimum: None,
+            minimum: 0,
             date,
         })
     }
 }
 
 impl ListReader {
-    /// Reads a list, and returns it with its date. Each lender's lists must come in order of time.
-    pub(super) fn read(
-        &mut self,
-        list: &ListFile<'_>,
-        country: Country,
-    ) -> anyhow::Result<(LoanList, Time)> {
+    /// Reads a list, and returns it with its date, unless it lacks a map. Each lender's lists must come in
+    /// order of time.
+    pub(super) fn read(&mut self, list: &ListFile<'_>) -> anyhow::Result<Option<(LoanList, Time)>> {
         let ListFile {
             lender, file, at, ..
         } = *list;
-        let source = Source::bytes(file, read_bytes(Path::new(file))?).in_country(country);
+        let source = Source::bytes(file, read_bytes(Path::new(file))?, self.node.clone());
         let latest = self
             .maps
             .range((lender, None)..=(lender, Some(at)))
             .next_back();
         let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
-        map.assume_zone(self.offset, country);
 
         let mut result = self.read_with(list, &source, &map);
         let is_outdated = matches!(result, Err(Error::MapOutdated(_)));
-        if (self.confirms_drafts || (self.confirms_changes && map.is_confirmed()))
+        if self.is_asked
             && !confirmation::is_certain(result.as_ref().map(|(it, _)| &it.input))
             && let Ok(draft) = Draft::read(&source, Kind::Loans, &map)
             && !draft.is_settled()
@@ -172,37 +163,32 @@ impl ListReader {
             result = self.read_with(list, &source, &map);
             self.maps.insert((lender, Some(at)), (map, None));
         } else if let Some(path) = self.targets.get(&lender)
-            && (is_outdated
-                || self.adds_to_draft(lender, result.as_ref().ok().map(|it| &it.0.input)))
+            && (is_outdated || self.adds_to_draft(lender, guesses(&result)))
         {
             map_file::write_draft(path, &format!("{lender}="), &source, Kind::Loans, &map, &[])?;
         }
 
-        if matches!(result, Err(Error::MapOutdated(_))) {
-            say(&format!("{file} differs from its map: {ADVICE}"));
-        }
-        let (loans, as_of) = result.map_err(failure)?;
-        let advise = |_: &Error| say(&format!("{file} needs a map: {ADVICE}"));
-        loans
-            .input
-            .check_columns()
-            .inspect_err(advise)
-            .map_err(failure)?;
-
-        self.lenders
-            .entry(lender)
-            .or_insert_with(|| loans.input.guesses().cloned());
-        if let Some(guesses) = loans.input.guesses() {
-            let warning = format!("warning: {lender}: {guesses}. To confirm a map, {ADVICE}");
-            if self.warnings.insert(warning.clone()) {
-                say(&warning);
+        let first = self.lenders.entry(lender);
+        first.or_insert_with(|| guesses(&result).cloned());
+        match result {
+            Err(error) if error.asks_for_map() => {
+                error.to_string().lines().for_each(say);
+                self.lacks_map = true;
+                Ok(None)
             }
+            result => result.map(Some).map_err(failure),
         }
-        Ok((loans, as_of))
     }
 
-    /// Fails if an option names a lender of whom no list was read.
+    /// Fails if a list lacks a map, or an option names a lender of whom no list was read.
     pub(super) fn finish(self) -> Result<(), Failure> {
+        if self.lacks_map {
+            let advice = confirmation::advice(&[], "--write-map LENDER=FILE");
+            return Err(Failure::new(
+                Exit::BadInput,
+                format!("nothing was tested: {advice}"),
+            ));
+        }
         let maps = self.maps.keys().map(|(lender, _)| ("--map", lender));
         let mut named = maps.chain(self.targets.keys().map(|lender| ("--write-map", lender)));
         match named.find(|(_, lender)| !self.lenders.contains_key(*lender)) {
@@ -213,19 +199,14 @@ impl ListReader {
         }
     }
 
-    /// Whether a list is its lender's first, or has the same header and further codes.
-    fn adds_to_draft(&self, lender: MemberId, input: Option<&Input>) -> bool {
+    /// Whether a list is its lender's first, or has the same header, and so may have further codes.
+    fn adds_to_draft(&self, lender: MemberId, next: Option<&Guesses>) -> bool {
         let Some(first) = self.lenders.get(&lender) else {
             return true;
         };
-        first
-            .as_ref()
-            .zip(input.and_then(Input::guesses))
-            .is_some_and(|(first, next)| {
-                let has_new_codes = next.codes.iter().any(|it| !first.codes.contains(it));
-                (&first.columns, &first.unread) == (&next.columns, &next.unread)
-                    && (has_new_codes || input.is_some_and(Input::has_questions))
-            })
+        first.as_ref().zip(next).is_some_and(|(first, next)| {
+            (&first.columns, &first.unread) == (&next.columns, &next.unread)
+        })
     }
 
     async fn confirm(
@@ -284,13 +265,13 @@ impl ListReader {
         source: &Source,
         map: &Map,
     ) -> Result<(LoanList, Time), Error> {
-        let as_of = moment(list.date, map.offset())
+        let as_of = moment(list.date, source.zone(map))
             .map_err(|it| Error::InvalidDate(it.to_string()))?
             .at;
         let options = Options {
             as_of,
             applied_measure: self.applied_measure,
-            record_activity: false,
+            sharing: Some(Sharing::Private),
             correction: false,
             backfill: false,
             // A back-test changes nothing, so a caption with another date is only a warning.
@@ -300,5 +281,13 @@ impl ListReader {
         let mut loans = LoanList::read(source.clone(), map, options, &|_| ())?;
         loans.accept_remainders(list.minimum);
         Ok((loans, as_of))
+    }
+}
+
+/// What a list that was refused for lack of a map leaves to be guessed.
+fn guesses<T>(result: &Result<T, Error>) -> Option<&Guesses> {
+    match result {
+        Err(Error::MapRequired { guesses, .. }) => Some(guesses),
+        _ => None,
     }
 }

@@ -1,12 +1,10 @@
-//! Columns and remarks that are not reported still count against a row.
-
-use std::fmt::Write as _;
+//! A draft proposes checks for columns and remarks that are not reported, and those count against a row.
 
 use super::agreement::outcome;
-use super::{ID, loan_list, loans, now, options, refused_lines, source};
-use crate::activity::Book;
+use super::drafts::accepted;
+use super::{ID, book, loan_list, loans, options, source, workbook_source};
 use crate::loans::{LoanList, Options};
-use crate::{Map, Source};
+use crate::{Kind, Map};
 
 #[test]
 fn signs_of_default_refuse_a_repayment() {
@@ -37,8 +35,6 @@ fn signs_of_default_refuse_a_repayment() {
         ("逾期天数,会计科目", "0,逾期贷款"),
         ("逾期天数,已核销金额,未核销金额", "0,500,8000"),
         ("dpd,Non-accrual", "0,1"),
-        ("dpd,IFRS9 Stage", "0,3"),
-        ("逾期天数,减值阶段", "0,第三阶段"),
         ("dpd,Unpaid Interest", "0,412.33"),
         ("逾期天数,诉讼状态", "0,执行中"),
         ("逾期天数,催收情况", "0,已申请强制执行"),
@@ -142,7 +138,6 @@ fn similar_wording_refuses_nothing() {
             "0,强制执行,2026-04-20",
             "Current 0",
         ),
-        ("dpd,减值阶段", "0,阶段一(逾期30天内)", "Current 0"),
         (
             "逾期天数,备注",
             "95,客户称已还清，经核实未到账",
@@ -165,16 +160,6 @@ fn similar_wording_refuses_nothing() {
         ),
         ("逾期天数,利息余额,剩余利息", "0,412.33,900", "Current 0"),
         (
-            "逾期天数,协议,诉讼状态,是否诉讼",
-            "0,执行中,已撤诉,是",
-            "Current 0",
-        ),
-        (
-            "dpd,IFRS9 Stage,Onboarding Stage,CO_FLAG",
-            "0,2,3,N",
-            "Current 0",
-        ),
-        (
             "状态,诉讼状态,剩余额度,剩余期数,存款余额",
             "结清,执行中,900,3,20",
             "Settled 0",
@@ -190,56 +175,11 @@ fn similar_wording_refuses_nothing() {
 }
 
 #[test]
-fn a_column_that_behaves_like_arrears_causes_a_warning_under_any_title() {
-    let mut text = "借据号,身份证号,逾期天数,QXJE,DKJE,催收次数\nA,ID,0,800,900,2\n".to_owned();
-    for row in 0..6 {
-        writeln!(text, "B{row},ID,40,70{row},900,1\nC{row},ID,0,0.00,900,0").expect("a string");
-    }
-    let rows = loans(&text, &Map::default()).expect("a table").rows;
-    let remarks = rows.remarks();
-    let named: Vec<_> = remarks
-        .iter()
-        .map(|it| (&it.cause[..5], &*it.lines))
-        .collect();
-    assert_eq!(named, [("QXJE:", &[2][..])]);
-}
-
-#[test]
-fn a_whole_list_of_tiny_amounts_needs_its_unit() {
-    for (title, sent) in [("逾期金额", 0), ("逾期金额(元)", 12)] {
-        let mut text = format!("借据号,身份证号,逾期天数,{title}\n");
-        for row in 0..12 {
-            writeln!(text, "L{row},ID,95,{row}.82").expect("a string");
-        }
-        let list = loan_list(source(&text), &Map::default()).expect("a table");
-        assert_eq!(
-            list.states().filter_map(|it| it.amounts.overdue).count(),
-            sent,
-            "{title}"
-        );
-        assert_eq!(list.input.warnings.is_empty(), sent > 0, "{title}");
-    }
-}
-
-#[test]
-fn a_unit_that_is_doubtful_in_most_rows_is_doubtful_in_all() {
-    let text = "借据号,身份证号,逾期天数,贷款金额,逾期金额\nA,ID,95,30,5\nB,ID,95,200,12.5\n";
-    let list = loan_list(source(text), &Map::default()).expect("a table");
-    assert_eq!(
-        list.states()
-            .map(|it| it.amounts.overdue)
-            .collect::<Vec<_>>(),
-        [None, None]
-    );
-}
-
-#[test]
 fn a_doubtful_cell_is_named_in_a_warning() {
     for (titles, cells) in [
         ("期次,还款状态", "3,已结清"),
         ("应收利息,状态", "3000,结清"),
         ("催收状态,逾期天数", "委外催收中,0"),
-        ("逾期金额,逾期天数", "\"50,25\",95"),
     ] {
         let text = format!("借据号,身份证号,{titles}\nA,ID,{cells}\n");
         let rows = loans(&text, &Map::default()).expect(titles).rows;
@@ -296,7 +236,8 @@ fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
         trust_as_of: true,
         ..options()
     };
-    let rows = LoanList::read(list, &Map::default(), options, &|_| ())
+    let map = accepted(&list, Kind::Loans, &Map::default());
+    let rows = LoanList::read(list, &map, options, &|_| ())
         .expect("a table")
         .input
         .rows;
@@ -305,19 +246,15 @@ fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
 
 #[test]
 fn a_failed_payout_is_not_recorded() {
-    let book =
-        source("借据号,身份证号,放款日期,放款结果\nA,ID,2026-05-01,失败\nB,ID,2026-05-01,成功\n");
-    let book = Book::read(book, &Map::default(), None, now(), &|_| ()).expect("a table");
-    assert_eq!(refused_lines(&book.input), [2]);
+    let text = "借据号,身份证号,放款日期,放款结果\nA,ID,2026-05-01,失败\n";
+    let book = book(text, None).expect("a table");
+    let cause = book.input.rows.cause(0).expect("it is refused");
+    assert!(cause.ends_with("the loan was not paid out"), "{cause}");
 }
 
 #[test]
-fn a_sheets_name_can_give_a_date_or_a_unit() -> Result<(), rust_xlsxwriter::XlsxError> {
-    for (name, warnings, is_sent) in [
-        ("5月明细", 0, true),
-        ("2026年2月", 1, true),
-        ("明细(万元)", 1, false),
-    ] {
+fn a_sheets_name_can_give_a_date() -> Result<(), rust_xlsxwriter::XlsxError> {
+    for (name, warnings) in [("5月明细", 0), ("2026年2月", 1)] {
         let mut workbook = rust_xlsxwriter::Workbook::new();
         let rows = [
             ["借据号", "身份证号", "逾期天数", "逾期金额"],
@@ -327,14 +264,9 @@ fn a_sheets_name_can_give_a_date_or_a_unit() -> Result<(), rust_xlsxwriter::Xlsx
             .add_worksheet()
             .set_name(name)?
             .write_row_matrix(0, 0, rows)?;
-        let file = Source::bytes("f.xlsx", workbook.save_to_buffer()?);
+        let file = workbook_source(workbook.save_to_buffer()?);
         let list = loan_list(file, &Map::default()).expect("a table");
         assert_eq!(list.input.warnings.len(), warnings, "{name}");
-        assert_eq!(
-            list.states().any(|it| it.amounts.overdue.is_some()),
-            is_sent,
-            "{name}"
-        );
     }
     Ok(())
 }

@@ -1,24 +1,21 @@
 //! Reads a file once, and accounts for its rows and columns. What a row means is up to the caller.
 
-mod columns;
-
 use std::collections::{BTreeMap, HashSet};
 
-use interlock_record::Country;
 use interlock_tables::{
-    Cause, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, cause, undated,
+    Cause, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, Zone, cause, undated,
 };
 use interlock_wire::v1::EffectWarning;
 
+use crate::field::Field;
 use crate::items::{Identifier, Items, Text, hash};
-use crate::mapping::{Fields, Mapping};
+use crate::mapping::{Column, Fields, Mapping};
 use crate::node::MAX_BATCH;
 use crate::rows::RowId;
 use crate::session::Session;
 use crate::vocabulary::list_date::check_sheets;
 use crate::{
-    Error, Guesses, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage,
-    loans,
+    Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, loans,
 };
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
@@ -50,7 +47,6 @@ pub struct Input {
     pub(crate) headers: Vec<Vec<String>>,
     /// The group heading of each title that has one.
     pub(crate) groups: BTreeMap<String, String>,
-    guesses: Option<Guesses>,
     summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
@@ -115,24 +111,20 @@ impl Input {
         reader: &mut R,
         progress: OnProgress<'_>,
     ) -> Result<(Self, Items<R::Data>), Error> {
+        let map = &source.localised(map);
         let columns = R::KIND.columns();
         let mut table = source.open(R::KIND, &columns, map)?;
         let mut mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
         let read = Self::read_table(source.clone(), table, mapping, reader, progress)?;
-        // Both findings change how earlier rows are read.
-        let has_one_unknown_role = read.0.mapping.has_one_unknown_role();
-        let has_rounded_ids = read.0.mapping.has_rounded_ids;
-        if !has_one_unknown_role && !has_rounded_ids {
+        // This changes how earlier rows are read.
+        if !read.0.mapping.has_rounded_ids {
             return Ok(read);
         }
         drop(read);
         reader.reset();
         table = source.open(R::KIND, &columns, map)?;
         mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
-        mapping.has_rounded_ids = has_rounded_ids;
-        if has_one_unknown_role {
-            mapping.accept_any_role();
-        }
+        mapping.has_rounded_ids = true;
         Self::read_table(source, table, mapping, reader, progress)
     }
 
@@ -156,7 +148,6 @@ impl Input {
             kind: R::KIND,
             headers: Vec::new(),
             groups: BTreeMap::new(),
-            guesses: None,
             summary: table.summary(),
             unread_keys: HashSet::new(),
             refused_keys: Vec::new(),
@@ -166,7 +157,7 @@ impl Input {
         let mut items = Items::new();
         let mut count = 0;
         while let Some(entry) = table.next_entry()? {
-            // An outdated map may be why a row stops the import.
+            // A missing or outdated map may be why a row stops the import.
             input
                 .add(entry, reader, &mut items)
                 .or_else(|error| input.check_map().and(Err(error)))?;
@@ -185,27 +176,13 @@ impl Input {
         input.layout = table.layout().clone();
         input.mapping.is_read = true;
         input.check_map()?;
+        input.check_columns()?;
         input.warnings.extend(input.mapping.warnings());
-        input.guesses = input.mapping.guesses();
         input.finish(R::ROWS)?;
         if let Some(options) = reader.loan_options() {
             input.warn_of_dates(options);
         }
         items.index();
-
-        // A row may be readable without the column, but such a file is never imported.
-        if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
-            let cause = cause!(
-                MissingColumn,
-                "expected a column for {}",
-                names.join(" or ")
-            );
-            for id in items.ids() {
-                input
-                    .rows
-                    .set(items.get(id).row, RowOutcome::Refused, &cause);
-            }
-        }
         Ok((input, items))
     }
 
@@ -219,11 +196,7 @@ impl Input {
             return Ok(());
         }
 
-        let outcome = if self.map().is_confirmed() {
-            self.mapping.classify(&row, outcome)
-        } else {
-            outcome
-        };
+        let outcome = self.mapping.classify(&row, outcome);
         let id = self.rows.push(row.sheet, row.line);
 
         if !matches!(outcome, Outcome::Skipped(_))
@@ -335,11 +308,30 @@ impl Input {
         self.mapping.check(self.name(), self.header_line())
     }
 
+    /// Checks that no needed column is missing.
+    fn check_columns(&self) -> Result<(), Error> {
+        let mut mistakes = Mistakes::new(self.name());
+        for names in self.kind.missing(|name| self.reads(name)) {
+            let names = names.join(" or ");
+            let cause = cause!(MissingColumn, "expected a column for {names}");
+            mistakes.push(self.header_line(), cause);
+        }
+        Ok(mistakes.or(())?)
+    }
+
+    fn reads(&self, name: &str) -> bool {
+        if name == Field::OverdueSince.name() {
+            return self.mapping.columns().any(Column::dates_arrears);
+        }
+        let mut columns = self.layout.sheets.iter().flat_map(|sheet| &sheet.columns);
+        columns.any(|(_, it)| *it == name)
+    }
+
     fn warn_of_dates(&mut self, options: &loans::Options) {
         self.warnings.extend(check_sheets(
             &self.layout,
             options.as_of,
-            self.map().offset(),
+            self.mapping.map.zone(),
         ));
         let expected = self
             .map()
@@ -406,11 +398,7 @@ impl Input {
             self.warnings.push(cause!(SimilarSheet, "sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
         }
 
-        let passed = self
-            .layout
-            .sheets
-            .iter()
-            .filter(|it| it.is_passed_over && self.mapping.map.is_confirmed());
+        let passed = self.layout.sheets.iter().filter(|it| it.is_passed_over);
         self.warnings
             .extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
                 cause!(
@@ -419,27 +407,6 @@ impl Input {
                 )
             }));
 
-        let left_out = self
-            .summary
-            .unread
-            .iter()
-            .filter(|it| self.is_dispensable(it));
-        let left_out = left_out.map(|it| {
-            cause!(UnclearOwner, "{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title).quoting(it.title.as_str())
-        });
-        let doubted = self.summary.doubted.iter().map(|title| {
-            cause!(Doubted, "the map reads this column as the borrower's, but its title or the columns around it suggest somebody else").under(title.as_str())
-        });
-        let warnings: Vec<_> = left_out.chain(doubted).collect();
-        self.warnings.extend(warnings);
-
-        let needs_zone = self.source.country != Country::CHINA && self.kind != Kind::Customers;
-        if needs_zone && self.map().is_confirmed() && self.map().time_zone.is_none() {
-            self.warnings.push(cause!(
-                NoZone,
-                "the map has no time_zone, so dates are in China time"
-            ));
-        }
         if self.is_refused_rows() {
             self.gaps.push(cause!(
                 OnlyRefused,
@@ -460,9 +427,14 @@ impl Input {
         &self.mapping.map
     }
 
-    /// What was guessed; `None` if the map is confirmed, or the file has only our own titles and codes.
-    pub const fn guesses(&self) -> Option<&Guesses> {
-        self.guesses.as_ref()
+    /// The zone of its times without an offset.
+    pub fn zone(&self) -> &Zone {
+        self.map().zone()
+    }
+
+    /// Whether a person should be asked about the file, although it can be imported.
+    pub fn has_questions(&self) -> bool {
+        self.mapping.new_captions().next().is_some() || self.mapping.lacks_days()
     }
 
     pub(crate) fn is_refused_rows(&self) -> bool {

@@ -10,9 +10,8 @@ mod harness;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
 
 use crate::benchmarks::{
-    apply, book, cluster, console, counter, disk, exposure, follow, growth, heal, ingest, join,
-    loans, lookup, members, peers, proof, propagation, raise, release, results, sim, size, start,
-    years,
+    book, cluster, console, counter, disk, exposure, follow, growth, heal, ingest, loans, lookup,
+    members, peers, proof, propagation, raise, release, results, sim, size, start, years,
 };
 use crate::harness::measurement::Schedule;
 use crate::harness::{fill, samples};
@@ -64,16 +63,12 @@ enum Bench {
     Size(size::Size),
     /// A node that has nothing catches up with another.
     Heal(heal::Heal),
-    /// A new member joins a consortium with years of history.
-    Join(join::Join),
     /// A large consortium: absent members, cost per node, acknowledgements and charter versions.
     Members(members::Members),
     /// From starting a node until it answers.
     Start(start::Start),
     /// Flags raised by callers at the same time.
     Raise(raise::Raise),
-    /// Applications checked by callers at the same time.
-    Apply(apply::Apply),
     /// Applications checked at a counter, beside plain PostgreSQL.
     Counter(counter::Counter),
     /// Overdue loans reported singly and in batches.
@@ -119,7 +114,6 @@ async fn main() -> anyhow::Result<()> {
         Bench::Years(bench) => bench.run()?,
         Bench::Size(bench) => bench.run().await?,
         Bench::Heal(bench) => bench.run(schedule).await?,
-        Bench::Join(bench) => bench.run(schedule).await?,
         Bench::Members(bench) => Box::pin(bench.run()).await?,
         Bench::Start(bench) => bench.run(schedule).await?,
         Bench::Raise(bench) => bench.run(schedule).await?,
@@ -127,7 +121,6 @@ async fn main() -> anyhow::Result<()> {
         Bench::Book(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Exposure(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Results(bench) => Box::pin(bench.run(schedule)).await?,
-        Bench::Apply(bench) => bench.run(schedule).await?,
         Bench::Counter(bench) => Box::pin(bench.run(schedule)).await?,
         Bench::Lookup(bench) => bench.run(schedule).await?,
         Bench::Peers(bench) => bench.run(schedule).await?,

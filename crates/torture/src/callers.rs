@@ -14,6 +14,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use crate::consent::lookup_request;
 use crate::consortium::Consortium;
 use crate::figures::Figure;
 use crate::history::{Flag, History, Outcome, Write, raising, subject, withdrawing};
@@ -221,10 +222,7 @@ impl Caller {
         while begun.elapsed() < PATIENCE {
             let index = self.pick();
             let node = self.picked(index);
-            let request = v1::LookupRequest {
-                subjects: subjects.clone(),
-                ..Default::default()
-            };
+            let request = lookup_request(subjects.clone());
             let answer = async { node.platform().await?.lookup(request).await };
             match answer.await {
                 Ok(answer) => {

@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use anyhow::Context as _;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::proof_client::ProofClient;
-use interlock_wire::v1::{LookupRequest, ReplayLogRequest, WatchJournalRequest};
+use interlock_wire::v1::{ReplayLogRequest, WatchJournalRequest};
 use serde_json::Value;
 
 use crate::callers::SUBJECTS;
+use crate::consent::lookup_request;
 use crate::consortium::Consortium;
 use crate::figures::{Figure, Figures};
 use crate::follow::{Entry, FollowedDecisions, FollowedJournal, JournalEnd, Measures};
@@ -64,10 +65,7 @@ pub async fn told_the_truth(node: &Node, followed: &FollowedDecisions) -> anyhow
     let answer = node
         .platform()
         .await?
-        .lookup(LookupRequest {
-            subjects,
-            ..Default::default()
-        })
+        .lookup(lookup_request(subjects))
         .await?
         .into_inner();
     let followed = followed.lock();

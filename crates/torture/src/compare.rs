@@ -68,11 +68,11 @@ impl Comparer {
             };
             let mut answer = answer.into_inner();
             answered += 1;
-            // Other members get a digest of it.
-            answer
-                .flags
-                .iter_mut()
-                .for_each(|flag| flag.case_ref.clear());
+            // Only the issuer has the notice, and other members get a digest of the case.
+            for flag in &mut answer.flags {
+                flag.notice_ref.clear();
+                flag.case_ref.clear();
+            }
             let (name, other) = first.get_or_insert_with(|| (&node.name, answer.clone()));
             ensure!(
                 decide_alike(other, &answer),

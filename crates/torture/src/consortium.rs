@@ -9,6 +9,7 @@ use interlock_test_support::program::{distribute, found, node_config};
 use interlock_test_support::wait::retry;
 
 use crate::clock::{ClockLibrary, WrongClock};
+use crate::counter;
 use crate::disk::mount::Mount;
 use crate::faults::Fault;
 use crate::node::Node;
@@ -38,23 +39,49 @@ pub struct Consortium {
 
 impl Consortium {
     /// Keys, pepper, charter and configurations, and the disks and clocks that the faults need; no node
-    /// runs yet.
+    /// runs yet. There is no counter, so the policy has no activity rules.
     ///
     /// # Errors
     /// When the program refuses, or this system forbids the disks or clocks.
     pub fn found(workspace: &Workspace, members: usize, faults: &[Fault]) -> anyhow::Result<Self> {
+        Self::found_under(
+            &without_activity_rules(POLICY),
+            &[],
+            workspace,
+            members,
+            faults,
+        )
+    }
+
+    /// The same with a charter that names a counter, which [`counter::set_up`] then configures.
+    pub(crate) fn found_with_counter(
+        workspace: &Workspace,
+        members: usize,
+    ) -> anyhow::Result<Self> {
+        let key = counter::create_key(&workspace.program, &workspace.dir)?;
+        Self::found_under(POLICY, &["--counter-key", &key], workspace, members, &[])
+    }
+
+    /// `options` are those of `charter init`.
+    fn found_under(
+        policy: &str,
+        options: &[&str],
+        workspace: &Workspace,
+        members: usize,
+        faults: &[Fault],
+    ) -> anyhow::Result<Self> {
         let entry = |number| Ok((format!("lender-{number}"), ports::reserve()?));
         let members = (1..=members)
             .map(entry)
             .collect::<std::io::Result<Vec<_>>>()?;
         let lines = members
             .iter()
-            .map(|(name, address)| format!("{name}={address},governance"));
+            .map(|(name, address)| format!("{name}={address},governance,quota=none"));
         found(
             &workspace.program,
             &workspace.dir,
-            POLICY,
-            &["--name", "torture"],
+            policy,
+            &[&["--name", "torture"], options].concat(),
             lines,
         )?;
         let wrong_clocks = faults.iter().any(|fault| fault.needs_own_clock());
@@ -188,6 +215,21 @@ pub async fn settled<T>(
 pub(crate) fn configuration(member: &str) -> String {
     let files = "last_signed = \"disk/last-signed\"\ncontent_keys = \"disk/content-keys\"\n";
     node_config(member, "disk/data", files)
+}
+
+/// A policy for a consortium without a counter.
+pub fn without_activity_rules(policy: &str) -> String {
+    without_section(policy, "[[activity]]")
+}
+
+/// A TOML text without the sections that have this header.
+pub fn without_section(text: &str, header: &str) -> String {
+    let mut is_inside = false;
+    let kept = text.split_inclusive('\n').filter(|line| {
+        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
+        !is_inside
+    });
+    kept.collect()
 }
 
 /// A directory as a path that stays right wherever a process stands.

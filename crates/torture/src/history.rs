@@ -11,6 +11,7 @@ use interlock_wire::v1::{self, subject::By};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
+use crate::consent::NOTICE;
 use crate::figures::{Figure, Figures};
 
 /// A flag as a caller asks for it.
@@ -220,7 +221,8 @@ pub fn raising(call: usize, flags: &[Flag]) -> v1::RaiseFlagsRequest {
         reason: flag.reason,
         severity: flag.severity,
         confidence: flag.confidence,
-        applied_measure: v1::Measure::Lock.into(),
+        applied_measure: Some(v1::Measure::Lock.into()),
+        notice_ref: NOTICE.to_owned(),
         case_ref: case_ref(call, index),
         ..v1::FlagDraft::default()
     };

@@ -5,7 +5,9 @@
 pub mod clock;
 pub mod disk;
 
+pub mod consent;
 pub mod consortium;
+pub mod counter;
 pub mod node;
 
 pub mod history;

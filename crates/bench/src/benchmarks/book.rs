@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum, value_parser};
 
-use self::lender::{Lender, RENEW_EVERY_DAYS, Sender, Setup};
+use self::lender::{Lender, RENEW_EVERY_DAYS, Sender, Sharing};
 use self::loans::Loans;
 use self::table::Table;
 use crate::benchmarks::counter::Database;
@@ -44,8 +44,6 @@ enum Part {
     Age,
     Shared,
     Large,
-    /// Like `large`, without a counter.
-    Feeds,
     /// Shared loans, through the API and as a list.
     Recommended,
 }
@@ -61,19 +59,8 @@ impl Book {
             rows.extend(match part {
                 Part::Age => self.aged(schedule).await?,
                 Part::Shared => Box::pin(self.shared()).await?,
-                Part::Large => {
-                    let database = self.database("large")?;
-                    let large = database.create("large")?;
-                    let small = database.create("small")?;
-                    self.large(
-                        "counter",
-                        [Setup::Counter(&large), Setup::Counter(&small)],
-                        schedule,
-                    )
-                    .await?
-                }
+                Part::Large => Box::pin(self.large(schedule)).await?,
                 Part::Recommended => Box::pin(self.recommended()).await?,
-                Part::Feeds => self.large("feeds", [Setup::Feeds; 2], schedule).await?,
             });
         }
         Ok(rows)
@@ -83,28 +70,33 @@ impl Book {
         Database::start(&self.site.directory.join(format!("{name}-database")), 0)
     }
 
-    async fn lender(&self, name: &str, loans: Loans, setup: Setup<'_>) -> anyhow::Result<Lender> {
-        let Site {
-            interlock,
-            directory,
-        } = &self.site;
-        Box::pin(Lender::start(
-            interlock,
-            &directory.join(name),
-            loans,
-            setup,
-        ))
-        .await
+    /// Starts a lender whose counter has a new database on this server.
+    async fn lender(
+        &self,
+        name: &str,
+        server: &Database,
+        loans: Loans,
+        sharing: Sharing,
+    ) -> anyhow::Result<Lender> {
+        let directory = self.site.directory.join(name);
+        let url = server.create(name)?;
+        let start = Lender::start(&self.site.interlock, &directory, &url, loans, sharing);
+        Box::pin(start).await
     }
 
     /// The last month of an old book, in turns with the first month of a new one.
     async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let loans = Loans::mixed(self.subjects.unwrap_or(2_000));
         let nights = self.nights.unwrap_or(730);
-        let old = self.lender("old", loans, Setup::Feeds).await?;
+        let server = self.database("age")?;
+        let old = self
+            .lender("aged", &server, loans, Sharing::Private)
+            .await?;
         let measured = nights.min(MONTH);
         old.age(nights - measured).await?;
-        let new = self.lender("new", loans, Setup::Feeds).await?;
+        let new = self
+            .lender("fresh", &server, loans, Sharing::Private)
+            .await?;
         let months = schedule
             .with_rounds(measured)
             .compare([old.nights(), new.nights()])
@@ -123,11 +115,10 @@ impl Book {
 
         // A server has one log for all of its databases.
         let servers = [self.database("shared")?, self.database("unshared")?];
-        let [shared, unshared] = servers.each_ref().map(|it| it.create("counter"));
         let lenders = [
-            self.lender("shared", loans, Setup::Sharing(&shared?))
+            self.lender("shared", &servers[0], loans, Sharing::Shared)
                 .await?,
-            self.lender("unshared", loans, Setup::Counter(&unshared?))
+            self.lender("unshared", &servers[1], loans, Sharing::Private)
                 .await?,
         ];
 
@@ -155,20 +146,16 @@ impl Book {
     }
 
     /// A large book, in turns with an idle node, PostgreSQL and a tenth of the book.
-    async fn large(
-        &self,
-        name: &str,
-        [large, small]: [Setup<'_>; 2],
-        schedule: Schedule,
-    ) -> anyhow::Result<Vec<Row>> {
+    async fn large(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let count = self.subjects.unwrap_or(1_000_000);
+        let server = self.database("large")?;
         let large = self
-            .lender(&format!("{name}-large"), Loans::mixed(count), large)
+            .lender("large", &server, Loans::mixed(count), Sharing::Private)
             .await?;
         let small = self
-            .lender(&format!("{name}-small"), Loans::mixed(count / 10), small)
+            .lender("small", &server, Loans::mixed(count / 10), Sharing::Private)
             .await?;
-        let table = Table::start(&self.site.directory.canonicalize()?.join(name)).await?;
+        let table = Table::start(&self.site.directory.canonicalize()?.join("table")).await?;
 
         let cases = [
             large.nights(),
@@ -190,7 +177,7 @@ impl Book {
         );
         Ok(vec![
             nights
-                .rate(format!("{count} unshared loans, {name}"), "loans/s")
+                .rate(format!("{count} unshared loans"), "loans/s")
                 .beside(&upserts)
                 .aim(">= 0.4"),
             upserts,

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use anyhow::ensure;
 use clap::Args;
 use interlock_torture::cluster::deployment::{Deployment, Layout, Network, Reads};
+use interlock_torture::consent::lookup_request;
 use interlock_torture::consortium::{Consortium, Workspace, own_directory, settled};
 use interlock_torture::node::Node;
-use interlock_wire::v1::LookupRequest;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rustix::process::Signal;
 use tonic::transport::{Channel, Endpoint};
@@ -214,10 +214,7 @@ struct Lookups(PlatformClient<Channel>, Applicants);
 impl Caller for Lookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let borrower = self.1.pick();
-        let request = LookupRequest {
-            subjects: vec![borrower.subject()],
-            ..Default::default()
-        };
+        let request = lookup_request(vec![borrower.subject()]);
         let answer = self.0.lookup(request).await?.into_inner();
         if !answer
             .freshness

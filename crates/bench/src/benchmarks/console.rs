@@ -11,6 +11,7 @@ use http_body_util::Full;
 use hyper::header::{CONTENT_TYPE, COOKIE, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use hyper::{Method, Request, StatusCode};
 use interlock_test_support::process::Process;
+use interlock_torture::consent::CONSENT;
 use interlock_torture::consortium::Consortium;
 use interlock_torture::node::Node;
 use interlock_trials::dice::Dice;
@@ -175,7 +176,7 @@ impl Console {
         Case::repeating(async move || {
             let number = dice.below(subjects);
             let form = format!(
-                "q=C-{}&purpose=ENQUIRY",
+                "q=C-{}&purpose=ENQUIRY&consent={CONSENT}",
                 number - number % CUSTOMER_EVERY as u64
             );
             let started = Instant::now();

@@ -9,6 +9,7 @@ use std::path::PathBuf;
 
 use anyhow::ensure;
 use clap::Args;
+use interlock_torture::consent::check_request;
 use interlock_wire::counter::MAX_PEOPLE;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::{self, subject::By};
@@ -16,7 +17,6 @@ use tonic::transport::Channel;
 
 pub(crate) use self::database::Database;
 use self::deployment::Deployment;
-pub(crate) use self::deployment::set_up_counter;
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::Caller;
 use crate::harness::measurement::{Measured, Schedule};
@@ -226,14 +226,7 @@ impl Caller for Checks {
             });
         }
 
-        let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant {
-                identifiers,
-                ..Default::default()
-            }),
-            case_ref: borrower.case_ref(),
-            ..Default::default()
-        };
+        let request = check_request(identifiers, borrower.case_ref());
         let answer = client.check_application(request).await?.into_inner();
 
         ensure!(

@@ -151,11 +151,6 @@ impl CountingProxy {
         records: u64,
     ) -> anyhow::Result<(Duration, u64)> {
         let config = Config::load_file(to)?;
-        let socket = config
-            .api
-            .socket
-            .clone()
-            .context("expected a node with a socket")?;
         if config.data.exists() {
             std::fs::remove_dir_all(&config.data)?;
         }
@@ -164,7 +159,7 @@ impl CountingProxy {
         let _from = start_node(interlock, &self.config)?;
         let _to = start_node(interlock, to)?;
         let given_up = Instant::now() + PATIENCE;
-        let address = format!("unix:{}", socket.display());
+        let address = format!("unix:{}", config.api.socket.display());
         let mut client = loop {
             match connect(&address).await {
                 Ok(channel) => break OperatorClient::new(channel),

@@ -4,6 +4,7 @@ use std::time::SystemTime;
 
 use anyhow::ensure;
 use clap::Args;
+use interlock_torture::consent::NOTICE;
 use interlock_wire::v1;
 use interlock_wire::v1::loans_client::LoansClient;
 use tonic::transport::Channel;
@@ -89,6 +90,7 @@ pub(crate) fn overdue(borrower: Borrower) -> v1::LoanReport {
         status: v1::LoanStatus::Overdue.into(),
         days_overdue: 65,
         applied_measure: Some(v1::Measure::Freeze.into()),
+        notice_ref: NOTICE.to_owned(),
         ..Default::default()
     }
 }

@@ -75,11 +75,8 @@ impl Lookup {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let node = OwnNode::fresh(&self.site, Tcp::Tls).await?;
         node.fill(self.subjects).await?;
-        let token = Some(format!("Bearer {}", node.token(&[Role::Lookup]).await?).parse()?);
-        let secure = Link {
-            channel: node.tcp.connect().await?,
-            token,
-        };
+        let token = node.token(&[Role::Lookup]).await?;
+        let secure = Link::with_token(node.tcp.connect().await?, &token)?;
         let plain = connect(&node.url()).await?.into();
         let run = Run {
             node,

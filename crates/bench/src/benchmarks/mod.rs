@@ -1,6 +1,5 @@
 //! One module for each benchmark.
 
-pub(crate) mod apply;
 pub(crate) mod book;
 pub(crate) mod cluster;
 pub(crate) mod console;
@@ -11,7 +10,6 @@ pub(crate) mod follow;
 pub(crate) mod growth;
 pub(crate) mod heal;
 pub(crate) mod ingest;
-pub(crate) mod join;
 pub(crate) mod loans;
 pub(crate) mod lookup;
 pub(crate) mod members;

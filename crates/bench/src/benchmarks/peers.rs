@@ -15,6 +15,7 @@ use clap::{Args, ValueEnum};
 use interlock_client::{Client, Options};
 use interlock_test_support::process::{Process, open_log};
 use interlock_torture::consortium::settled;
+use interlock_wire::v1::Role;
 
 use self::crowdsec::CrowdSec;
 use self::postgres::PostgreSql;
@@ -81,6 +82,8 @@ trait Connection: Send + 'static {
 
 struct Servers {
     node: OwnNode,
+    /// For the node's API over TCP.
+    token: String,
     postgres: PostgreSql,
     redis: Redis,
     crowdsec: CrowdSec,
@@ -91,8 +94,10 @@ impl Peers {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let directory = self.site.directory.canonicalize()?;
         let subjects = self.subjects;
+        let node = OwnNode::fresh(&self.site, Tcp::Plain).await?;
         let servers = Servers {
-            node: OwnNode::fresh(&self.site, Tcp::Plain).await?,
+            token: node.token(&[Role::Lookup, Role::Flag]).await?,
+            node,
             postgres: PostgreSql::start(&directory.join("postgres"), postgres::TABLE)?,
             redis: Redis::start(&directory.join("redis")).await?,
             crowdsec: CrowdSec::start(&directory.join("crowdsec")).await?,
@@ -141,7 +146,7 @@ impl Servers {
     }
 
     async fn single_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let link = Link::from(self.node.tcp.connect().await?);
+        let link = Link::with_token(self.node.tcp.connect().await?, &self.token)?;
         let address = self
             .node
             .tcp
@@ -149,7 +154,11 @@ impl Servers {
             .to_string()
             .trim_end_matches('/')
             .parse()?;
-        let client = Client::connect(&address, Options::default()).await?;
+        let options = Options {
+            token: Some(self.token.clone()),
+            ..Options::default()
+        };
+        let client = Client::connect(&address, options).await?;
         let cases = [
             self.node
                 .case((0..CALLERS).map(|_| ClientLookups(client.clone(), self.questions()))),
@@ -177,7 +186,7 @@ impl Servers {
     }
 
     async fn pipelined_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let link = Link::from(self.node.tcp.connect().await?);
+        let link = Link::with_token(self.node.tcp.connect().await?, &self.token)?;
         let stream = async |questions| {
             anyhow::Ok(
                 self.node
@@ -243,9 +252,11 @@ impl Servers {
     async fn writes(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut cases = Vec::new();
         for (callers, per_call) in [(WRITERS, 1), (BATCH_CALLERS, BATCH)] {
+            let channels = channels(&self.node.tcp, callers).await?.into_iter();
+            let links = channels.map(|it| Link::with_token(it, &self.token));
+            let links = links.collect::<anyhow::Result<Vec<_>>>()?;
             cases.extend([
-                self.node
-                    .flags(&channels(&self.node.tcp, callers).await?, per_call),
+                self.node.flags(&links, per_call),
                 writing(&self.postgres, callers, per_call).await?,
                 writing(&self.redis, callers, per_call).await?,
                 writing(&self.crowdsec, callers, per_call).await?,

@@ -10,6 +10,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use clap::Args;
+use interlock_torture::consent::lookup_request;
 use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -163,13 +164,7 @@ impl Node {
 
     /// The subject's tag, to know its decision by.
     async fn tag(&mut self, subject: v1::Subject) -> anyhow::Result<Vec<u8>> {
-        let found = self
-            .client
-            .lookup(v1::LookupRequest {
-                subjects: vec![subject],
-                ..Default::default()
-            })
-            .await?;
+        let found = self.client.lookup(lookup_request(vec![subject])).await?;
         let decision = found
             .into_inner()
             .decisions

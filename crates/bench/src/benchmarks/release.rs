@@ -15,7 +15,7 @@ use crate::harness::api::connect;
 use crate::harness::borrowers::{Applicants, Borrower};
 use crate::harness::cpu::Processes;
 use crate::harness::load::{
-    Applications, BATCH, BATCH_CALLERS, Flags, IN_FLIGHT, Questions, StreamedLookups, in_force,
+    BATCH, BATCH_CALLERS, Flags, IN_FLIGHT, Questions, StreamedLookups, in_force,
 };
 use crate::harness::measurement::{Case, Measured, Schedule, Turn};
 use crate::harness::own_node::{NOTICE_DELAY, Notice, OwnNode, Site, Tcp, found, process_id, set};
@@ -48,7 +48,6 @@ enum Load {
     Flags,
     Batches,
     History,
-    Applications,
     Loans,
     Ingest,
     Import,
@@ -104,7 +103,6 @@ impl Load {
             Self::Flags => "flags, 256 callers",
             Self::Batches => "flags in batches",
             Self::History => "flags in batches, six per borrower",
-            Self::Applications => "applications, 256 callers",
             Self::Loans => "loan reports in batches",
             Self::Ingest => "ingest with timers",
             Self::Import => "customers import",
@@ -145,7 +143,7 @@ impl Load {
         node: &'a OwnNode,
         subjects: u64,
     ) -> anyhow::Result<Case<'a>> {
-        let is_single = matches!(self, Self::Flags | Self::Applications);
+        let is_single = self == Self::Flags;
         let channels = node
             .channels(if is_single { WRITERS } else { BATCH_CALLERS })
             .await?;
@@ -168,7 +166,6 @@ impl Load {
                 let callers = each.map(|it| Flags::new(it, BATCH).per_borrower(LOANS_PER_BORROWER));
                 node.case(callers).deferring(NOTICE_DELAY)
             }
-            Self::Applications => node.case(each.map(Applications::new)),
             Self::Loans => node
                 .case(each.map(|it| LoanReports::new(it, BATCH)))
                 .deferring(NOTICE_DELAY),

@@ -1,31 +1,24 @@
-//! What statements take on disk, at the member that issues them and at one that receives them.
+//! What flags take on disk, at the member that issues them and at one that receives them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use anyhow::ensure;
 use clap::Args;
-use interlock_record::{Span, Time};
 use interlock_store::{ColumnSizes, measure_columns};
 use interlock_torture::node::Node;
-use interlock_trials::consortium::{Consortium, Shape};
 
 use crate::harness::borrowers::Borrower;
-use crate::harness::callers::Caller as _;
 use crate::harness::cpu::Processes;
-use crate::harness::load::{Applications, BATCH, Flags, in_force};
+use crate::harness::load::{BATCH, Flags, in_force};
 use crate::harness::own_node::{Notice, Site, found, process_id};
-use crate::harness::population::{self, FLAGS_A_RECORD, POLICY, SENDERS, Senders};
 use crate::harness::samples::Row;
 
-/// There are this many times fewer statements where each has a call of its own.
+/// There are this many times fewer flags where each has a call of its own.
 const LONE_DIVISOR: u64 = 20;
-/// Columns with fewer bytes per statement are not listed.
+/// Columns with fewer bytes per flag are not listed.
 const MIN_LISTED_BYTES: f64 = 0.5;
-/// How long nodes keep applications.
-const KEPT: Span = Span::from_days(90);
 
-/// Bytes per statement, by column.
+/// Bytes per flag, by column.
 #[derive(Debug, Args)]
 pub(crate) struct Size {
     #[command(flatten)]
@@ -42,7 +35,6 @@ pub(crate) struct Size {
 enum Input {
     BatchedFlags,
     LoneFlags,
-    LoneApplications,
 }
 
 impl Size {
@@ -52,7 +44,6 @@ impl Size {
         for (name, input, count) in [
             ("flag in a batch", Input::BatchedFlags, self.subjects),
             ("lone flag", Input::LoneFlags, lone),
-            ("lone application", Input::LoneApplications, lone),
         ] {
             let measured = self.measure(&self.site.interlock, input, count).await?;
             let reference = match &self.reference {
@@ -73,11 +64,10 @@ impl Size {
                 }
             }
         }
-        rows.extend(self.expired_applications()?);
         Ok(rows)
     }
 
-    /// Sends statements to the first of two members, and returns the sizes of both stores.
+    /// Sends flags to the first of two members, and returns the sizes of both stores.
     async fn measure(
         &self,
         program: &Path,
@@ -91,9 +81,7 @@ impl Size {
         input.send(&consortium.nodes[0], count).await?;
         consortium.agreed().await?;
         for node in &consortium.nodes {
-            if input != Input::LoneApplications {
-                in_force(node.connect().await?, Borrower(count - 1)).await?;
-            }
+            in_force(node.connect().await?, Borrower(count - 1)).await?;
             Processes::one(process_id(node)?).idle().await?;
         }
         let mut sizes = Vec::new();
@@ -104,49 +92,6 @@ impl Size {
         std::fs::remove_dir_all(directory)?;
         Ok(sizes)
     }
-
-    /// Batched applications before and after their retention. That takes a simulated clock, so it
-    /// measures the engine that this benchmark was built with.
-    fn expired_applications(&self) -> anyhow::Result<[Row; 2]> {
-        let policy = POLICY.replace("version = 1", "version = 2");
-        let shape = Shape {
-            members: SENDERS + 1,
-            policy: &policy,
-            ..Shape::default()
-        };
-        let consortium = Consortium::new(&shape);
-        let path = self.site.directory.join("applications");
-        let mut senders = Senders::new(&consortium);
-        let records = self.subjects.div_ceil(FLAGS_A_RECORD);
-        let mut node = population::Node::open(&consortium, &path)?;
-        let mut latest = Time::MIN;
-        for number in 0..records {
-            let record = senders.applications(FLAGS_A_RECORD, number * FLAGS_A_RECORD)?;
-            latest = record.header().time;
-            node.take(vec![record])?;
-        }
-        drop(node);
-        let row = |name: &str| {
-            let sizes = measure_columns(&path)?;
-            anyhow::Ok(total(
-                name.to_owned(),
-                (&sizes.compacted, None),
-                records * FLAGS_A_RECORD,
-            ))
-        };
-        let kept = row("application in a batch, receiver, compacted")?;
-        let mut node = population::Node::open(&consortium, &path)?;
-        // A replica destroys nothing in its first step, before it has checked its clock.
-        node.age(latest)?;
-        node.age(latest.plus(KEPT).plus(Span::from_days(2)))?;
-        drop(node);
-        let expired = row("application in a batch, receiver, after retention")?;
-        ensure!(
-            expired.value() < kept.value() / 2.0,
-            "the applications were not destroyed"
-        );
-        Ok([kept, expired])
-    }
 }
 
 impl Input {
@@ -154,17 +99,12 @@ impl Input {
     async fn send(self, node: &Node, count: u64) -> anyhow::Result<()> {
         let channel = node.connect_to_follow().await?;
         let per_call = if self == Self::BatchedFlags { BATCH } else { 1 };
-        let mut flags = Flags::new(channel.clone(), per_call);
-        let mut applications = Applications::new(channel);
+        let mut flags = Flags::new(channel, per_call);
         for first in (0..count).step_by(usize::try_from(per_call)?) {
-            if self == Self::LoneApplications {
-                applications.call().await?;
-            } else {
-                let key = format!("overdue-{}", Borrower(first).case_ref());
-                flags
-                    .raise(first..count.min(first + per_call), &key)
-                    .await?;
-            }
+            let key = format!("overdue-{}", Borrower(first).case_ref());
+            flags
+                .raise(first..count.min(first + per_call), &key)
+                .await?;
         }
         Ok(())
     }

@@ -4,12 +4,12 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use clap::Args;
 use interlock_node::Config;
 use interlock_store::Store;
 use interlock_test_support::wait::retry;
-use interlock_wire::v1;
+use interlock_torture::consent::lookup_request;
 use interlock_wire::v1::platform_client::PlatformClient;
 
 use crate::benchmarks::heal::start_node;
@@ -38,8 +38,7 @@ pub(crate) struct Start {
 impl Start {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let config = Config::load_file(&self.config)?;
-        let socket = config.api.socket.context("expected a node with a socket")?;
-        let address = format!("unix:{}", socket.display());
+        let address = format!("unix:{}", config.api.socket.display());
         let mut memory = 0;
         let served = Case::repeating(async || {
             let begun = Instant::now();
@@ -78,9 +77,6 @@ pub(crate) async fn first_answer(address: &str) -> anyhow::Result<()> {
 
 async fn look_up(address: &str) -> anyhow::Result<usize> {
     let mut client = PlatformClient::new(connect(address).await?);
-    let request = v1::LookupRequest {
-        subjects: vec![subject(0)],
-        ..Default::default()
-    };
+    let request = lookup_request(vec![subject(0)]);
     Ok(client.lookup(request).await?.into_inner().decisions.len())
 }

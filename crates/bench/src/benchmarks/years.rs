@@ -33,7 +33,7 @@ pub(crate) struct Years {
     /// How many years to simulate.
     #[arg(long = "years", default_value_t = 5, value_parser = clap::value_parser!(u16).range(5..=50))]
     length: u16,
-    /// Flags per member and day. Applications, loans and withdrawals are in proportion.
+    /// Flags per member and day. Loans and withdrawals are in proportion.
     #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(u64).range(2..=100))]
     flags: u64,
     /// Draw the results into this file, as SVG.

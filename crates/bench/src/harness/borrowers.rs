@@ -4,6 +4,7 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::ensure;
+use interlock_torture::consent::NOTICE;
 use interlock_trials::dice::Dice;
 use interlock_wire::v1::{self, subject::By};
 
@@ -85,7 +86,8 @@ impl Borrower {
             reason: v1::Reason::Overdue.into(),
             severity: v1::Severity::High.into(),
             confidence: 100,
-            applied_measure: v1::Measure::Freeze.into(),
+            applied_measure: Some(v1::Measure::Freeze.into()),
+            notice_ref: NOTICE.to_owned(),
             case_ref: self.case_ref(),
             ..Default::default()
         }

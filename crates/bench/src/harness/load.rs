@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::{Context as _, bail, ensure};
 use interlock_client::Client;
 use interlock_record::Measure;
+use interlock_torture::consent::{check_request, lookup_request};
 use interlock_torture::consortium::settled;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::platform_client::PlatformClient;
@@ -51,6 +52,11 @@ impl From<Channel> for Link {
 }
 
 impl Link {
+    pub(crate) fn with_token(channel: Channel, token: &str) -> anyhow::Result<Self> {
+        let token = Some(format!("Bearer {token}").parse()?);
+        Ok(Self { channel, token })
+    }
+
     pub(crate) fn request<T>(&self, message: T) -> Request<T> {
         request(message, self.token.as_ref())
     }
@@ -120,16 +126,11 @@ impl Questions {
             flagged |= u64::from(borrower.is_flagged()) << place;
             borrower.subject()
         });
-        let subjects = subjects.collect();
-        let brief = self.brief;
-        (
-            v1::LookupRequest {
-                subjects,
-                brief,
-                ..Default::default()
-            },
-            flagged,
-        )
+        let request = v1::LookupRequest {
+            brief: self.brief,
+            ..lookup_request(subjects.collect())
+        };
+        (request, flagged)
     }
 
     fn check(&self, answer: &v1::LookupResponse, flagged: u64) -> anyhow::Result<u64> {
@@ -246,6 +247,7 @@ impl Caller for StreamedLookups {
 /// `RaiseFlags` on new borrowers.
 pub(crate) struct Flags {
     client: PlatformClient<Channel>,
+    token: Option<MetadataValue<Ascii>>,
     per_call: u64,
     per_borrower: u64,
     /// The borrowers of the last call, and how many flags each has.
@@ -253,9 +255,11 @@ pub(crate) struct Flags {
 }
 
 impl Flags {
-    pub(crate) fn new(channel: Channel, per_call: u64) -> Self {
+    pub(crate) fn new(link: impl Into<Link>, per_call: u64) -> Self {
+        let Link { channel, token } = link.into();
         Self {
             client: PlatformClient::new(channel),
+            token,
             per_call,
             per_borrower: 1,
             flagged: (0..0, 0),
@@ -282,11 +286,12 @@ impl Flags {
             flag
         };
         let answer = loop {
-            let request = v1::RaiseFlagsRequest {
+            let flags = v1::RaiseFlagsRequest {
                 flags: borrowers.clone().map(flag).collect(),
                 idempotency_key: idempotency_key.to_owned(),
                 ..Default::default()
             };
+            let request = request(flags, self.token.as_ref());
             if let Some(answer) = attempts
                 .settle(self.client.raise_flags(request).await)
                 .await?
@@ -358,12 +363,7 @@ pub(crate) async fn look_up_borrowers(channel: Channel, count: u64) -> anyhow::R
     for first in (0..count).step_by(usize::try_from(BATCH)?) {
         let borrowers = first..count.min(first + BATCH);
         let subjects = borrowers.map(|number| Borrower(number).subject()).collect();
-        let answer = client
-            .lookup(v1::LookupRequest {
-                subjects,
-                ..Default::default()
-            })
-            .await?;
+        let answer = client.lookup(lookup_request(subjects)).await?;
         check_answer(
             true,
             answer
@@ -381,12 +381,7 @@ pub(crate) async fn in_force(channel: Channel, borrower: Borrower) -> anyhow::Re
     let mut client = PlatformClient::new(channel);
     settled("a measure takes effect", async || {
         let subjects = vec![borrower.subject()];
-        let answer = client
-            .lookup(v1::LookupRequest {
-                subjects,
-                ..Default::default()
-            })
-            .await?;
+        let answer = client.lookup(lookup_request(subjects)).await?;
         check_answer(
             true,
             answer
@@ -414,15 +409,7 @@ impl Caller for Applications {
         let borrower = Borrower::next();
         let mut attempts = Attempts::default();
         let answer = loop {
-            let identifiers = vec![borrower.subject()];
-            let request = v1::CheckApplicationRequest {
-                applicant: Some(v1::Applicant {
-                    identifiers,
-                    ..Default::default()
-                }),
-                case_ref: borrower.case_ref(),
-                ..Default::default()
-            };
+            let request = check_request(vec![borrower.subject()], borrower.case_ref());
             let request = self.1.request(request);
             if let Some(answer) = attempts
                 .settle(self.0.check_application(request).await)
@@ -432,8 +419,8 @@ impl Caller for Applications {
             }
         };
         ensure!(
-            !answer.known && !answer.activity.is_empty(),
-            "expected a new application"
+            !answer.known && answer.complete,
+            "expected a complete check of a new application, got {answer:?}"
         );
         Ok(1)
     }

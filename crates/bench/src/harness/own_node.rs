@@ -2,12 +2,16 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use clap::Args;
 use interlock_test_support::{ports, process, program};
-use interlock_torture::consortium::{Consortium, own_directory, settled};
+use interlock_torture::consortium::{
+    Consortium, own_directory, settled, without_activity_rules, without_section,
+};
+use interlock_torture::counter;
 use interlock_torture::node::Node;
 use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{CreateTokenRequest, Role};
@@ -18,7 +22,7 @@ use crate::benchmarks::start::first_answer;
 use crate::harness::api::{channels, connect};
 use crate::harness::callers::{Caller, calling};
 use crate::harness::cpu::Processes;
-use crate::harness::load::{Flags, flag_borrowers, look_up_borrowers};
+use crate::harness::load::{Flags, Link, flag_borrowers, look_up_borrowers};
 use crate::harness::measurement::Case;
 
 /// The notice delay of a node under load. It is near the least that a charter allows, because
@@ -48,11 +52,10 @@ pub(crate) enum Notice {
     Short,
 }
 
-/// How a node's API is reached over TCP, in addition to its Unix socket.
+/// How holders of a token reach a node's API over TCP, in addition to its Unix socket.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Tcp {
     Plain,
-    /// With TLS, by holders of a token.
     Tls,
 }
 
@@ -61,53 +64,76 @@ pub(crate) fn reserve_address() -> std::io::Result<SocketAddr> {
     ports::reserve_at(Ipv4Addr::LOCALHOST)
 }
 
-/// Creates members with the program's own `init` and default policy. No node runs yet.
+/// Creates members with the program's own `init`, and the policy `automatic` without its activity rules. No
+/// node runs yet.
 pub(crate) fn found(
     program: &Path,
     directory: &Path,
     members: usize,
     notice: Notice,
 ) -> anyhow::Result<Consortium> {
-    let program = program.canonicalize()?;
-    let directory = own_directory(directory)?;
-    let run = |line: &str| {
-        process::run(
-            program::command(&program)
-                .args(line.split(' '))
-                .current_dir(&directory),
-        )
-    };
-
-    let mut options = vec!["--name", "bench"];
-    let mut policy = run("policy show automatic")?;
+    let mut options = Vec::new();
+    let mut policy = without_activity_rules(&automatic_policy(program)?);
     if notice == Notice::Short {
-        policy = set(
-            &policy,
-            "notice_delay",
-            &format!("\"{}ms\"", NOTICE_DELAY.as_millis()),
-        )?;
+        let delay = format!("\"{}ms\"", NOTICE_DELAY.as_millis());
+        policy = set(&policy, "notice_delay", &delay)?;
         options.extend(["--max-clock-skew", MAX_CLOCK_SKEW]);
     }
+    found_under(&policy, &options, program, directory, members)
+}
+
+/// Creates one member with the whole policy, and a counter on the database at `url`. Also returns the command
+/// that runs the counter.
+pub(crate) fn found_with_counter(
+    program: &Path,
+    directory: &Path,
+    url: &str,
+) -> anyhow::Result<(Consortium, Command)> {
+    let directory = own_directory(directory)?;
+    let key = counter::create_key(program, &directory)?;
+    let policy = automatic_policy(program)?;
+    let consortium = found_under(&policy, &["--counter-key", &key], program, &directory, 1)?;
+    let run_counter = counter::set_up(program, &directory, url, &consortium.nodes)?;
+    Ok((consortium, run_counter))
+}
+
+fn automatic_policy(program: &Path) -> std::io::Result<String> {
+    process::run(program::command(program).args(["policy", "show", "automatic"]))
+}
+
+/// `options` are those of `charter init`.
+fn found_under(
+    policy: &str,
+    options: &[&str],
+    program: &Path,
+    directory: &Path,
+    members: usize,
+) -> anyhow::Result<Consortium> {
+    let program = program.canonicalize()?;
+    let directory = own_directory(directory)?;
 
     let mut nodes = Vec::new();
     for number in 1..=members {
         let name = format!("lender-{number}");
         let address = reserve_address()?;
-        run(&format!("init --member {name} --address {address}"))?;
-        nodes.push(Node::new(
-            &name,
-            address,
-            directory.join(&name),
-            program.clone(),
-        ));
+        let line = format!("init --member {name} --address {address} --country CN");
+        let mut init = program::command(&program);
+        // 0.6.0 accepts `--time-zone` only with `--production`.
+        init.env("TZ", "Asia/Shanghai");
+        process::run(init.args(line.split(' ')).current_dir(&directory))?;
+        let home = directory.join(&name);
+        nodes.push(Node::new(&name, address, home, program.clone()));
     }
 
     let members = nodes
         .iter()
-        .map(|node| format!("{}={}", node.name, node.address));
-    program::found(&program, &directory, &policy, &options, members)?;
-    let charter = std::fs::read_to_string(directory.join("charter.toml"))?;
+        .map(|node| format!("{}={},quota=none", node.name, node.address));
+    let options = [&["--name", "bench"], options].concat();
+    program::found(&program, &directory, policy, &options, members)?;
+    let file = directory.join("charter.toml");
+    let charter = std::fs::read_to_string(&file)?;
     let charter = set(&charter, "statements_a_day", &STATEMENTS_A_DAY.to_string())?;
+    std::fs::write(file, &charter)?;
     for node in &nodes {
         // The name that `init` expects. The file may hold a charter or a chain of them.
         std::fs::write(node.home.join("charter.json"), &charter)?;
@@ -154,17 +180,17 @@ impl OwnNode {
                 std::fs::write(node.home.join("api.key"), key.serialize_pem())?;
                 let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(certificate));
                 (
-                    "tokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n",
+                    "certificate = \"api.crt\"\nkey = \"api.key\"\n",
                     Endpoint::from_shared(format!("https://{address}"))?.tls_config(tls)?,
                 )
             }
         };
-        let config = node.home.join("node.toml");
-        let api = format!("\"interlock.sock\"\n{keys}listen = \"{address}\"");
-        std::fs::write(
-            &config,
-            set(&std::fs::read_to_string(&config)?, "socket", &api)?,
-        )?;
+        let file = node.home.join("node.toml");
+        let config = without_section(&std::fs::read_to_string(&file)?, "[api]");
+        let api = format!(
+            "[api]\nsocket = \"interlock.sock\"\nlisten = \"{address}\"\ntokens = \"tokens.toml\"\n{keys}"
+        );
+        std::fs::write(file, format!("{config}\n{api}"))?;
         consortium.nodes.iter().try_for_each(Node::start)?;
         consortium.connected().await?;
         // A store that is not empty at its first ticks is swept for retention, which is otherwise rare.
@@ -218,19 +244,18 @@ impl OwnNode {
         calling(callers).served_by(self.process())
     }
 
-    /// A case in which each channel has a caller that raises flags.
-    pub(crate) fn flags(&self, channels: &[Channel], per_call: u64) -> Case<'static> {
-        let callers = channels
-            .iter()
-            .map(|channel| Flags::new(channel.clone(), per_call));
+    /// A case in which each link has a caller that raises flags.
+    pub(crate) fn flags(&self, links: &[impl Into<Link> + Clone], per_call: u64) -> Case<'static> {
+        let callers = links.iter().map(|link| Flags::new(link.clone(), per_call));
         self.case(callers).deferring(NOTICE_DELAY)
     }
 
-    /// Creates a token with these roles.
+    /// Creates a backend's token with these roles.
     pub(crate) async fn token(&self, roles: &[Role]) -> anyhow::Result<String> {
         let request = CreateTokenRequest {
             name: "bench".to_owned(),
             roles: roles.iter().copied().map(i32::from).collect(),
+            backend: true,
             ..Default::default()
         };
         let created = AccessClient::new(connect(&self.url()).await?)

@@ -3,8 +3,8 @@
 use anyhow::Context as _;
 use interlock_engine::replica::{Input, Replica, SigningPrecondition};
 use interlock_record::{
-    Activity, ActivityKind, FeedHead, FeedId, Flag, IdType, MAX_LIST, SALT_BYTES, SealContext,
-    Seen, SeenHead, Span, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
+    FeedHead, FeedId, Flag, MAX_LIST, SALT_BYTES, SealContext, Seen, SeenHead, Span, Statement,
+    SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,
 };
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, feed};
@@ -93,26 +93,6 @@ impl<'a> Senders<'a> {
             })
             .collect();
         self.sign(&numbers)
-    }
-
-    /// Applications of subjects from `first` on.
-    pub(crate) fn applications(
-        &mut self,
-        count: u64,
-        first: u64,
-    ) -> anyhow::Result<VerifiedRecord> {
-        let observed_at = Time::from_micros(self.micros).context("a time of this century")?;
-        let applied = |number: u64| {
-            Statement::Activity(Activity {
-                subject: tag(number),
-                id_type: IdType::IdNumber,
-                kind: ActivityKind::Applied,
-                observed_at,
-                case_ref: Some(case_digest(tag(number), observed_at)),
-                journey: None,
-            })
-        };
-        self.next(&(first..first + count).map(applied).collect::<Vec<_>>())
     }
 
     /// What the next member has seen: the heads of all others.
@@ -236,17 +216,6 @@ impl Node {
             .replica
             .step(&self.store, time_of(&records)?, vec![came(records)])?;
         Ok(self.store.commit(&step.changes)?)
-    }
-
-    /// Lets time pass until all activities are destroyed; `now` is when they are too old.
-    pub(crate) fn age(&mut self, now: Time) -> anyhow::Result<()> {
-        loop {
-            let step = self.replica.step(&self.store, now, vec![Input::Tick])?;
-            self.store.commit(&step.changes)?;
-            if !self.replica.is_erasing() {
-                return Ok(());
-            }
-        }
     }
 
     /// Takes in one flag on each of so many subjects; says how many bytes of records that is.

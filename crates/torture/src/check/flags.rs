@@ -40,6 +40,8 @@ pub(super) async fn check(
     for number in 0..SUBJECTS {
         let mut answers = explain(&mut clients, number, at).await?;
         for flag in answers.iter_mut().flat_map(|answer| &mut answer.flags) {
+            // Only the issuer has it.
+            flag.notice_ref.clear();
             if let Some(case) = cases.get(&flag.case_ref) {
                 flag.case_ref.clone_from(case);
             }

@@ -1,4 +1,4 @@
-//! A running cluster: its nodes, database, HAProxy and links, and the other members.
+//! A running cluster: its nodes, database, HAProxy and links, the other members and their counter.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -22,7 +22,8 @@ use tonic::{Code, Status};
 
 use super::database::Database;
 use super::requests::Fresh;
-use crate::consortium::{Consortium, SETTLING, Workspace, configuration, settled};
+use crate::consortium::{Consortium, SETTLING, Workspace, configuration, own_directory, settled};
+use crate::counter;
 use crate::node::{Node, connect};
 
 /// How many nodes the cluster has. They come first in the consortium.
@@ -30,6 +31,14 @@ pub const NODES: usize = 3;
 /// Short enough for the log to be pruned, and its keys to change, while faults strike.
 pub const LOG_RETENTION: Duration = Duration::from_secs(60);
 const NAMES: [&str; NODES] = ["a", "b", "c"];
+/// The defaults that 0.6.0 has only if they are stated. Without them, a cluster of both versions would be
+/// degraded. They begin within the table `[api]`.
+const RELEASED_SETTINGS: &str = "restrict_lender_names = true\n\
+    [loans]\nrenew_every = '14d'\nstrict = true\nconfirm_reinstatement = true\n\
+    [imports]\nrequire_map = true\n\
+    [local]\nrequire_notice = true\nstrict_four_eyes = true\n\
+    [brake]\ncustomers = 200\n\
+    [lookups]\nlog = 'disk/lookups'\nrequire = ['purpose', 'consent']\n";
 
 /// The setting `cluster.reads`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -43,7 +52,7 @@ pub enum Reads {
 /// What lies between the parts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Network {
-    /// Nothing, and the database is one server. For benchmarks.
+    /// Nothing, the database is one server, and there is no counter. For benchmarks.
     Direct,
     /// Links can be cut, and the database has a synchronous standby.
     Faulty,
@@ -111,6 +120,8 @@ pub struct Deployment {
     pub api: SocketAddr,
     database: Mutex<Database>,
     _haproxy: Process,
+    /// The counter and its database, which no fault strikes.
+    _counter: Option<(Process, Database)>,
 }
 
 impl Deployment {
@@ -124,7 +135,13 @@ impl Deployment {
             program: layout.peers.as_ref().unwrap_or(program).clone(),
             dir: dir.clone(),
         };
-        let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
+        let members = 1 + layout.other_members;
+        let has_counter = layout.network == Network::Faulty;
+        let mut others = if has_counter {
+            Consortium::found_with_counter(&founder, members)?.nodes
+        } else {
+            Consortium::found(&founder, members, &[])?.nodes
+        };
         let member = others.remove(0);
 
         let database = Database::start(dir, layout.network)?;
@@ -143,6 +160,9 @@ impl Deployment {
         let api = reserve()?;
         let this = Self {
             _haproxy: haproxy::start(dir, api, member.address, &backends)?,
+            _counter: has_counter
+                .then(|| start_counter(&founder, &nodes))
+                .transpose()?,
             consortium: Arc::new(Consortium { nodes }),
             sites,
             api,
@@ -324,6 +344,17 @@ impl Deployment {
     }
 }
 
+/// Starts the counter with the founder's program, and adds it to the nodes' configurations.
+fn start_counter(founder: &Workspace, nodes: &[Node]) -> anyhow::Result<(Process, Database)> {
+    let Workspace { program, dir } = founder;
+    let logs = own_directory(&dir.join("counter"))?;
+    let database = Database::start(&logs, Network::Direct)?;
+    let url = Database::url(&database.addresses());
+    let mut command = counter::set_up(program, dir, &url, nodes)?;
+    let process = Process::start(&mut command, logs.join("counter.log"))?;
+    Ok((process, database))
+}
+
 /// Writes a node's configuration, and starts the relays around it.
 async fn configure(
     node: &Node,
@@ -366,7 +397,7 @@ async fn configure(
     };
     let text = format!(
         "listen = '{members}'\n{}listen = '{api}'\ntokens = 'disk/tokens.toml'\ndrain = '1s'\n\
-         [metrics]\nlisten = '{metrics}'\n\
+         {RELEASED_SETTINGS}[metrics]\nlisten = '{metrics}'\n\
          [cluster]\nname = '{}'\ndatabase = '{}'\nlisten = '{siblings}'\nadvertise = '{advertise}'\n\
          reads = '{}'\nlog_retention = '{}s'\n{read_timeout}",
         configuration(&node.member),

@@ -17,7 +17,7 @@ pub enum Fact {
     PeerFlag(Fresh),
     /// The subject's flag is withdrawn.
     Withdrawal(Fresh),
-    /// The subject has applied at one lender.
+    /// The subject was checked, and has applied at one lender.
     Application(Fresh),
     /// The subject's measure is overridden.
     Override(Fresh),
@@ -84,10 +84,11 @@ impl Fact {
             }
             Self::Application(subject) => {
                 let answer = platform.explain(subject.explain()).await?.into_inner();
-                (
-                    answer.counts.is_some_and(|counts| counts.lenders == 1),
-                    answer.freshness,
-                )
+                if let Some(counter) = answer.counter.filter(|it| !it.problem.is_empty()) {
+                    return Err(Status::unavailable(counter.problem));
+                }
+                let counts = answer.last_check.and_then(|check| check.counts);
+                (counts.is_some_and(|it| it.lenders == 1), answer.freshness)
             }
             Self::Override(subject) => {
                 let answer = platform.lookup(subject.lookup()).await?.into_inner();

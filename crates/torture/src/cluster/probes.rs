@@ -90,6 +90,7 @@ pub async fn look_up(node: &Node) -> Result<v1::LookupResponse, Status> {
 pub async fn apply(node: &Node) -> Result<v1::CheckApplicationResponse, Status> {
     let request = v1::CheckApplicationRequest {
         allow_unrecorded: true,
+        allow_unknown_counts: true,
         ..Fresh::next().application()
     };
     Ok(ActivitiesClient::new(node.connect().await?)

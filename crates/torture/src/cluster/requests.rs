@@ -6,6 +6,7 @@ use std::time::{Duration, SystemTime};
 use interlock_wire::v1::{self, subject::By};
 
 use crate::callers::SUBJECTS;
+use crate::consent::{check_request, lookup_request};
 use crate::history::{Flag, raising, subject};
 
 /// The measure that overrides set.
@@ -92,24 +93,15 @@ impl Fresh {
 
     /// Checks its application.
     pub fn application(self) -> v1::CheckApplicationRequest {
-        let applicant = v1::Applicant {
-            identifiers: vec![subject(self.0)],
-            ..Default::default()
-        };
         v1::CheckApplicationRequest {
-            applicant: Some(applicant),
             id_type: v1::IdType::IdNumber.into(),
-            case_ref: self.name(),
-            ..Default::default()
+            ..check_request(vec![subject(self.0)], self.name())
         }
     }
 
     /// Looks it up.
     pub fn lookup(self) -> v1::LookupRequest {
-        v1::LookupRequest {
-            subjects: vec![subject(self.0)],
-            ..Default::default()
-        }
+        lookup_request(vec![subject(self.0)])
     }
 
     /// Looks it up by its customer reference.
@@ -120,11 +112,11 @@ impl Fresh {
         };
         v1::LookupRequest {
             applicants: vec![applicant],
-            ..Default::default()
+            ..lookup_request(Vec::new())
         }
     }
 
-    /// Asks for its flags and applications.
+    /// Asks for its flags and its last check.
     pub fn explain(self) -> v1::ExplainRequest {
         v1::ExplainRequest {
             subject: Some(subject(self.0)),

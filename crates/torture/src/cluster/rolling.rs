@@ -41,6 +41,7 @@ pub(super) async fn without_failed_calls(
     let request = v1::CreateTokenRequest {
         name: Fresh::next().name(),
         roles: roles.map(Into::into).into(),
+        backend: true,
         ..Default::default()
     };
     let mut access = AccessClient::new(deployment.nodes()[0].connect().await?);

@@ -126,6 +126,7 @@ impl Writer {
         let request = &v1::CreateTokenRequest {
             name: subject.name(),
             roles: vec![v1::Role::Lookup.into()],
+            backend: true,
             ..Default::default()
         };
         let create = |channel| async {

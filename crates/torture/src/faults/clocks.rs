@@ -10,6 +10,7 @@ use tokio::time::sleep;
 use super::{Injector, signs};
 use crate::callers::SUBJECTS;
 use crate::clock::ClockError;
+use crate::consent::lookup_request;
 use crate::consortium::settled;
 use crate::history::subject;
 use crate::node::Node;
@@ -92,10 +93,7 @@ async fn set_override(node: &Node) -> anyhow::Result<()> {
 
 /// The measure on the overridden subject, and whether the answer is marked as ready.
 async fn look_up(node: &Node) -> anyhow::Result<(Measure, bool)> {
-    let request = v1::LookupRequest {
-        subjects: vec![subject(SUBJECTS)],
-        ..Default::default()
-    };
+    let request = lookup_request(vec![subject(SUBJECTS)]);
     let answer = node.platform().await?.lookup(request).await?.into_inner();
     let measure = answer
         .decisions

@@ -9,7 +9,7 @@ use interlock_node::system::clock;
 use interlock_record::{Span, Time};
 use interlock_test_support::process::{self, Process};
 use interlock_test_support::program;
-use interlock_torture::consortium::settled;
+use interlock_torture::consortium::{settled, without_section};
 use interlock_wire::v1::Role;
 use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::operator_client::OperatorClient;
@@ -19,15 +19,14 @@ use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
 use super::loans::{Loan, LoanSink, Loans};
-use crate::benchmarks::counter::set_up_counter;
 use crate::benchmarks::loans::overdue;
 use crate::harness::callers::Caller as _;
 use crate::harness::cpu::proc_value;
 use crate::harness::load::{Applications, BATCH_CALLERS, Link};
 use crate::harness::measurement::{Budget, Case, Turn};
-use crate::harness::own_node::{Notice, OwnNode, Tcp, found};
+use crate::harness::own_node::{OwnNode, Tcp, found_with_counter};
 
-/// The recommended `[loans] renew_every`.
+/// The default of `[loans] renew_every`.
 pub(super) const RENEW_EVERY_DAYS: u32 = 14;
 /// How old the first imported list is.
 const FIRST_LIST_AGE_DAYS: u16 = 20;
@@ -39,15 +38,11 @@ const IDLE_CHECKS: f64 = 1_000.0;
 /// How often the clock is moved under load.
 const STEP_EVERY: Duration = Duration::from_millis(100);
 
-/// A node's configuration, and what it shares.
-#[derive(Clone, Copy)]
-pub(super) enum Setup<'a> {
-    /// Without a counter.
-    Feeds,
-    /// With a counter, on the database at this URL.
-    Counter(&'a str),
-    /// The same, and the reports share their loans.
-    Sharing(&'a str),
+/// Whether the reports share their loans with the counter.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sharing {
+    Shared,
+    Private,
 }
 
 /// How a night's reports reach the node.
@@ -71,7 +66,7 @@ pub(super) struct Lender {
     node: OwnNode,
     program: PathBuf,
     token: String,
-    _counter: Option<Process>,
+    _counter: Process,
     loans: Loans,
     reports: Reports,
     /// Checks and the clock do not share the nightly job's connection.
@@ -89,15 +84,20 @@ struct Reports {
 }
 
 impl Lender {
+    /// Starts a node, and its counter on the database at `url`.
     pub(super) async fn start(
         program: &Path,
         directory: &Path,
+        url: &str,
         loans: Loans,
-        setup: Setup<'_>,
+        sharing: Sharing,
     ) -> anyhow::Result<Self> {
-        let consortium = found(program, directory, 1, Notice::Default)?;
+        let (consortium, mut run_counter) = found_with_counter(program, directory, url)?;
+        let counter = Process::start(&mut run_counter, directory.join("counter.log"))?;
+
         let file = consortium.nodes[0].home.join("node.toml");
         let started_at = clock::now();
+        // 0.6.0, as the reference program, has no such default.
         let settings = format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n");
         let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
         std::fs::write(
@@ -105,30 +105,15 @@ impl Lender {
             format!("{config}\n[clock]\nstands_at = \"{started_at}\"\n{settings}"),
         )?;
 
-        let mut counter = None;
-        if let Setup::Counter(url) | Setup::Sharing(url) = setup {
-            let home = &consortium.nodes[0].home;
-            counter = Some(Process::start(
-                &mut set_up_counter(program, home, url)?,
-                home.join("counter.log"),
-            )?);
-        }
-
         let node = OwnNode::start(consortium, Tcp::Tls).await?;
         let token = node
             .token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate])
             .await?;
-        let online = Link {
-            channel: node.tcp.connect().await?,
-            token: Some(format!("Bearer {token}").parse()?),
-        };
+        let online = Link::with_token(node.tcp.connect().await?, &token)?;
         let now: SystemTime = timestamp(started_at).try_into()?;
         let reports = Reports {
-            link: Link {
-                channel: node.tcp.connect().await?,
-                ..online.clone()
-            },
-            shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
+            link: Link::with_token(node.tcp.connect().await?, &token)?,
+            shared_since: (sharing == Sharing::Shared).then_some(now),
         };
 
         let this = Self {
@@ -220,7 +205,7 @@ impl Lender {
             ensure!(
                 counter
                     .as_ref()
-                    .is_none_or(|it| it.keeps_history && !it.copying && it.unsent == 0),
+                    .is_some_and(|it| it.keeps_history && !it.copying && it.unsent == 0),
                 "{counter:?}"
             );
             Ok(())
@@ -334,6 +319,7 @@ impl LoanSink for Reports {
     async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
         let reports = loans.iter().map(|it| v1::LoanReport {
             record_activity: self.shared_since.is_some(),
+            keep_private: self.shared_since.is_none(),
             granted_at: self.shared_since.map(Into::into),
             ..report(it, as_of)
         });
@@ -372,14 +358,4 @@ fn report(loan: &Loan, as_of: SystemTime) -> v1::LoanReport {
         report.applied_measure = None;
     }
     report
-}
-
-/// A TOML text without the section that has this header.
-fn without_section(text: &str, header: &str) -> String {
-    let mut is_inside = false;
-    let kept = text.split_inclusive('\n').filter(|line| {
-        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
-        !is_inside
-    });
-    kept.collect()
 }

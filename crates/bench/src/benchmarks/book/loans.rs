@@ -5,6 +5,7 @@ use std::io::{BufWriter, Write as _};
 use std::path::Path;
 use std::time::{Instant, SystemTime};
 
+use interlock_torture::consent::NOTICE;
 use tokio::task::JoinSet;
 
 use crate::harness::borrowers::Borrower;
@@ -80,7 +81,7 @@ impl Loans {
         let mut file = BufWriter::new(File::create(path)?);
         writeln!(
             file,
-            "loan,id_number,days_overdue,balance,overdue_amount,granted_at"
+            "loan,id_number,days_overdue,balance,overdue_amount,granted_at,notice_ref"
         )?;
         for loan in (0..self.count).map(|number| Self::loan(number, night)) {
             let Loan {
@@ -93,7 +94,7 @@ impl Loans {
             let id_number = borrower.id_number();
             writeln!(
                 file,
-                "{number},{id_number},{days_overdue},{balance},{overdue_amount},{granted_on}"
+                "{number},{id_number},{days_overdue},{balance},{overdue_amount},{granted_on},{NOTICE}"
             )?;
         }
         file.flush()

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::Book;
-use super::lender::{Lender, NightCost, Sender, Setup};
+use super::lender::{Lender, NightCost, Sender, Sharing};
 use super::loans::Loans;
 use crate::harness::samples::Row;
 
@@ -59,8 +59,9 @@ impl Book {
         let lender = Box::pin(Lender::start(
             program,
             &directory,
+            &url,
             loans,
-            Setup::Sharing(&url),
+            Sharing::Shared,
         ))
         .await?;
 

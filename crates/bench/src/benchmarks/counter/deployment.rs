@@ -1,12 +1,8 @@
 //! One node and one counter process, with a database of their own.
 
-use std::path::Path;
 use std::process::Command;
 
-use interlock_node::CounterKey;
-use interlock_record::{SigningKey, hex};
-use interlock_test_support::process::{self, Process};
-use interlock_test_support::program;
+use interlock_test_support::process::Process;
 use interlock_torture::consortium::settled;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
@@ -16,40 +12,7 @@ use super::{CALLERS, Checks, Device};
 use crate::harness::callers::{Caller as _, calling, drive};
 use crate::harness::cpu::Processes;
 use crate::harness::measurement::{Budget, Case};
-use crate::harness::own_node::{Notice, OwnNode, Site, Tcp, found, reserve_address};
-
-const COUNTER_KEY: [u8; 32] = [5; 32];
-const SIGNING_SEED: [u8; 32] = [6; 32];
-
-/// Gives the node in `home` a counter on the database at `url`. Returns the command that runs the counter.
-pub(crate) fn set_up_counter(interlock: &Path, home: &Path, url: &str) -> anyhow::Result<Command> {
-    let address = reserve_address()?;
-    for (file, secret) in [("counter.key", COUNTER_KEY), ("signing.key", SIGNING_SEED)] {
-        program::write_secret(&home.join(file), &hex(&secret));
-    }
-    let key_check = CounterKey::new(&COUNTER_KEY).check();
-    // As the reference program, 0.6.0 needs `history` to do the same work.
-    let config = format!(
-        "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
-             listen = '{address}'\ndatabase = '{url}'\ndaily_budget = 1_000_000_000\nhistory = true\n"
-    );
-    std::fs::write(home.join("counter.toml"), config)?;
-    let config = format!(
-        "{}\n[counter]\naddresses = ['{address}']\npublic_key = '{}'\nkey = 'counter.key'\ntimeout = '30s'\n",
-        std::fs::read_to_string(home.join("node.toml"))?,
-        SigningKey::from_seed(SIGNING_SEED).public(),
-    );
-    std::fs::write(home.join("node.toml"), config)?;
-    let [mut init, run_counter] = ["init", "run"].map(|verb| {
-        let mut command = program::command(interlock);
-        command
-            .args(["counter", verb, "--config"])
-            .arg(home.join("counter.toml"));
-        command
-    });
-    process::run(&mut init)?;
-    Ok(run_counter)
-}
+use crate::harness::own_node::{OwnNode, Site, Tcp, found_with_counter};
 
 pub(super) struct Deployment<'a> {
     database: &'a Database,
@@ -65,17 +28,9 @@ impl<'a> Deployment<'a> {
         database: &'a Database,
         name: &'static str,
     ) -> anyhow::Result<Self> {
-        let consortium = found(
-            &site.interlock,
-            &site.directory.join(name),
-            1,
-            Notice::Default,
-        )?;
-        let run_counter = set_up_counter(
-            &site.interlock,
-            &consortium.nodes[0].home,
-            &database.create(name)?,
-        )?;
+        let directory = site.directory.join(name);
+        let (consortium, run_counter) =
+            found_with_counter(&site.interlock, &directory, &database.create(name)?)?;
         let node = OwnNode::start(consortium, Tcp::Plain).await?;
         let mut this = Self {
             database,

@@ -4,6 +4,7 @@ use std::iter::Cycle;
 use std::ops::Range;
 
 use anyhow::{Context as _, ensure};
+use interlock_torture::consent::{CONSENT, PURPOSE};
 use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use tonic::transport::Channel;
@@ -53,6 +54,8 @@ impl Caller for Drawdowns {
                 ..Default::default()
             }),
             loan: borrower.case_ref(),
+            purpose: PURPOSE.to_owned(),
+            consent: CONSENT.to_owned(),
             ..Default::default()
         };
         let counts = self

@@ -3,6 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use anyhow::ensure;
+use interlock_torture::consent::lookup_request;
 use interlock_wire::v1;
 use interlock_wire::v1::platform_client::PlatformClient;
 use tonic::transport::Channel;
@@ -58,9 +59,8 @@ impl Caller for History {
         let subjects = vec![self.borrower.subject()];
         let attributes = self.attributes;
         let request = v1::LookupRequest {
-            subjects,
             attributes,
-            ..Default::default()
+            ..lookup_request(subjects)
         };
         let found = self.client.lookup(request).await?.into_inner();
         let mut history = found

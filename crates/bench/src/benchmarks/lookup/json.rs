@@ -1,6 +1,7 @@
 //! Callers of the JSON API, each with an HTTP/1.1 connection of its own.
 
 use hyper::Request;
+use interlock_torture::consent::{CONSENT, PURPOSE};
 
 use crate::harness::borrowers::{Applicants, MEASURE, check_answer};
 use crate::harness::callers::Caller;
@@ -42,7 +43,7 @@ impl Caller for JsonLookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let borrower = self.applicants.pick();
         let body = format!(
-            r#"{{"subjects":[{{"identifier":{{"idType":"ID_TYPE_ID_NUMBER","value":"{}"}}}}]}}"#,
+            r#"{{"subjects":[{{"identifier":{{"idType":"ID_TYPE_ID_NUMBER","value":"{}"}}}}],"purpose":"{PURPOSE}","consent":"{CONSENT}"}}"#,
             borrower.id_number()
         );
         let answer = self

@@ -35,7 +35,7 @@ pub(super) async fn run(nodes: &[Node]) -> anyhow::Result<Vec<Row>> {
     stopped.iter().for_each(Node::kill);
     let flag = v1::FlagDraft {
         severity: v1::Severity::Critical.into(),
-        applied_measure: Measure::Lock.into(),
+        applied_measure: Some(Measure::Lock.into()),
         ..Borrower::next().flag()
     };
     // A lock needs two lenders.

@@ -11,9 +11,9 @@ use interlock_engine::replica::{
     Seed, WriteOutcome,
 };
 use interlock_record::{
-    Activity, ActivityKind, Digest, Erase, EraseGround, FeedHead, FeedId, Flag, IdType,
-    MAX_STATEMENTS, Measure, Seen, SeenHead, Severity, Span, Statement, StatementId, SubjectTag,
-    Time, Withdraw, WithdrawCause, hex, statement_id,
+    Digest, Erase, EraseGround, FeedHead, FeedId, Flag, IdType, MAX_STATEMENTS, Measure, Seen,
+    SeenHead, Severity, Span, Statement, StatementId, SubjectTag, Time, Withdraw, WithdrawCause,
+    hex, statement_id,
 };
 use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_trials::dice::Dice;
@@ -34,7 +34,6 @@ const FLAG_DAYS: u16 = 180;
 const WITHDRAWN_AFTER_DAYS: u16 = 20;
 /// Loans are repaid after this many days.
 const LOAN_DAYS: u16 = 180;
-const APPLICATIONS_PER_FLAG: u64 = 3;
 const FLAGS_PER_LOAN: u64 = 2;
 /// New borrowers per day, for each flag that a member raises per day.
 const BORROWERS_PER_FLAG: u64 = 10;
@@ -142,21 +141,7 @@ impl<'a> Load<'a> {
         }
     }
 
-    fn activity(&mut self, feed: FeedId, kind: ActivityKind, observed_at: Time) -> Statement {
-        let subject = self.borrower();
-        let case_ref = Some(self.case(feed));
-        let id_type = IdType::IdNumber;
-        Statement::Activity(Activity {
-            subject,
-            id_type,
-            kind,
-            observed_at,
-            case_ref,
-            journey: None,
-        })
-    }
-
-    /// A member's new flags and applications.
+    /// A member's new flags.
     fn news(&mut self, feed: FeedId) -> Vec<Statement> {
         let now = self.now();
         let mut statements = Vec::new();
@@ -173,15 +158,16 @@ impl<'a> Load<'a> {
                 case_ref,
                 ..hard_flag(subject, now)
             }));
-            for _ in 0..APPLICATIONS_PER_FLAG {
-                statements.push(self.activity(feed, ActivityKind::Applied, now));
-            }
         }
         statements
     }
 
-    /// Plans what follows from a statement. The node under test finds its erasures itself.
+    /// Plans what follows from a flag. The node under test finds its erasures itself.
     fn follow_up(&mut self, feed: FeedId, statement: &Statement, id: StatementId) {
+        if !matches!(statement, Statement::Flag(_)) {
+            return;
+        }
+
         let is_withdrawn = self.dice.below(3) == 0;
         let mut plan = |days: u16, statement| {
             self.planned
@@ -189,28 +175,17 @@ impl<'a> Load<'a> {
                 .or_default()
                 .push(statement);
         };
-        let withdraw = Statement::Withdraw(Withdraw {
-            statement: id,
-            cause: WithdrawCause::Repaid,
-        });
-        match statement {
-            Statement::Flag(_) => {
-                if is_withdrawn {
-                    plan(WITHDRAWN_AFTER_DAYS, withdraw);
-                }
-                let life = if is_withdrawn {
-                    WITHDRAWN_AFTER_DAYS
-                } else {
-                    FLAG_DAYS
-                };
-                if feed != own() {
-                    plan(life + RETENTION_DAYS + 1, erase(id));
-                }
-            }
-            Statement::Activity(it) if it.kind == ActivityKind::Granted => {
-                plan(LOAN_DAYS, withdraw);
-            }
-            _ => {}
+        let mut life = FLAG_DAYS;
+        if is_withdrawn {
+            life = WITHDRAWN_AFTER_DAYS;
+            let withdrawal = Withdraw {
+                statement: id,
+                cause: WithdrawCause::Repaid,
+            };
+            plan(life, Statement::Withdraw(withdrawal));
+        }
+        if feed != own() {
+            plan(life + RETENTION_DAYS + 1, erase(id));
         }
     }
 
@@ -263,7 +238,6 @@ impl<'a> Load<'a> {
                     as_of: now.micros(),
                     status: LoanStatus::Current.into(),
                     applied_measure: Measure::None.number().into(),
-                    granted_at: Some(now.micros()),
                     ..LoanState::default()
                 },
                 correction: false,
@@ -272,6 +246,8 @@ impl<'a> Load<'a> {
                 application: None,
                 lost_entry: None,
                 reinstated_at: None,
+                keep_private: true,
+                has_entry: false,
             };
             self.repayments
                 .entry(self.day + LOAN_DAYS)
@@ -335,11 +311,7 @@ impl<'a> Load<'a> {
 
     /// Another member's day: a record for each new statement, and batches for what it had planned.
     fn receive(&mut self, feed: FeedId, node: &mut Node<'_>) -> anyhow::Result<()> {
-        let mut news = self.news(feed);
-        for _ in 0..self.flags / FLAGS_PER_LOAN {
-            let now = self.now();
-            news.push(self.activity(feed, ActivityKind::Granted, now));
-        }
+        let news = self.news(feed);
         let planned = self.planned.remove(&(self.day, feed)).unwrap_or_default();
         self.deliver(
             feed,

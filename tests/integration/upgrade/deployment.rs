@@ -1,15 +1,14 @@
-//! A consortium with a counter, set up by the released program as its manual says. Its files do not change
-//! once the processes run.
+//! A consortium with a counter, set up by the released program as its "Go live" and "Run a cluster" say.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::Arc;
 
 use anyhow::{bail, ensure};
 use interlock_test_support::haproxy::{self, Backend};
-use interlock_test_support::ports::reserve;
+use interlock_test_support::ports::HOST;
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process::{Process, run};
 use interlock_torture::consortium::{Consortium, settled};
@@ -22,8 +21,10 @@ use rustix::process::Signal;
 use tempfile::TempDir;
 use toml_edit::DocumentMut;
 
-use crate::support::governed::{CommandOutput, outcome};
-use crate::support::node::{PROGRAM, program_at};
+use super::directory::{Directory, free_address, reconfigure};
+use super::nightly_import::{MAP, MAP_FILE};
+use crate::support::governed::CommandOutput;
+use crate::support::node::PROGRAM;
 
 pub(super) const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
 /// The names of acme's nodes, if it runs a cluster.
@@ -32,8 +33,16 @@ const CLUSTER: [&str; 3] = ["a", "b", "c"];
 pub(super) const INSTANCES: [&str; 2] = ["counter-1", "counter-2"];
 const COUNTER_DATABASE: &str = "counter";
 const CLUSTER_DATABASE: &str = "acme";
-/// What every member gets from the founder.
-const SHARED_FILES: [&str; 3] = ["charter.json", "pepper.key", "counter.key"];
+/// What a further node of a cluster gets from the first.
+const COPIED_FILES: [&str; 7] = [
+    "node.toml",
+    "charter.json",
+    "feed.key",
+    "pepper.key",
+    "counter.key",
+    "api.crt",
+    "api.key",
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Layout {
@@ -43,15 +52,14 @@ pub(super) enum Layout {
     CounterWithoutHistory,
 }
 
-/// All processes end when this is dropped. After a panic, their files and logs are kept.
+/// All processes end when this is dropped.
 pub(super) struct Deployment {
     pub(super) consortium: Arc<Consortium>,
     /// HAProxy, and its address for the cluster's API.
     pub(super) balancer: Option<(Process, SocketAddr)>,
     instances: Vec<Process>,
-    postgres: Postgres,
-    released: PathBuf,
-    dir: TempDir,
+    pub(super) postgres: Postgres,
+    pub(super) dir: Directory,
     _postgres_dir: TempDir,
 }
 
@@ -64,8 +72,7 @@ impl Deployment {
             balancer: None,
             instances: Vec::new(),
             postgres: Postgres::start(postgres_dir.path()).expect("PostgreSQL starts"),
-            released: released.to_owned(),
-            dir: tempfile::tempdir().expect("a temporary directory"),
+            dir: Directory::new(released),
             _postgres_dir: postgres_dir,
         };
 
@@ -76,14 +83,11 @@ impl Deployment {
             this.instances.push(process);
         }
 
-        for node in &nodes[1..] {
-            node.start().expect("the program starts");
-        }
+        this.start_nodes(&nodes);
+        this.dir.write(MAP_FILE, MAP);
         if layout == Layout::Recommended {
             let acme = nodes.remove(0);
             nodes.extend(this.start_cluster(&acme).await);
-        } else {
-            nodes[0].start().expect("the program starts");
         }
 
         this.consortium = Arc::new(Consortium { nodes });
@@ -94,40 +98,49 @@ impl Deployment {
         this
     }
 
-    /// Creates the members' directories and the charter.
+    /// Creates the members' directories and the charter. acme is the founder.
     fn found(&self, layout: Layout) -> Vec<Node> {
-        self.run_released("key generate --pepper pepper.key");
-        self.run_released("counter key --out counter.key");
-        self.write("policy.toml", &self.run_released("policy show automatic"));
+        let dir = &self.dir;
+        let nodes = MEMBERS.map(|member| {
+            let mut options = format!(
+                "--production --country CN --time-zone Asia/Shanghai --quota 1000000/1h \
+                 --borrower-contact help@{member}.example --metrics-listen {}",
+                free_address()
+            );
+            for kind in ["governance", "recovery"] {
+                let offline = format!("offline/{member}/{kind}");
+                dir.run_released(&format!("key generate --governance {offline}"));
+                options = format!("{options} --{kind}-key {offline}/governance.pub");
+            }
+            dir.init(member, &options)
+        });
 
-        let mut charter = "charter init --name north --policy policy.toml --pepper pepper.key \
-                           --out charter.json"
-            .to_owned();
-        if layout == Layout::Recommended {
-            charter.push_str(" --counter-key counter.key");
-        }
-        let mut nodes = Vec::new();
-        for member in MEMBERS {
-            let address = free_address();
-            self.run_released(&format!(
-                "init --member {member} --address {address} --quota 1000000/1h"
-            ));
-            charter = format!("{charter} --member-file {member}/{member}.member");
-            nodes.push(Node::new(
-                member,
-                address,
-                self.path(member),
-                self.released.clone(),
-            ));
-        }
-        self.run_released(&charter);
+        dir.run_released("key generate --pepper acme/pepper.key");
+        dir.run_released("counter key --out acme/counter.key");
+        dir.write("policy.toml", &dir.run_released("policy show cautious"));
+        let counter = match layout {
+            Layout::Recommended => "--counter-key acme/counter.key",
+            Layout::CounterWithoutHistory => "",
+        };
+        let files = MEMBERS.map(|member| format!("{member}/{member}.member"));
+        dir.run_released(&format!(
+            "charter init --name north --policy policy.toml --pepper acme/pepper.key {counter} \
+             --member-file {} --out charter.json",
+            files.join(" ")
+        ));
 
         for node in &nodes {
-            for file in SHARED_FILES {
-                fs::copy(self.path(file), node.home.join(file)).expect("the file exists");
+            let charter = node.home.join("charter.json");
+            fs::copy(dir.path("charter.json"), charter).expect("the file exists");
+        }
+        if layout == Layout::CounterWithoutHistory {
+            // `join` fetches only a key that the charter names.
+            for node in &nodes[1..] {
+                let key = node.home.join("counter.key");
+                fs::copy(dir.path("acme/counter.key"), key).expect("the file exists");
             }
         }
-        nodes
+        nodes.into()
     }
 
     /// Configures the counter's instances, creates its tables, and gives its settings to the nodes.
@@ -139,7 +152,9 @@ impl Deployment {
         let more = match layout {
             Layout::Recommended => String::new(),
             Layout::CounterWithoutHistory => {
-                let key_check = self.run_released("counter key --check counter.key");
+                let key_check = self
+                    .dir
+                    .run_released("counter key --check acme/counter.key");
                 format!("key_check = '{}'\nhistory = false\n", key_check.trim())
             }
         };
@@ -149,10 +164,12 @@ impl Deployment {
                 "charter = 'charter.json'\nsigning_key = 'signing.key'\nlisten = '{address}'\n\
                  database = '{database}'\n{more}"
             );
-            self.write(&format!("{instance}.toml"), &config);
+            self.dir.write(&format!("{instance}.toml"), &config);
         }
 
-        let table = self.run_released("counter init --config counter-1.toml");
+        let table = self
+            .dir
+            .run_released("counter init --config counter-1.toml");
         let mut table: DocumentMut = table.parse().expect("valid TOML");
         table["counter"]["addresses"] = toml_edit::value(toml_edit::Array::from_iter(&addresses));
         // Tests run side by side, and must not time out under each other's load.
@@ -162,20 +179,48 @@ impl Deployment {
         }
     }
 
-    /// Makes a cluster of a member that has not started yet.
+    /// Gives each node's API a certificate. The founder starts, and the others fetch the secrets from it.
+    fn start_nodes(&self, nodes: &[Node]) {
+        for node in nodes {
+            let name = &node.name;
+            let request = format!(
+                "req -x509 -newkey rsa:2048 -nodes -days 365 -keyout {name}/api.key \
+                 -out {name}/api.crt -subj /CN={name} -addext subjectAltName=IP:{HOST}"
+            );
+            run(&mut self.dir.command(Path::new("openssl"), &request)).expect("OpenSSL runs");
+            reconfigure(node, |config| {
+                config["api"]["listen"] = free_address().to_string().into();
+                config["api"]["certificate"] = "api.crt".into();
+                config["api"]["key"] = "api.key".into();
+            });
+
+            if name != MEMBERS[0] {
+                self.dir
+                    .run_released(&format!("join --dir {name} --wait 1m"));
+            }
+            node.start().expect("the program starts");
+        }
+    }
+
+    /// Stops a member's node, and makes it the first of a cluster.
     async fn start_cluster(&mut self, member: &Node) -> Vec<Node> {
+        member.stop().await.expect("the node stops");
         self.postgres
             .create_database(CLUSTER_DATABASE)
             .expect("the database is created");
         let mut nodes = Vec::new();
         let mut backends = Vec::new();
         for name in CLUSTER {
-            let mut node = Node::new(name, member.address, self.path(name), self.released.clone());
-            node.member.clone_from(&member.member);
-            fs::create_dir(&node.home).expect("the directory is writable");
-            for file in SHARED_FILES.iter().chain(&["node.toml", "feed.key"]) {
-                fs::copy(member.home.join(file), node.home.join(file)).expect("the file exists");
+            let mut home = member.home.clone();
+            if name != CLUSTER[0] {
+                home = self.dir.path(name);
+                fs::create_dir(&home).expect("the directory is writable");
+                for file in COPIED_FILES {
+                    fs::copy(member.home.join(file), home.join(file)).expect("the file exists");
+                }
             }
+            let mut node = Node::new(name, member.address, home, self.dir.released.clone());
+            node.member.clone_from(&member.member);
 
             let backend = Backend {
                 api: free_address(),
@@ -185,9 +230,7 @@ impl Deployment {
             reconfigure(&node, |config| {
                 config["listen"] = backend.members.to_string().into();
                 config["api"]["listen"] = backend.api.to_string().into();
-                config["api"]["tokens"] = "tokens.toml".into();
                 config["metrics"]["listen"] = backend.metrics.to_string().into();
-                config["imports"]["require_map"] = true.into();
                 config["cluster"]["name"] = name.into();
                 config["cluster"]["database"] = self.postgres.url(CLUSTER_DATABASE).into();
                 config["cluster"]["listen"] = free_address().to_string().into();
@@ -198,10 +241,13 @@ impl Deployment {
         }
 
         let api = free_address();
-        let haproxy = haproxy::start(self.dir.path(), api, member.address, &backends);
+        let haproxy = haproxy::start(&self.dir.path(""), api, member.address, &backends);
         self.balancer = Some((haproxy.expect("HAProxy starts"), api));
         for (node, verb) in nodes.iter().zip(["init", "join", "join"]) {
-            self.run_released(&format!("cluster {verb} --config {}/node.toml", node.name));
+            self.dir.run_released(&format!(
+                "cluster {verb} --config {}/node.toml",
+                node.home.display()
+            ));
             node.start().expect("the program starts");
             let has_leader = async || {
                 let cluster = node.status().await?.cluster.unwrap_or_default();
@@ -216,8 +262,10 @@ impl Deployment {
     }
 
     async fn start_instance(&self, program: &Path, instance: &str) -> Process {
-        let mut command = self.command(program, &format!("counter run --config {instance}.toml"));
-        let process = Process::spawn(&mut command, self.path(&format!("{instance}.log")));
+        let mut command = self
+            .dir
+            .command(program, &format!("counter run --config {instance}.toml"));
+        let process = Process::spawn(&mut command, self.dir.path(&format!("{instance}.log")));
         process
             .wait_for("the counter is ready", || process.log().find("is ready"))
             .await;
@@ -231,8 +279,12 @@ impl Deployment {
         assert!(status.success(), "{status}: {}", process.log());
     }
 
-    /// Restarts an instance of the counter with today's program.
+    /// Checks a running instance of the counter with today's program, and restarts it with that.
     pub(super) async fn upgrade_instance(&mut self, index: usize) {
+        let config = self.dir.path(&format!("{}.toml", INSTANCES[index]));
+        let checked = self.dir.check("counter", &config);
+        checked.expect("the configuration needs no change");
+
         self.stop_instance(index).await;
         self.instances[index] = self
             .start_instance(Path::new(PROGRAM), INSTANCES[index])
@@ -251,15 +303,21 @@ impl Deployment {
             )
             .expect("the tables are dropped");
 
-        run(&mut self.command(program, "counter init --recover --config counter-1.toml"))
-            .expect("the tables are created");
+        run(&mut self
+            .dir
+            .command(program, "counter init --recover --config counter-1.toml"))
+        .expect("the tables are created");
         for (index, instance) in INSTANCES.into_iter().enumerate() {
             self.instances[index] = self.start_instance(program, instance).await;
         }
     }
 
-    /// Restarts a node with today's program, and waits until it has caught up.
+    /// Checks a running node with today's program, restarts it with that, and waits until it has caught up.
     pub(super) async fn upgrade_node(&self, name: &str) {
+        let config = self.node(name).home.join("node.toml");
+        let checked = self.dir.check("node", &config);
+        checked.expect("the configuration needs no change");
+
         let today = Path::new(PROGRAM);
         let upgraded = upgrade(self.node(name), today, &mut Figures::default()).await;
         upgraded.expect("the node is upgraded");
@@ -293,51 +351,20 @@ impl Deployment {
 
     /// Runs a command of the released program against a node. Its words are separated by spaces.
     pub(super) fn ask_released(&self, node: &str, line: &str) -> CommandOutput {
-        let mut command = self.command(&self.released, line);
-        command.env("INTERLOCK_NODE", self.node(node).url());
-        outcome(command.args(["-o", "json"]))
+        self.dir.ask_released(self.node(node), line)
     }
 
-    #[track_caller]
-    fn run_released(&self, line: &str) -> String {
-        run(&mut self.command(&self.released, line)).expect("the command succeeds")
-    }
-
-    fn command(&self, program: &Path, line: &str) -> Command {
-        let mut command = program_at(program);
-        command
-            .current_dir(self.dir.path())
-            .args(line.split_whitespace());
-        command
-    }
-
-    /// Writes a file in the commands' working directory.
-    pub(super) fn write(&self, name: &str, text: &str) {
-        fs::write(self.path(name), text).expect("the directory is writable");
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.dir.path().join(name)
-    }
-}
-
-impl Drop for Deployment {
-    fn drop(&mut self) {
-        if std::thread::panicking() {
-            self.dir.disable_cleanup(true);
-            eprintln!("the files and logs are in {}", self.dir.path().display());
+    /// The contents of every configuration, charter and map.
+    pub(super) fn files(&self) -> BTreeMap<PathBuf, String> {
+        let mut paths = vec![self.dir.path("charter.json"), self.dir.path(MAP_FILE)];
+        paths.extend(INSTANCES.map(|it| self.dir.path(&format!("{it}.toml"))));
+        for node in &self.consortium.nodes {
+            paths.extend(["node.toml", "charter.json"].map(|it| node.home.join(it)));
         }
+        let read = |path: PathBuf| {
+            let text = fs::read_to_string(&path).expect("the file exists");
+            (path, text)
+        };
+        paths.into_iter().map(read).collect()
     }
-}
-
-fn free_address() -> SocketAddr {
-    reserve().expect("a port is available")
-}
-
-fn reconfigure(node: &Node, change: impl FnOnce(&mut DocumentMut)) {
-    let path = node.home.join("node.toml");
-    let text = fs::read_to_string(&path).expect("the file exists");
-    let mut config = text.parse().expect("valid TOML");
-    change(&mut config);
-    fs::write(path, config.to_string()).expect("the file is writable");
 }

@@ -10,12 +10,13 @@ use futures_util::future::join_all;
 use interlock_node::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_torture::callers::{is_degraded, is_transient};
+use interlock_torture::consent::{NOTICE, check_request, lookup_request};
 use interlock_torture::consortium::{Consortium, settled};
 use interlock_torture::node::Node;
 use interlock_wire::timestamp;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::loans_client::LoansClient;
-use interlock_wire::v1::{self, IdType, LoanResult, LoanStatus, Measure};
+use interlock_wire::v1::{self, DegradedReason, IdType, LoanResult, LoanStatus, Measure};
 use tonic::Status;
 
 use super::deployment::MEMBERS;
@@ -194,6 +195,7 @@ impl Lending {
             loan.as_of = days_ago(2);
             loan.days_overdue = 65;
             loan.applied_measure = Some(Measure::Freeze.into());
+            NOTICE.clone_into(&mut loan.notice_ref);
         }
         let request = v1::ReportLoansRequest {
             loans: vec![loan],
@@ -229,10 +231,7 @@ impl Lending {
 
     /// The measure that the consortium has announced.
     async fn look_up(&self, member: &str, borrower: Borrower) -> Measure {
-        let request = v1::LookupRequest {
-            subjects: vec![borrower.document()],
-            ..Default::default()
-        };
+        let request = lookup_request(vec![borrower.document()]);
         self.call(member, async |node| {
             let answer = node
                 .platform()
@@ -240,7 +239,7 @@ impl Lending {
                 .lookup(request.clone())
                 .await?
                 .into_inner();
-            if is_degraded(answer.freshness.as_ref()) {
+            if is_marked(node, answer.freshness.as_ref()) {
                 return Ok(None);
             }
             let decided = answer.decisions[0].consortium.clone().unwrap_or_default();
@@ -251,21 +250,14 @@ impl Lending {
 
     /// Checks the borrower's only application at this member.
     async fn check(&self, member: &str, borrower: Borrower) -> Counts {
-        let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant {
-                identifiers: vec![borrower.document()],
-                ..Default::default()
-            }),
-            case_ref: format!("A-{}", borrower.number),
-            ..Default::default()
-        };
+        let request = check_request(vec![borrower.document()], format!("A-{}", borrower.number));
         self.call(member, async |node| {
             let mut activities = ActivitiesClient::new(node.connect().await?);
             let answer = activities
                 .check_application(request.clone())
                 .await?
                 .into_inner();
-            if !answer.complete || is_degraded(answer.freshness.as_ref()) {
+            if is_marked(node, answer.freshness.as_ref()) || !answer.complete {
                 return Ok(None);
             }
             let counts = answer.counts.expect("a complete answer has counts");
@@ -297,6 +289,19 @@ impl Lending {
         });
         Box::pin(answer).await
     }
+}
+
+/// Whether an answer is degraded. That must never be because the versions in a cluster read their settings
+/// differently.
+fn is_marked(node: &Node, freshness: Option<&v1::Freshness>) -> bool {
+    let readiness = freshness.and_then(|it| it.readiness.as_ref());
+    let mut reasons = readiness.into_iter().flat_map(v1::Readiness::reasons);
+    assert!(
+        !reasons.any(|it| it == DegradedReason::Configuration),
+        "{} has other settings than its leader",
+        node.name
+    );
+    is_degraded(freshness)
 }
 
 /// Waits until an answer reflects a report. Until then, it must be what it was before.

@@ -9,6 +9,7 @@ use crate::eventually;
 use crate::released::differences;
 use crate::released::releases::NEWEST_RELEASE;
 use crate::released::versioned_node::{VersionedNode, run};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::{POLICY, found_nodes};
 use crate::support::governed::word;
 use crate::support::node::PROGRAM;
@@ -52,7 +53,11 @@ impl MixedConsortium {
         let tags = expected
             .iter()
             .flat_map(|(subject, _)| ["--tag", subject.as_str()]);
-        let check: Vec<&str> = ["lookup"].into_iter().chain(tags).collect();
+        let check: Vec<&str> = ["lookup"]
+            .into_iter()
+            .chain(CONSENT.split(' '))
+            .chain(tags)
+            .collect();
         let measures: Vec<&str> = expected.iter().map(|(_, measure)| *measure).collect();
         eventually(&format!("every node applies {measures:?}"), async || {
             let answers = self
@@ -226,7 +231,7 @@ pub(super) fn raise(node: &VersionedNode, subject: &Subject, rule_version: &str)
         "--tag",
         subject,
     ];
-    let rule = ["--rule-version", rule_version];
+    let rule = ["--rule-version", rule_version, "--notice-ref", "N-1"];
     let raised = node.run(&[&["flag", "raise"], &flag[..], &more, &rule].concat());
     raised["statements"][0].as_str().expect("an id").to_owned()
 }

@@ -5,7 +5,10 @@
 
 mod ci;
 mod deployment;
+mod directory;
 mod large_proofs;
 mod lending;
 mod mixed_consortium;
+mod nightly_import;
 mod released_callers;
+mod released_examples;

@@ -1,4 +1,4 @@
-//! The released command line and clients call an upgraded cluster.
+//! The released command line, clients and example backends call an upgraded cluster.
 //!
 //! They check fields that only tell them that a node is new enough. A comment names each at a call that
 //! fails without it.
@@ -9,7 +9,7 @@ use interlock_test_support::process::run;
 use serde_json::{Value, json};
 
 use super::deployment::Deployment;
-use crate::importing::day;
+use crate::support::commands::CONSENT;
 
 /// Builds and runs the released Python and Java clients.
 const CLIENTS: &str = concat!(
@@ -29,11 +29,13 @@ pub(super) fn create_token(deployment: &Deployment) -> String {
 
 pub(super) fn assert_clients_work(deployment: &Deployment, token: &str) {
     let (_, address) = deployment.balancer.as_ref().expect("there is a cluster");
-    for language in ["python", "java"] {
+    for caller in ["python", "java", "python-example", "java-example"] {
         let mut command = Command::new(CLIENTS);
-        command.arg(language);
-        command.env("INTERLOCK_NODE", format!("http://{address}"));
+        command.arg(caller);
+        command.env("INTERLOCK_NODE", format!("https://{address}"));
+        command.env("INTERLOCK_CA", deployment.node("a").home.join("api.crt"));
         command.env("INTERLOCK_TOKEN", token);
+        command.env("INTERLOCK_POSTGRES", deployment.postgres.url("postgres"));
         run(&mut command).unwrap_or_else(|error| panic!("{error}"));
     }
 }
@@ -41,7 +43,9 @@ pub(super) fn assert_clients_work(deployment: &Deployment, token: &str) {
 pub(super) fn assert_commands_work(deployment: &Deployment) {
     let ask = |line: &str| deployment.ask_released("a", line).success();
 
-    let checked = ask(&format!("activity check {BORROWER} --case-ref CLI-A"));
+    let checked = ask(&format!(
+        "activity check {BORROWER} {CONSENT} --case-ref CLI-A"
+    ));
     assert_eq!(
         json!([
             checked["apply"],
@@ -54,7 +58,7 @@ pub(super) fn assert_commands_work(deployment: &Deployment) {
     // `reads_details`
     let reported = ask(&format!(
         "loan report CLI-L {BORROWER} --as-of 1d --status OVERDUE --days-overdue 65 \
-         --applied-measure FREEZE --record-activity --granted-at 90d --balance 1000"
+         --applied-measure FREEZE --notice-ref N-1 --record-activity --granted-at 90d --balance 1000"
     ));
     assert_eq!(reported["after"], "REVIEW");
     let loan = &ask("loan show CLI-L")["loans"][0];
@@ -71,7 +75,7 @@ pub(super) fn assert_commands_work(deployment: &Deployment) {
 
     // `audited`
     ask(&format!(
-        "proof export {DOCUMENT} --purpose inquiry --out decision.proof"
+        "proof export {DOCUMENT} {CONSENT} --out decision.proof"
     ));
     let verdict = ask("proof verify decision.proof");
     assert_eq!(
@@ -102,36 +106,10 @@ pub(super) fn assert_commands_work(deployment: &Deployment) {
         "activity dispute {DOCUMENT} --kind APPLIED --ground NOT_MINE"
     ));
 
-    assert_imports_work(deployment);
     for node in &deployment.consortium.nodes {
         let status = deployment.ask_released(&node.name, "node status").success();
         assert_eq!(status["member"], node.member);
     }
-}
-
-fn assert_imports_work(deployment: &Deployment) {
-    deployment.write(
-        "loans.csv",
-        "Contract,ID card,Days past due,Balance\nCLI-I,999999199001010091,40,500\n",
-    );
-    let import = format!(
-        "loan import loans.csv --as-of {} --applied-measure FREEZE",
-        day(2)
-    );
-
-    // `require_map`. A dry run starts no import, so only the command can refuse it.
-    deployment
-        .ask_released("a", &format!("{import} --dry-run"))
-        .fails_with("only with a confirmed map");
-
-    // `reads_details`. Without it, the import warns that it has ignored the amounts.
-    let imported = deployment
-        .ask_released("bolt", &format!("{import} --yes"))
-        .success();
-    assert_eq!(
-        json!([imported["rows"]["applied"], imported["warnings"]]),
-        json!([1, []])
-    );
 }
 
 #[track_caller]

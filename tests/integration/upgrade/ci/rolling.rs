@@ -1,4 +1,4 @@
-//! A consortium that the last release has founded is upgraded one process at a time.
+//! A consortium that the last release has founded is upgraded one process at a time, with no file edited.
 //!
 //! Meanwhile, the torture test's callers raise, withdraw and repeat flags at every node, and follow its
 //! decisions and its journal. [`Lending`] adds applications, loans and look-ups.
@@ -17,10 +17,11 @@ use crate::released::releases::NEWEST_RELEASE;
 use crate::support::node::PROGRAM;
 use crate::upgrade::deployment::{Deployment, INSTANCES, Layout};
 use crate::upgrade::lending::Lending;
+use crate::upgrade::nightly_import::assert_night_is_imported;
 use crate::upgrade::released_callers::{assert_clients_work, assert_commands_work, create_token};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs the released program, PostgreSQL, HAProxy, Python and Java"]
+#[ignore = "needs the released program, PostgreSQL, HAProxy, OpenSSL, Python and Java"]
 async fn a_cluster_and_a_counter_are_upgraded_under_load_and_serve_released_callers() {
     let Some(released) = NEWEST_RELEASE.program() else {
         return;
@@ -28,6 +29,8 @@ async fn a_cluster_and_a_counter_are_upgraded_under_load_and_serve_released_call
     let _turn = crate::torture::ONE_CLUSTER.lock().await;
     let mut deployment = Box::pin(Deployment::start(&released, Layout::Recommended)).await;
     let token = create_token(&deployment);
+    let files = deployment.files();
+    assert_night_is_imported(&deployment, &released, 4);
 
     let lending = Box::pin(under_load(&mut deployment, async |deployment, lending| {
         deployment.upgrade_node("bolt").await;
@@ -56,9 +59,12 @@ async fn a_cluster_and_a_counter_are_upgraded_under_load_and_serve_released_call
     }))
     .await;
 
+    assert_night_is_imported(&deployment, &released, 3);
+    assert_night_is_imported(&deployment, Path::new(PROGRAM), 2);
     assert_commands_work(&deployment);
     assert_clients_work(&deployment, &token);
     Box::pin(assert_counter_recovers(&mut deployment, &lending)).await;
+    assert_eq!(deployment.files(), files);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -9,6 +9,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
+from consent import CONSENT
 from poll import until
 
 from interlock_client import Client, Measure, Subject, device
@@ -18,19 +19,22 @@ MEMBERS = ("lender-1", "lender-2", "lender-3")
 
 
 class Consortium:
-    """Three members, each with a node. `program` is the built `interlock`."""
+    """Three members, each with a node, and their counter. `program` is the built `interlock`."""
 
     def __init__(self, program: Path, directory: Path, port: int) -> None:
         self._program = program
         self._directory = directory
         self._nodes: dict[str, subprocess.Popen[bytes]] = {}
-        self._found(port)
+        script = REPOSITORY / "clients" / "found-test-consortium"
+        subprocess.run([script, directory, str(port)], env={**os.environ, "INTERLOCK": str(program)}, check=True)
+        self._counter = self._run("counter", directory / "counter.toml")
+        until(lambda: "is ready" in (directory / "counter.log").read_text(), "the counter is ready")
         for member in MEMBERS:
             self.start(member)
         self.clients = {member: Client(self.target(member), deadline=10) for member in MEMBERS}
         for client in self.clients.values():
-            client.lookup_subjects([device("any")], deadline=30)
-        # A node answers look-ups before it signs, and until then it records no application.
+            client.lookup_subjects([device("any")], deadline=30, **CONSENT)
+        # A node answers look-ups before it is ready, and until then its checks give REVIEW.
         until(lambda: all(self._is_ready(member) for member in MEMBERS), "every node signs and is ready")
 
     def target(self, member: str) -> str:
@@ -39,15 +43,7 @@ class Consortium:
 
     def start(self, member: str) -> None:
         """Starts a member's node, or starts it again."""
-        with (self._directory / member / "node.log").open("ab") as log:
-            command: list[str | Path] = [
-                self._program,
-                "node",
-                "run",
-                "--config",
-                self._directory / member / "node.toml",
-            ]
-            self._nodes[member] = subprocess.Popen(command, stdout=log, stderr=log)
+        self._nodes[member] = self._run("node", self.home(member) / "node.toml")
 
     def home(self, member: str) -> Path:
         """The directory of a member's node."""
@@ -78,15 +74,17 @@ class Consortium:
         self._nodes[member].send_signal(number)
 
     def stop(self) -> None:
-        """Ends all nodes."""
+        """Ends all nodes and the counter."""
         for client in self.clients.values():
             client.close()
         for member in list(self._nodes):
             self.kill(member)
+        self._counter.kill()
+        self._counter.wait()
 
     def applied(self, member: str, subjects: Sequence[Subject]) -> list[Measure] | None:
         """What the member's node applies to borrowers; None while an announced measure is not in force yet."""
-        answers = self.clients[member].lookup_subjects(subjects)
+        answers = self.clients[member].lookup_subjects(subjects, **CONSENT)
         for answer in answers:
             assert answer.details
             if answer.details.own.announced != answer.details.own.effective:
@@ -97,24 +95,7 @@ class Consortium:
         status = json.loads(self.command(member, "node", "status", "-o", "json"))
         return not status["not_signing"] and bool(status["readiness"]["ready"])
 
-    def _found(self, port: int) -> None:
-        """Has scripts/devnet make the keys and the charter, and stops the nodes that it starts."""
-        target = self._directory / "target"
-        (target / "release").mkdir(parents=True)
-        (target / "release" / "interlock").symlink_to(self._program)
-        command: list[str | Path] = [
-            *(REPOSITORY / "scripts" / "devnet", "--no-build", "--names", ",".join(MEMBERS)),
-            *("--dir", self._directory, "--port", str(port)),
-            *("--policy", REPOSITORY / "clients" / "test-policy.toml"),
-        ]
-        log = self._directory / "devnet.log"
-        with log.open("wb") as output:
-            environment = {**os.environ, "CARGO_TARGET_DIR": str(target)}
-            devnet = subprocess.Popen(command, env=environment, stdout=output, stderr=output)
-        ready = self._directory / "ready"
-        try:
-            until(lambda: ready.exists() or devnet.poll() is not None, "the consortium is founded", 60)
-            assert devnet.poll() is None, log.read_text()
-        finally:
-            devnet.terminate()
-            devnet.wait()
+    def _run(self, kind: str, config: Path) -> subprocess.Popen[bytes]:
+        """Starts a node or the counter. Its log is beside its configuration."""
+        with config.with_suffix(".log").open("ab") as log:
+            return subprocess.Popen([self._program, kind, "run", "--config", config], stdout=log, stderr=log)

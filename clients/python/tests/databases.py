@@ -53,7 +53,7 @@ def break_connections(kind: str, connect: Connect) -> None:
         with connect() as connection:
             connection.execute(
                 "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
-                "WHERE pid <> pg_backend_pid() AND backend_type = 'client backend'"
+                "WHERE pid <> pg_backend_pid() AND datname = current_database() AND backend_type = 'client backend'"
             )
     elif kind in {"mariadb", "mysql"}:
         connection = connect()

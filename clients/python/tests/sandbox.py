@@ -1,4 +1,4 @@
-"""Runs `interlock dev --production`."""
+"""Runs `interlock dev`."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ class Sandbox(NamedTuple):
 
 
 @contextmanager
-def production_sandbox() -> Iterator[Sandbox]:
-    command = [os.environ["INTERLOCK"], "dev", "--production", "--listen", "127.0.0.1:0", "-o", "json"]
+def running_sandbox() -> Iterator[Sandbox]:
+    command = [os.environ["INTERLOCK"], "dev", "--listen", "127.0.0.1:0", "-o", "json"]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
         try:
             assert process.stdout

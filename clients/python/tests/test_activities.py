@@ -8,6 +8,7 @@ from typing import Any
 
 import grpc
 import pytest
+from consent import CONSENT
 from consortium import Consortium
 from fake_node import ACTIVITIES, FakeNode, refusal
 from interlock_client.v1 import activity_pb2
@@ -106,21 +107,21 @@ def test_an_unanswered_end_names_its_key(node: FakeNode) -> None:
 def test_the_third_lender_sees_the_others(consortium: Consortium) -> None:
     applicant = [device("tablet"), id_number("110101199003070038")]
     first, second, third = consortium.clients.values()
-    said = first.check_application(applicant, "A-1")
+    said = first.check_application(applicant, "A-1", **CONSENT)
     assert (said.apply, said.counts, said.is_repeated) == (Measure.NONE, ActivityCounts(1, timedelta(days=7), 0), False)
-    again = first.check_application(applicant, "A-1")
+    again = first.check_application(applicant, "A-1", **CONSENT)
     assert (again.activity, again.is_repeated) == (said.activity, True)
-    second.check_application(applicant, "A-1")
+    second.check_application(applicant, "A-1", **CONSENT)
 
     def counted() -> int:
-        counts = third.check_application(applicant, "A-3").counts
+        counts = third.check_application(applicant, "A-3", **CONSENT).counts
         return counts.lenders if counts else 0
 
     until(lambda: counted() == 3, "all three are counted")
-    said = third.check_application(applicant, "A-3", purpose="loan application")
+    said = third.check_application(applicant, "A-3", **CONSENT)
     assert (said.apply, said.decided_by, said.complete) == (Measure.REVIEW, 1, True)
     with pytest.raises(Refused) as refused:
-        third.check_application(applicant, "")
+        third.check_application(applicant, "", **CONSENT)
     assert [wrong.field for wrong in refused.value.fields] == ["case_ref"]
 
     disputed = third.dispute_activity(applicant[1], kind=ActivityKind.APPLIED, by="li", why="stolen card")
@@ -150,6 +151,6 @@ def test_loans_are_recorded_and_ended(consortium: Consortium) -> None:
 
     ended = asyncio.run(end())
     assert (ended.closed, ended.unknown) == (1, (1,))
-    said = client.check_application([borrower], "A-1")
+    said = client.check_application([borrower], "A-1", **CONSENT)
     assert said.counts
     assert said.counts.loans == 1

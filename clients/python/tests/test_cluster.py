@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from accounts import Accounts
 from cluster import Cluster
+from consent import CONSENT, severe_flag
 from databases import connector
 from either_client import opened, result
 from poll import until
@@ -24,11 +25,7 @@ from interlock_client import (
     Change,
     Client,
     Customer,
-    Flag,
     Follower,
-    Measure,
-    Reason,
-    Severity,
     State,
     device,
 )
@@ -63,9 +60,9 @@ class Lender:
             while not self.stopping.wait(0.02):
                 name = f"d-{len(self.customers)}"
                 client = (self.client, other)[len(self.customers) % 2]
-                await result(client.lookup_applicant(device(name)))
-                await result(client.check_application(device(name), case_ref=name))
-                flag = Flag(device(name), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
+                await result(client.lookup_applicant(device(name), **CONSENT))
+                await result(client.check_application(device(name), case_ref=name, **CONSENT))
+                flag = severe_flag(device(name))
                 await result(client.raise_flags([flag]))
                 await result(client.add_customers([Customer(name, [device(name)])]))
                 self.customers.append(name)
@@ -109,5 +106,11 @@ def test_no_call_fails_and_nothing_is_doubled(cluster: Cluster, tmp_path: Path, 
         calls.result()
         until(lambda: len(accounts.mirror()) == len(lender.customers), "the mirror has everybody")
         assert [len(client.find_flags(device(name))) for name in lender.customers] == [1] * len(lender.customers)
+
+        # This consortium has no counter.
+        until(lambda: client.check_application(device("last"), "A-1", **CONSENT).complete, "a check is complete")
+        answer = client.check_application(device("last"), "A-1", **CONSENT)
+        assert (answer.counts, answer.fallback, answer.recorded) == (None, None, False)
+        assert client.explain(device("last")).counts is None
     accounts.check()
     assert not any(snapshots)

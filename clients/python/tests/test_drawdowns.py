@@ -1,4 +1,4 @@
-"""Drawdown checks at a production sandbox, and at fake nodes that fail."""
+"""Drawdown checks at the sandbox, and at fake nodes that fail."""
 
 from __future__ import annotations
 
@@ -9,22 +9,22 @@ from typing import Any
 
 import grpc
 import pytest
+from consent import CONSENT
 from either_client import both_clients, opened, result
 from fake_node import ACTIVITIES, PLATFORM, FakeNode, refusal
 from interlock_client.v1 import platform_pb2
-from sandbox import Sandbox, production_sandbox
+from sandbox import Sandbox, running_sandbox
 
 from interlock_client import Client, LoanReport, LoanStatus, Measure, Refused, id_number
 
 OWES = id_number("999999199001010091")
 OUTAGE = id_number("999999199001010120")
-CONSENT: dict[str, Any] = {"purpose": "drawdown", "consent": "K-1"}
 
 
 @pytest.fixture(scope="module")
 def sandbox() -> Iterator[Sandbox]:
     granted = datetime.now(timezone.utc) - timedelta(days=200)
-    with production_sandbox() as running, Client(running.address, token=running.token) as client:
+    with running_sandbox() as running, Client(running.address, token=running.token) as client:
         for loan, borrower in [("L-1", OWES), ("L-2", OUTAGE)]:
             report = LoanReport(loan, borrower, granted, LoanStatus.CURRENT, record_activity=True, granted_at=granted)
             client.report_loans([report])

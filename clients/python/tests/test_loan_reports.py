@@ -31,7 +31,7 @@ from interlock_client import (
 
 DAY = timedelta(days=1)
 AS_OF = datetime.now(timezone.utc) - 3 * DAY
-CURRENT = LoanReport("L-1", device("loan-book"), AS_OF, LoanStatus.CURRENT)
+CURRENT = LoanReport("L-1", device("loan-book"), AS_OF, LoanStatus.CURRENT, notice_ref="N-1", keep_private=True)
 BOOK = [replace(CURRENT, loan=f"B-{number}") for number in range(1_001)]
 
 
@@ -86,11 +86,21 @@ def test_the_node_reads_the_application(consortium: Consortium) -> None:
     assert [it.result for it in outcomes] == [LoanResult.APPLIED, LoanResult.REFUSED]
 
 
+def test_a_new_loan_is_shared_or_private(consortium: Consortium) -> None:
+    client, private = consortium.clients["lender-1"], replace(CURRENT, loan="L-private")
+    with pytest.raises(LoansNotApplied, match="keep_private"):
+        client.report_loans([replace(private, keep_private=False)])
+    client.report_loans([private])
+    assert not client.get_loans(["L-private"])["L-private"].is_running
+
+
 def test_a_loan_falls_behind_and_is_settled(consortium: Consortium) -> None:
     client = consortium.clients["lender-1"]
     number = "110101199003070011"  # a loan number that is also a valid ID number
     borrower = [device("loan-phone"), id_number("110101199003070097")]
-    granted = replace(CURRENT, loan=number, borrower=borrower, record_activity=True, granted_at=AS_OF - 200 * DAY)
+    granted = replace(
+        CURRENT, loan=number, borrower=borrower, record_activity=True, keep_private=False, granted_at=AS_OF - 200 * DAY
+    )
     late = replace(granted, status=LoanStatus.OVERDUE, days_overdue=95, applied_measure=Measure.LOCK)
 
     [preview] = client.preview_loans([late])

@@ -14,7 +14,7 @@ import pytest
 from consortium import REPOSITORY
 from databases import connector
 from poll import until
-from sandbox import Sandbox, production_sandbox
+from sandbox import Sandbox, running_sandbox
 
 PAGE = (REPOSITORY / "docs" / "guides" / "python.md").read_text()
 README = (REPOSITORY / "clients" / "python" / "README.md").read_text()
@@ -26,7 +26,7 @@ def blocks(language: str, page: str = PAGE) -> list[str]:
 
 @pytest.fixture
 def sandbox(monkeypatch: pytest.MonkeyPatch) -> Iterator[Sandbox]:
-    with production_sandbox() as sandbox:
+    with running_sandbox() as sandbox:
         monkeypatch.setenv("INTERLOCK_NODE", sandbox.address)
         monkeypatch.setenv("INTERLOCK_TOKEN", sandbox.token)
         yield sandbox

@@ -7,6 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import closing, suppress
 
 import pytest
+from consent import CONSENT
 from consortium import Consortium
 
 from interlock_client import AsyncClient, device
@@ -51,14 +52,14 @@ async def test_cleartext_bypasses_the_proxy(relay: Relay, monkeypatch: pytest.Mo
             monkeypatch.delenv(name, raising=False)
         monkeypatch.setenv("http_proxy", f"http://127.0.0.1:{proxy.sockets[0].getsockname()[1]}")
         async with AsyncClient(relay.target, deadline=10) as client:
-            await client.lookup_applicant(device("d"))
+            await client.lookup_applicant(device("d"), **CONSENT)
     assert relay.connections == 1
 
 
 async def test_a_silent_connection_is_replaced(relay: Relay) -> None:
     # This takes 15 seconds, and over a minute with gRPC's default ping timeout.
     async with AsyncClient(relay.target, deadline=45) as client:
-        await client.lookup_applicant(device("d"))
+        await client.lookup_applicant(device("d"), **CONSENT)
         relay.silenced = relay.connections
-        await client.lookup_applicant(device("d"))
+        await client.lookup_applicant(device("d"), **CONSENT)
     assert relay.connections == 2

@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from accounts import Accounts
+from consent import CONSENT, severe_flag
 from consortium import MEMBERS, Consortium
 from databases import Connect
 from either_client import opened, result
@@ -24,16 +25,14 @@ from interlock_client import (
     Client,
     CureKind,
     Customer,
-    Flag,
     Follower,
     Measure,
     Mirror,
-    Reason,
     Refused,
-    Severity,
     State,
     Unavailable,
     device,
+    id_number,
 )
 
 OWN, *OTHERS = MEMBERS
@@ -46,7 +45,7 @@ def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Consortium]:
     nodes = Consortium(Path(os.environ["INTERLOCK"]).resolve(), tmp_path_factory.mktemp("o"), PORT + 1)
     try:
         for member in OTHERS:
-            nodes.clients[member].raise_flags([Flag(LOCKED, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)])
+            nodes.clients[member].raise_flags([severe_flag(LOCKED)])
         until(lambda: nodes.applied(OWN, [LOCKED]) == [Measure.LOCK], "the lock is in force")
         yield nodes
     finally:
@@ -65,21 +64,21 @@ def certificate(directory: Path, name: str) -> tuple[Path, Path]:
 async def test_tokens_rotate_over_mutual_tls(nodes: Consortium, connect: Connect) -> None:
     home, target = nodes.home(OWN), f"https://127.0.0.1:{PORT}"
     (ca, _), (cert, key) = certificate(home, "api"), certificate(home, "backend")
-    settings = f'listen = "127.0.0.1:{PORT}"\ntokens = "tokens"\ncertificate = "api.crt"\nkey = "api.key"\n'
+    settings = f'listen = "127.0.0.1:{PORT}"\ncertificate = "api.crt"\nkey = "api.key"\n'
     settings += 'client_certificates = "backend.crt"\n'
     config, file = home / "node.toml", home / "token"
-    config.write_text(config.read_text().replace("\nsocket = ", f"\n{settings}socket = "))
+    config.write_text(config.read_text() + settings)
     nodes.kill(OWN)
     nodes.start(OWN)
     nodes.clients[OWN].add_customers([Customer("K-1", [LOCKED])])
 
     def issue(name: str) -> None:
-        output = nodes.command(OWN, "token", "create", "--name", name, "--role", "lookup,watch")
+        output = nodes.command(OWN, "token", "create", "--name", name, "--backend", "--role", "lookup,watch")
         file.write_text(re.findall(r"ilk_[\w-]+", output)[0] + "\n")
 
     issue("old")
     with Client(target, ca=ca, token_file=file) as anonymous, pytest.raises(Unavailable):
-        anonymous.lookup_applicant(LOCKED)
+        anonymous.lookup_applicant(LOCKED, **CONSENT)
     accounts, tls = Accounts(connect), {"ca": ca, "cert": cert, "key": key}
     async with (
         opened(Client, target, token_file=file, **tls) as one,
@@ -88,17 +87,17 @@ async def test_tokens_rotate_over_mutual_tls(nodes: Consortium, connect: Connect
         with Follower(one, connect, accounts.handle):
             until(accounts.mirror, "the follower has connected")
             for client in (one, two):
-                assert (await result(client.lookup_applicant(LOCKED))).apply is Measure.LOCK
+                assert (await result(client.lookup_applicant(LOCKED, **CONSENT))).apply is Measure.LOCK
             issue("new")
             nodes.command(OWN, "token", "revoke", "old")
             for client in (one, two):
-                assert (await result(client.lookup_applicant(LOCKED))).apply is Measure.LOCK
+                assert (await result(client.lookup_applicant(LOCKED, **CONSENT))).apply is Measure.LOCK
             file.write_text("")
             one.remove_customers(["K-1"])
             until(lambda: not accounts.mirror(), "the follower uses the new token")
         nodes.command(OWN, "token", "revoke", "new")
         with pytest.raises(Refused, match="BAD_TOKEN"):
-            one.lookup_applicant(LOCKED)
+            one.lookup_applicant(LOCKED, **CONSENT)
 
 
 def test_unusable_credentials_fail_at_once(tmp_path: Path) -> None:
@@ -124,18 +123,24 @@ def test_a_node_without_peers_answers_and_is_degraded(nodes: Consortium, connect
     for member in MEMBERS:
         nodes.kill(member)
     nodes.start(OWN)
-    answer = client.check_application(LOCKED, "A-1", on_unavailable=Measure.REVIEW, deadline=30)
-    assert (answer.apply, answer.recorded, answer.is_degraded) == (Measure.LOCK, False, True)
-    assert answer.fallback
-    assert answer.fallback.reason == "NOT_SIGNING"
+    answer = client.check_application(LOCKED, "A-1", on_unavailable=Measure.REVIEW, deadline=30, **CONSENT)
+    assert (answer.apply, answer.decided_by, answer.complete, answer.is_degraded) == (Measure.LOCK, 0, False, True)
     assert answer.counts, "the check itself was answered"
+
+    unknown = id_number("110101199003070038")
+    answer = client.check_application(unknown, "A-2", deadline=30, **CONSENT)
+    assert (answer.apply, answer.decided_by, answer.complete, answer.fallback) == (Measure.REVIEW, None, False, None)
+    check, reasons = client.explain(unknown).last_check, client.get_notice(unknown).last_check
+    assert check
+    assert reasons
+    assert (check.raised_by_degradation, bool(check.degraded_reasons), reasons.is_degraded) == (True, True, True)
     assert client.get_notice(LOCKED).is_degraded
     with Follower(client, connect, accounts.handle), closing(connect()) as connection:
         until(lambda: Mirror().status(connection).is_degraded, "the mirror is degraded")
         for member in OTHERS:
             nodes.start(member)
         until(lambda: Mirror().status(connection).readiness, "the mirror is ready")
-    until(lambda: client.check_application(LOCKED, "A-1").recorded, "the repeated check is recorded")
+    until(lambda: client.check_application(unknown, "A-2", **CONSENT).apply is Measure.NONE, "checks are usual again")
 
 
 def lock_by_hand(nodes: Consortium, reference: str) -> None:

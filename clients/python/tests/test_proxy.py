@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from consent import CONSENT, severe_flag
 from consortium import REPOSITORY, Consortium
 from databases import connector
 from poll import until
@@ -21,8 +22,6 @@ from interlock_client import (
     Flag,
     Follower,
     Measure,
-    Reason,
-    Severity,
     Unavailable,
     device,
     watch,
@@ -32,7 +31,7 @@ OWN = "lender-1"
 
 
 def flag(name: str) -> Flag:
-    return Flag(device(name), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
+    return severe_flag(device(name))
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +66,7 @@ def test_a_response_of_the_proxy_is_an_outage(nginx: Path, fault: str) -> None:
     assert failure.value.idempotency_key
 
     with Client([target, f"unix:{nginx}/proxy.sock"], deadline=10) as client:
-        assert client.lookup_applicant([device("proxy-0")]).apply is Measure.NONE
+        assert client.lookup_applicant([device("proxy-0")], **CONSENT).apply is Measure.NONE
 
 
 def test_a_follower_outlasts_a_killed_node_and_a_frozen_one(

@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from consent import CONSENT, severe_flag
 from consortium import Consortium
 from either_client import both_clients, opened, result
 from fake_node import PLATFORM, REVIEW, FakeNode
@@ -15,10 +16,8 @@ from poll import until
 from interlock_client import (
     DisputeGround,
     DisputeOutcome,
-    Flag,
     Measure,
     Reason,
-    Severity,
     Standing,
     device,
 )
@@ -27,9 +26,9 @@ from interlock_client import (
 @both_clients
 async def test_a_flag_is_found_explained_and_disputed(consortium: Consortium, kind: type) -> None:
     own, borrower, case = consortium.clients["lender-1"], device(f"query-{kind.__name__}"), f"Q-{kind.__name__}"
-    raised = own.raise_flags([Flag(borrower, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK, case_ref=case)])
+    raised = own.raise_flags([severe_flag(borrower, case_ref=case)])
     statement = raised.outcome.statement
-    until(lambda: own.lookup_applicant(borrower).apply, "the measure is in force")
+    until(lambda: own.lookup_applicant(borrower, **CONSENT).apply, "the measure is in force")
     async with opened(kind, consortium.target("lender-1")) as client:
         [flag] = await result(client.find_flags(case_ref=case))
         assert (flag.statement, flag.standing, flag.points) == (statement, Standing.COUNTS, 80)

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 from accounts import Accounts
+from consent import CONSENT, severe_flag
 from consortium import Consortium
 from databases import Connect, break_connections
 from poll import until
@@ -23,9 +24,7 @@ from interlock_client import (
     InEffect,
     Measure,
     NotInEffect,
-    Reason,
     Refused,
-    Severity,
     WithdrawCause,
     device,
     id_number,
@@ -35,7 +34,7 @@ OWN, OTHERS = "lender-1", ("lender-2", "lender-3")
 
 
 def locked(name: str) -> Flag:
-    return Flag(device(name), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
+    return severe_flag(device(name))
 
 
 def test_a_flag_is_raised_looked_up_and_withdrawn(consortium: Consortium) -> None:
@@ -43,7 +42,10 @@ def test_a_flag_is_raised_looked_up_and_withdrawn(consortium: Consortium) -> Non
     raised = other.raise_flags([locked("d-1")])
     assert isinstance(raised.outcome, InEffect)
     assert raised.outcome.after is Measure.REDUCE_LIMIT
-    until(lambda: own.lookup_applicant([device("d-0"), device("d-1")]).apply, "the measure is in force elsewhere")
+    until(
+        lambda: own.lookup_applicant([device("d-0"), device("d-1")], **CONSENT).apply,
+        "the measure is in force elsewhere",
+    )
     answer = own.lookup_applicant([device("d-0"), device("d-1")], purpose="loan application", consent="K-1")
     assert (answer.apply, answer.decided_by, answer.complete) == (Measure.REDUCE_LIMIT, 1, True)
     other.withdraw(raised.outcome.statement, WithdrawCause.REPAID, by="li", why="paid")
@@ -62,12 +64,35 @@ def test_a_cure_is_about_its_case(consortium: Consortium) -> None:
     assert cured.after is Measure.NONE
 
 
+def test_a_cure_of_several_cases_must_say_so(consortium: Consortium) -> None:
+    own = consortium.clients[OWN]
+    own.raise_flags([severe_flag(device("d-3"), case) for case in ("C-1", "C-2")])
+    with pytest.raises(Refused, match="case_ref"):
+        own.raise_cure(device("d-3"), CureKind.REPAID)
+    cured = own.raise_cure(device("d-3"), CureKind.REPAID, all_cases=True).outcome
+    assert isinstance(cured, InEffect)
+    assert cured.after is Measure.NONE
+
+
+def test_an_applied_measure_of_none_is_sent_and_a_refused_flag_raises(consortium: Consortium) -> None:
+    own = consortium.clients[OWN]
+    unapplied = replace(locked("d-4"), applied_measure=Measure.NONE)
+    outcome = own.raise_flags([unapplied]).outcome
+    assert isinstance(outcome, InEffect)
+    assert outcome.supports is Measure.NONE
+
+    own.raise_flags([locked("d-4")])
+    with pytest.raises(NotInEffect) as refused:
+        own.raise_flags([unapplied])
+    assert refused.value.reason == "REFUSED"
+
+
 def test_a_refusal_names_the_field(consortium: Consortium) -> None:
     with pytest.raises(Refused) as refused:
-        consortium.clients[OWN].lookup_applicant([device("d-0"), id_number("123")])
+        consortium.clients[OWN].lookup_applicant([device("d-0"), id_number("123")], **CONSENT)
     assert refused.value.reason == "BAD_REQUEST"
     assert [wrong.field for wrong in refused.value.fields] == ["applicants[0].identifiers[1].identifier.value"]
-    partial = consortium.clients[OWN].lookup_applicant([device("d-0"), id_number("123")], partial=True)
+    partial = consortium.clients[OWN].lookup_applicant([device("d-0"), id_number("123")], partial=True, **CONSENT)
     assert not partial.complete
     with pytest.raises(Refused, match="ID_NUMBER"):
         assert partial.identifiers[1].apply
@@ -136,7 +161,7 @@ def test_look_ups_outlive_a_kill(consortium: Consortium) -> None:
             consortium.kill(OWN)
             consortium.start(OWN)
             killed.set()
-        return client.lookup_applicant([device("outlives")], deadline=30).apply
+        return client.lookup_applicant([device("outlives")], deadline=30, **CONSENT).apply
 
     with Client(consortium.target(OWN)) as client, ThreadPoolExecutor(8) as threads:
         answers = list(threads.map(ask, range(1000)))

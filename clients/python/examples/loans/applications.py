@@ -34,9 +34,8 @@ def decide(answer: ApplicationAnswer, enforced: Measure, amount: int) -> Decisio
         return Decision("VERIFY_IDENTITY", amount)
     if measure >= NO_CREDIT_FROM:
         return Decision("REFUSED", amount)
-    may_be_too_mild = answer.is_degraded or not answer.complete or answer.fallback is not None
     # Each measure includes the milder ones, so a reduced offer needs a review too.
-    if measure >= Measure.REVIEW or may_be_too_mild:
+    if measure >= Measure.REVIEW or not answer.complete:
         return Decision("REVIEW", amount)
     # Your own credit scoring belongs here.
     return Decision("APPROVED", amount)
@@ -141,7 +140,7 @@ def _pay_if_approved(cursor: Any, loan: str, reference: str, decision: Decision)
     if decision.state != "APPROVED":
         return decision
     # Your credit limit and your payment order belong in this transaction.
-    add_loan(cursor, loan, reference, now())
+    add_loan(cursor, loan, reference, now(), has_consent=True)
     return Decision("PAID", decision.amount)
 
 

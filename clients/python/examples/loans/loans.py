@@ -19,7 +19,8 @@ OUTSTANDING = IN_ARREARS | {"CURRENT"}
 
 STATUSES = "SELECT loan, status FROM loans JOIN loan_states USING (loan, as_of) WHERE reference = %s"
 STATES = (
-    "SELECT loan, s.as_of, status, days_overdue, buyer, is_reported, granted_at, id_number, phone, device"
+    "SELECT loan, s.as_of, status, days_overdue, buyer, is_reported, granted_at, has_consent,"
+    " id_number, phone, device"
     " FROM loan_states s JOIN loans l USING (loan) JOIN accounts USING (reference)"
 )
 
@@ -34,6 +35,7 @@ class State(NamedTuple):
     buyer: str
     is_reported: bool
     granted_at: int
+    has_consent: bool
     id_number: str
     phone: str
     device: str
@@ -54,8 +56,9 @@ class State(NamedTuple):
             applied_measure=Measure.LOCK if self.status in IN_ARREARS else None,
             notice_ref=_notice_subject(self.loan) if self.status in IN_ARREARS else "",
             buyer=self.buyer,
-            # Without this, other lenders' checks do not count the loan.
-            record_activity=True,
+            # Other lenders' checks count the loan only if the borrower has consented.
+            record_activity=self.has_consent,
+            keep_private=not self.has_consent,
             granted_at=from_micros(self.granted_at),
         )
 
@@ -151,17 +154,17 @@ class Loans:
         return outcomes
 
 
-def add_loan(cursor: Any, loan: str, reference: str, granted_at: datetime) -> None:
+def add_loan(cursor: Any, loan: str, reference: str, granted_at: datetime, *, has_consent: bool) -> None:
     """Adds a loan to the book, in the transaction that pays it out."""
     as_of = to_micros(granted_at)
-    cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s)", (loan, reference, as_of, as_of))
+    cursor.execute("INSERT INTO loans VALUES (%s, %s, %s, %s, %s)", (loan, reference, as_of, as_of, has_consent))
     _store(cursor, [(loan, as_of, "CURRENT", 0, "")], send_at=as_of)
 
 
 def running_loan(database: Database, reference: str) -> str | None:
-    """The customer's newest outstanding loan that has been reported to the node."""
+    """The customer's newest outstanding loan that has been shared through the node."""
     reported = "SELECT 1 FROM loan_states s WHERE s.loan = loans.loan AND s.is_reported"
-    rows = database.execute(f"{STATUSES} AND EXISTS ({reported}) ORDER BY granted_at DESC", reference)
+    rows = database.execute(f"{STATUSES} AND has_consent AND EXISTS ({reported}) ORDER BY granted_at DESC", reference)
     return next((loan for loan, status in rows if status in OUTSTANDING), None)
 
 

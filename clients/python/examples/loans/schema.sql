@@ -21,10 +21,11 @@ CREATE TABLE IF NOT EXISTS applications (
 );
 CREATE INDEX IF NOT EXISTS due_checks ON applications (check_at);
 CREATE TABLE IF NOT EXISTS loans (
-    loan       VARCHAR(32) NOT NULL PRIMARY KEY,    -- the ID of its application
-    reference  VARCHAR(64) NOT NULL,
-    granted_at BIGINT      NOT NULL,
-    as_of      BIGINT      NOT NULL                 -- identifies its current row in loan_states
+    loan        VARCHAR(32) NOT NULL PRIMARY KEY,   -- the ID of its application
+    reference   VARCHAR(64) NOT NULL,
+    granted_at  BIGINT      NOT NULL,
+    as_of       BIGINT      NOT NULL,               -- identifies its current row in loan_states
+    has_consent BOOLEAN     NOT NULL                -- whether the borrower lets other lenders count it
 );
 CREATE INDEX IF NOT EXISTS loans_by_customer ON loans (reference);
 CREATE TABLE IF NOT EXISTS loan_states (

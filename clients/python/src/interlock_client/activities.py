@@ -45,10 +45,13 @@ class ActivityCounts:
 class ApplicationAnswer(ApplicantAnswer):
     """What to do about an application: `apply` is the measure with this application counted.
 
-    `activity` is the id of the recorded application. It is None if the node only simulates, and in a fallback: then
-    the application may not be recorded, so check it again later. A drawdown check records no application.
+    While the node is degraded, `apply` is at least REVIEW and `complete` is False. If that is the only cause,
+    `decided_by` is None.
 
-    Only a counter's answer has `met_rules` and `shared_identifiers`. With `counts_unknown` they are empty, but unknown.
+    `activity` is the id of the recorded application. It is None without a counter, if the node only simulates, and in
+    a fallback. Only a fallback needs to be checked again later. A drawdown check records no application.
+
+    With `counts_unknown`, `met_rules` and `shared_identifiers` are empty, but unknown.
 
     With `counts_partial`, some lenders' applications and loans may be missing from the counts. With
     `counts_recovering`, the counter is restoring lost entries, and `complete` is False: check again in a few minutes.
@@ -64,7 +67,7 @@ class ApplicationAnswer(ApplicantAnswer):
 
     @property
     def counts_unknown(self) -> bool:
-        """Whether the node or the counter did not answer the check, so that `counts` is None."""
+        """Whether `counts` is None. Without a `fallback`, that is because the consortium shares only flags."""
         return self.counts is None
 
     @property
@@ -134,8 +137,8 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         A malformed identifier is skipped, and the answer is then not `complete`. With `partial=False`, or with no
         valid identifier, it raises `Refused` instead.
 
-        A node that cannot write still answers. If the check fails or takes three quarters of the deadline, the answer
-        is the more severe of a look-up and `on_unavailable`, or the latter alone if the look-up fails too. In all these
+        If the check fails or takes three quarters of the deadline, the answer is the more severe of a look-up and
+        `on_unavailable`, or REVIEW if that is not set. If the look-up fails too, it is `on_unavailable` alone. In both
         cases `fallback` is set: check the application again later, with the same number.
 
         The check also fails if the node cannot use its counter. With `allow_unknown_counts`, the node then answers from
@@ -205,7 +208,7 @@ class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedRe
         """Records 1 to 1,000 applications and loans: all or none; with `partial`, a malformed one costs only itself.
 
         One that was recorded before, with the same number, has the outcome `NoEffect`, which is not an error. A node
-        that only simulates records nothing and gives no outcomes.
+        that only simulates records nothing and gives no outcomes. Without a counter, it raises `Unavailable`.
         """
         request = activity_pb2.RecordActivityRequest(
             activities=[_draft(activity) for activity in activities],
@@ -306,7 +309,7 @@ def _application_answer(answer: activity_pb2.CheckApplicationResponse) -> Applic
     reason = answer.not_recorded_reason
     return ApplicationAnswer(
         **decision_fields(answer, answer.freshness),
-        counts=None if answer.counts_unknown else read_counts(answer.counts),
+        counts=read_counts(answer.counts) if answer.HasField("counts") else None,
         met_rules=tuple(map(read_rule, answer.activities)),
         shared_identifiers=tuple(read_shared(it, it.index) for it in answer.shared_identifiers),
         activity=answer.activity or None,

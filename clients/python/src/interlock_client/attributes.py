@@ -56,7 +56,7 @@ class Attributes:
 
     @property
     def activity_unknown(self) -> bool:
-        """Whether applications and loans are unknown. That happens only with `allow_unknown_activity`."""
+        """Whether applications and loans are unknown. That happens without a counter, and in look-ups."""
         return self.running_loans is None
 
 

@@ -70,8 +70,11 @@ class Question(Generic[Answer]):
         if substitute is None or not (isinstance(error, Unavailable) or error.reason in _CANNOT_RECORD):
             return None
 
+        # A look-up does not see other lenders' applications and loans, so its NONE is not enough by default.
+        at_least = Measure.REVIEW if measure is None else measure
+
         def read(answer: platform_pb2.LookupResponse) -> Answer:
-            return substitute.read(answer, measure or Measure.NONE, _fallback(error))
+            return substitute.read(answer, at_least, _fallback(error))
 
         return Question(methods.LOOKUP, substitute.request, read, self.fall_back)
 

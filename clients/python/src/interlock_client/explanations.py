@@ -10,7 +10,7 @@ from .counter import MetRule, SharedIdentifier, read_rule, read_shared
 from .lookups import SubjectAnswer, read_freshness, subject_answer
 from .readiness import Readiness, read_readiness
 from .subjects import Tag
-from .terms import DisputeGround, IdType, Measure, Reason, Severity, Standing
+from .terms import DegradedReason, DisputeGround, IdType, Measure, Reason, Severity, Standing
 from .times import from_micros, optional_time
 from .v1 import decision_pb2, platform_pb2, review_pb2
 
@@ -37,7 +37,8 @@ class KnownFlag:
 class LastCheck:
     """This member's latest check of a borrower. `measure` ignores flags and manual actions.
 
-    If `counts_partial` is true, the counts may be too low.
+    If `counts_partial` is true, the counts may be too low. `degraded_reasons` says why the node was degraded then, and
+    `raised_by_degradation` whether that made the answer more severe than the evidence called for.
     """
 
     at: datetime
@@ -47,14 +48,17 @@ class LastCheck:
     shared_identifiers: tuple[SharedIdentifier, ...]
     counts_partial: bool = False
     is_drawdown: bool = False
+    degraded_reasons: tuple[DegradedReason, ...] = ()
+    raised_by_degradation: bool = False
 
 
 @dataclass(frozen=True)
 class Explanation:
     """The evidence behind a decision, for staff. `details` also has the rules, transitions and manual actions.
 
-    `counts` is None with a counter, and may be too low if `counts_partial` is true. `last_check` is set if this member
-    has checked the borrower. If there is a `counter_problem`, it may be missing or outdated.
+    `counts` is None unless the feeds have activity from before a counter, and may be too low if `counts_partial` is
+    true. `last_check` is set if this member has checked the borrower. If there is a `counter_problem`, it may be
+    missing or outdated.
     """
 
     decision: SubjectAnswer
@@ -68,12 +72,16 @@ class Explanation:
 
 @dataclass(frozen=True)
 class CheckReasons:
-    """Why the latest check at the counter called for a measure, as far as the borrower may be told."""
+    """Why the latest check called for a measure, as far as the borrower may be told.
+
+    If `is_degraded`, the only cause was that the node was degraded, which says nothing about the borrower.
+    """
 
     at: datetime
     met_rules: tuple[MetRule, ...]
     shared_id_types: tuple[IdType, ...]
     is_drawdown: bool = False
+    is_degraded: bool = False
 
 
 @dataclass(frozen=True)
@@ -142,7 +150,7 @@ def read_explanation(pages: list[platform_pb2.ExplainResponse]) -> Explanation:
     return Explanation(
         decision=decision,
         flags=tuple(map(read_flag, whole.flags)),
-        counts=None if whole.HasField("counter") else read_counts(whole.counts),
+        counts=read_counts(whole.counts) if whole.HasField("counts") else None,
         details=whole,
         last_check=_last_check(whole.last_check) if whole.HasField("last_check") else None,
         counter_problem=whole.counter.problem,
@@ -190,6 +198,8 @@ def _last_check(check: decision_pb2.LastCheck) -> LastCheck:
         shared_identifiers=tuple(read_shared(it, None) for it in check.shared_identifiers),
         counts_partial=check.counts_partial,
         is_drawdown=check.drawdown,
+        degraded_reasons=tuple(map(DegradedReason, check.degraded_reasons)),
+        raised_by_degradation=check.raised_by_degradation,
     )
 
 
@@ -199,4 +209,5 @@ def _check_reasons(check: decision_pb2.CheckReasons) -> CheckReasons:
         met_rules=tuple(map(read_rule, check.activities)),
         shared_id_types=tuple(map(IdType, check.shared_id_types)),
         is_drawdown=check.drawdown,
+        is_degraded=check.degraded,
     )

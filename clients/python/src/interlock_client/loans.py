@@ -28,6 +28,9 @@ class LoanReport:
     OVERDUE needs `days_overdue` and `applied_measure`, WRITTEN_OFF needs `applied_measure`, and `record_activity`
     needs `granted_at`. Times must have a time zone. `buyer` goes with SOLD. It and the amounts stay on your node.
     So does `application`, the `case_ref` of the check that led to the loan.
+
+    With a counter, a new CURRENT loan is refused unless it sets `record_activity`, which lets other lenders count it,
+    or `keep_private`, for example because the borrower has not consented.
     """
 
     loan: str
@@ -46,6 +49,7 @@ class LoanReport:
     balance: Decimal | int | None = None
     overdue_amount: Decimal | int | None = None
     application: str = ""
+    keep_private: bool = False
 
 
 @dataclass(frozen=True)
@@ -67,7 +71,7 @@ class LoanOutcome:
 
     `before` and `after` are the announced measures on the borrower; None if the report was refused or the token may not
     look borrowers up. If a flag must wait for the quota and the outcome is not `ok`, send the report again at
-    `room_at`. With the node's `renew_every`, `standing_flag` is the id of the earlier flag that covers the report.
+    `room_at`. `standing_flag` is the id of an earlier flag that covers the report.
     """
 
     loan: str
@@ -201,6 +205,7 @@ def _report_message(report: LoanReport) -> loans_pb2.LoanReport:
         days_overdue=report.days_overdue,
         applied_measure=None if report.applied_measure is None else number(report.applied_measure),
         record_activity=report.record_activity,
+        keep_private=report.keep_private,
         correction=report.correction,
         new_facts=report.new_facts,
         notice_ref=report.notice_ref,

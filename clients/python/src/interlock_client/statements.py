@@ -50,7 +50,10 @@ class Statements(Calls, Generic[Result]):
         accept: tuple[type[Outcome], ...] = IN_EFFECT,
         deadline: float | None = None,
     ) -> Result:
-        """Raises 1 to 1,000 flags: all or none; with `partial`, a malformed one costs only itself."""
+        """Raises 1 to 1,000 flags: all or none; with `partial`, a malformed one costs only itself.
+
+        A flag without `case_ref` that would lower one of your live flags has the outcome `NotWritten`.
+        """
         request = platform_pb2.RaiseFlagsRequest(
             flags=[flag_message(flag) for flag in flags],
             idempotency_key=new_key(idempotency_key),
@@ -82,18 +85,22 @@ class Statements(Calls, Generic[Result]):
         kind: CureKind,
         *,
         case_ref: str = "",
+        all_cases: bool = False,
         idempotency_key: str | None = None,
         accept: tuple[type[Outcome], ...] = IN_EFFECT,
         deadline: float | None = None,
     ) -> Result:
         """Says that something got better: a debt was paid, an identity verified. With `case_ref`, the number that your
         flags have, it is about that case only. A cure that lowers no flag is `InEffect` with `nothing_matched`.
+
+        While several of your cases are open, it raises `Refused` unless you pass `case_ref` or `all_cases`.
         """
         request = platform_pb2.RaiseCureRequest(
             **borrower_field(subject),
             kind=number(kind),
             idempotency_key=new_key(idempotency_key),
             case_ref=case_ref,
+            all_cases=all_cases,
         )
         return self._publish(methods.RAISE_CURE, request, accept, deadline)
 

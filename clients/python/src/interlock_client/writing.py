@@ -93,8 +93,9 @@ class NoEffect(Outcome):
 
 @dataclass(frozen=True)
 class NotWritten(Outcome):
-    """It was refused, in a request whose other flags were accepted. The quota has room at `room_at`; None: it is
-    malformed, or there is never room.
+    """It was refused, and `why` names the cause. Other flags of the request are not affected.
+
+    If it exceeds the quota, `room_at` is when there is room for it. Otherwise, or if there never is, that is None.
     """
 
     effect: ClassVar[Effect] = Effect.REFUSED

@@ -16,11 +16,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from consent import CONSENT, severe_flag
 from consortium import Consortium
 from databases import connector
 from poll import until
 
-from interlock_client import CustomerRef, Flag, InEffect, Measure, Mirror, Reason, Severity, WithdrawCause, device
+from interlock_client import CustomerRef, InEffect, Measure, Mirror, WithdrawCause, device
 from interlock_client.database import Session
 
 SERVICE = Path(__file__).parents[1] / "serve.py"
@@ -100,7 +101,7 @@ def lock(consortium: Consortium, name: str) -> list[InEffect]:
     """Two other lenders report a borrower. That locks him everywhere."""
     outcomes = []
     for member in ("lender-2", "lender-3"):
-        flag = Flag(device(name), Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK)
+        flag = severe_flag(device(name))
         outcome = consortium.clients[member].raise_flags([flag]).outcome
         assert isinstance(outcome, InEffect)
         outcomes.append(outcome)
@@ -134,7 +135,7 @@ def test_without_the_node_a_person_decides(consortium: Consortium, service: Serv
 
 def test_loan_statuses_reach_the_node(consortium: Consortium, service: Service) -> None:
     def applied() -> Measure:
-        return consortium.clients[OWN].lookup_applicant(CustomerRef("C-1")).apply
+        return consortium.clients[OWN].lookup_applicant(CustomerRef("C-1"), **CONSENT).apply
 
     open_account(service, "C-1")
     assert service.borrow("C-1") == "PAID"

@@ -1,4 +1,4 @@
-"""The README's three backends, on the production nodes that the go-live page starts."""
+"""The README's three backends, on the nodes that the go-live page starts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Applications and the nightly job, at a production sandbox and with a backend's token."""
+"""Applications and the nightly job, at the sandbox and with a backend's token."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from customers import Customers
 from databases import connector
 from loans import Loans, add_loan
 from poll import until
-from sandbox import Sandbox, production_sandbox
+from sandbox import Sandbox, running_sandbox
 from storage import Database, now
 
 from interlock_client import (
@@ -56,11 +56,13 @@ class Lender:
         self.customers.open_account(reference, document(person), phone or f"+999{person:08}", device or f"dev-{person}")
         return reference
 
-    def lend(self, person: int, status: LoanStatus, days_overdue: int = 0, buyer: str = "") -> str:
+    def lend(
+        self, person: int, status: LoanStatus, days_overdue: int = 0, buyer: str = "", *, has_consent: bool = True
+    ) -> str:
         """Adds a two-year-old loan whose status last changed ten days ago."""
         loan, reference = f"L-{person}", self.open(person)
         with self.database.transaction() as cursor:
-            add_loan(cursor, loan, reference, now() - 730 * DAY)
+            add_loan(cursor, loan, reference, now() - 730 * DAY, has_consent=has_consent)
         with patch("loans.now", return_value=TODAY - 10 * DAY):
             self.loans.set_status(loan, status, days_overdue, buyer)
         self.loans.report_due()
@@ -87,7 +89,7 @@ def database(request: pytest.FixtureRequest) -> str:
 @pytest.fixture(scope="module")
 def sandbox(database: str) -> Iterator[Sandbox]:  # noqa: ARG001
     """A new sandbox for each kind of database."""
-    with production_sandbox() as running:
+    with running_sandbox() as running:
         yield running
 
 
@@ -171,13 +173,18 @@ def test_a_drawdown_without_a_counted_loan_is_an_application(lender: Lender) -> 
         assert lender.check([id_number(document(person))], drawdown).is_repeated
 
 
+def test_a_loan_without_consent_is_reported_and_not_counted(lender: Lender) -> None:
+    loan = lender.lend(173, LoanStatus.CURRENT, has_consent=False)
+    assert not lender.client.get_loans([loan])[loan].is_running
+    assert lender.run_nightly() == 0
+
+
 def test_every_measure_and_every_doubtful_answer(lender: Lender) -> None:
     clear = lender.check([id_number(document(100))], "A-100")
     expected = [*2 * [("APPROVED", 10)], ("REVIEW", 10), ("REVIEW", 5), *4 * [("REFUSED", 0)]]
     assert [decide(replace(clear, apply=measure), Measure.NONE, 10) for measure in Measure] == expected
     assert [decide(clear, measure, 10) for measure in Measure] == expected
-    with patch.object(type(clear), "is_degraded", new=True):
-        assert decide(clear, Measure.NONE, 10).state == "REVIEW"
+    assert decide(replace(clear, complete=False), Measure.NONE, 10).state == "REVIEW"
 
 
 def test_a_payout_stops_if_a_ring_has_used_the_device_since(lender: Lender) -> None:

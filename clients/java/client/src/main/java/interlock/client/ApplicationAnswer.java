@@ -6,7 +6,10 @@ import interlock.v1.PlatformOuterClass.LookupResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** What to enforce on a drawdown, or on an application with that application counted. */
+/**
+ * What to enforce on a drawdown, or on an application with that application counted. While the node
+ * is degraded, that is at least REVIEW, and the answer is not complete.
+ */
 public final class ApplicationAnswer extends ApplicantAnswer {
   private final CheckApplicationResponse response;
 
@@ -63,8 +66,8 @@ public final class ApplicationAnswer extends ApplicantAnswer {
   }
 
   /**
-   * Whether the node or the counter did not answer the check. {@link #metRules} and {@link
-   * #sharedIdentifiers} are then empty, but unknown.
+   * Whether there are no counts. Without a {@link #fallback}, that is because the consortium shares
+   * only flags. {@link #metRules} and {@link #sharedIdentifiers} are then empty, but unknown.
    */
   public boolean areCountsUnknown() {
     return !response.hasCounts();
@@ -91,16 +94,16 @@ public final class ApplicationAnswer extends ApplicantAnswer {
   }
 
   /**
-   * The id of the recorded application. Empty if the node only simulates, and in a fallback: then
-   * the application may not be recorded.
+   * The id of the recorded application. Empty without a counter, if the node only simulates, and in
+   * a fallback.
    */
   public Optional<String> activity() {
     return Wire.id(response.getActivity());
   }
 
   /**
-   * Whether the application is known to be recorded. If not, other members may not count it: repeat
-   * the check later, unless the node only simulates. A drawdown check records no application.
+   * Whether the application is known to be recorded, so that other members count it. After a {@link
+   * #fallback}, repeat the check later. A drawdown check records no application.
    */
   public boolean isRecorded() {
     return response.hasRecorded() ? response.getRecorded() : activity().isPresent();

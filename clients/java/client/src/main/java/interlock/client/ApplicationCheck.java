@@ -65,11 +65,13 @@ final class ApplicationCheck {
   private CompletableFuture<ApplicationAnswer> fallBack(Throwable error) {
     UnavailableException why = unavailable(error);
     Measure stated = lookups.stated(options);
+    // A look-up does not see applications and loans, so its NONE is not enough by default.
+    Measure floor = stated == null ? Measure.REVIEW : stated;
     return lookup()
         .handle(
             (response, lookupError) -> {
               if (lookupError == null) {
-                return new ApplicationAnswer(response, stated == null ? Measure.NONE : stated, why);
+                return new ApplicationAnswer(response, floor, why);
               } else if (stated != null && error instanceof UnavailableException) {
                 return new ApplicationAnswer(stated, why);
               }

@@ -44,7 +44,7 @@ public final class Attributes {
   }
 
   /**
-   * Whether applications and loans are unknown, which needs {@link
+   * Whether applications and loans are unknown, as they are without a counter, and with {@link
    * LookupOptions#allowUnknownActivity}. {@link #runningLoans}, {@link #applied} and {@link
    * #granted} then throw an {@link IllegalStateException}.
    */

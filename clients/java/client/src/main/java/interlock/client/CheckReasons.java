@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Why a check at the counter called for a measure, as far as the borrower may be told. */
+/** Why a check called for a measure, as far as the borrower may be told. */
 public final class CheckReasons {
   private final DecisionOuterClass.CheckReasons message;
 
@@ -16,6 +16,11 @@ public final class CheckReasons {
   /** Whether the check was of a drawdown, and not of an application. */
   public boolean isDrawdown() {
     return message.getDrawdown();
+  }
+
+  /** Whether the only cause was a degraded node, which says nothing about the borrower. */
+  public boolean isDegraded() {
+    return message.getDegraded();
   }
 
   /** The time of the check. */

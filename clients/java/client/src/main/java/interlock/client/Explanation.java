@@ -32,7 +32,7 @@ public final class Explanation {
     return message.getFlagsList().stream().map(KnownFlag::new).collect(Collectors.toList());
   }
 
-  /** How many lenders have seen the borrower. Empty with a counter: see {@link #lastCheck}. */
+  /** The activity in the feeds from before a counter. For other counts, see {@link #lastCheck}. */
   public Optional<ActivityCounts> counts() {
     return message.hasCounts()
         ? Optional.of(new ActivityCounts(message.getCounts()))

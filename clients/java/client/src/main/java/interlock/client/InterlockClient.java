@@ -44,7 +44,10 @@ public final class InterlockClient implements AutoCloseable {
     return new ClientBuilder(System.getenv());
   }
 
-  /** Which measure to enforce for one person: the gravest of all his identifiers. */
+  /**
+   * A look-up without purpose and consent, which only a node with {@code lookups.require = []}
+   * answers.
+   */
   public ApplicantAnswer lookupApplicant(Subject... identifiers) {
     return lookupApplicant(Arrays.asList(identifiers), LookupOptions.defaults());
   }
@@ -84,8 +87,8 @@ public final class InterlockClient implements AutoCloseable {
 
   /**
    * Records an application, and says at once which measure to enforce with it counted. If the check
-   * fails, the answer is the more severe of a look-up and {@link LookupOptions#onUnavailable}.
-   * Repeat it later unless {@link ApplicationAnswer#isRecorded}.
+   * fails, the answer is the more severe of a look-up and {@link LookupOptions#onUnavailable}, or
+   * REVIEW if that is not set. It then has a {@link ApplicationAnswer#fallback}: repeat it later.
    */
   public ApplicationAnswer checkApplication(Application application, LookupOptions options) {
     return Futures.join(activities.check(application, options));
@@ -260,7 +263,10 @@ public final class InterlockClient implements AutoCloseable {
     return Futures.detach(statements.withdrawal(statement, cause, options), node.executor());
   }
 
-  /** Says that something got better, in all cases of this member. */
+  /**
+   * Says that something got better. While several cases of this member are open, that is refused
+   * without {@link WriteOptions#allCases}.
+   */
   public Written raiseCure(Subject subject, CureKind kind, WriteOptions options) {
     return raiseCure(subject, kind, "", options);
   }
@@ -288,7 +294,7 @@ public final class InterlockClient implements AutoCloseable {
         statements.improvement(Borrower.of(subject), kind, caseRef, options), node.executor());
   }
 
-  /** Raises a cure under all of a borrower's identifiers. An empty case means all cases. */
+  /** Raises a cure under all of a borrower's identifiers. The case may be empty. */
   public Written raiseCure(Borrower borrower, CureKind kind, String caseRef, WriteOptions options) {
     return Futures.join(statements.improvement(borrower, kind, caseRef, options));
   }

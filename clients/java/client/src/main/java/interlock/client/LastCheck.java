@@ -4,6 +4,7 @@ import interlock.v1.DecisionOuterClass;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** This member's latest check of a borrower. */
 public final class LastCheck {
@@ -38,6 +39,21 @@ public final class LastCheck {
   /** Whether the counts of this check may be too low. */
   public boolean areCountsPartial() {
     return message.getCountsPartial();
+  }
+
+  /** Why the node was degraded when it answered. Empty if it was ready. */
+  public Set<DegradedReason> degradedReasons() {
+    DecisionOuterClass.Readiness verdict =
+        DecisionOuterClass.Readiness.newBuilder()
+            .setReady(message.getDegradedReasonsCount() == 0)
+            .addAllReasonsValue(message.getDegradedReasonsValueList())
+            .build();
+    return Readiness.of(verdict).reasons();
+  }
+
+  /** Whether that made the answer more severe than the evidence called for. */
+  public boolean isRaisedByDegradation() {
+    return message.getRaisedByDegradation();
   }
 
   /** The activity rules that were met. */

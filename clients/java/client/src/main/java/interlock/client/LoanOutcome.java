@@ -71,7 +71,7 @@ public final class LoanOutcome {
     return Wire.instant(message.hasRoomAt(), message.getRoomAt());
   }
 
-  /** With the node's {@code renew_every}: the id of the earlier flag that covers the report. */
+  /** The id of an earlier flag that covers the report. */
   public Optional<String> standingFlag() {
     return Wire.id(message.getStandingFlag());
   }

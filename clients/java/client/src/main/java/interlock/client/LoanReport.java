@@ -51,9 +51,17 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setApplication(caseRef));
   }
 
-  /** Lets other members count the loan while it runs. */
+  /**
+   * Lets other members count the loan while it runs. With a counter, a new CURRENT loan is refused
+   * without this or {@link #keepPrivate}.
+   */
   public LoanReport recordActivity(Instant grantedAt) {
     return new LoanReport(message.toBuilder().setRecordActivity(true)).grantedAt(grantedAt);
+  }
+
+  /** Keeps other members from counting the loan, for example without the borrower's consent. */
+  public LoanReport keepPrivate() {
+    return new LoanReport(message.toBuilder().setKeepPrivate(true));
   }
 
   /**
@@ -64,7 +72,7 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setCorrection(true));
   }
 
-  /** Reinstates a loan that has lost a dispute. The node may require a person's token for that. */
+  /** Reinstates a loan that has lost a dispute. That needs a person's token. */
   public LoanReport newFacts() {
     return new LoanReport(message.toBuilder().setNewFacts(true));
   }

@@ -148,10 +148,7 @@ public abstract class Outcome {
     }
   }
 
-  /**
-   * It was refused, in a request whose other flags were accepted: it is malformed, or over the
-   * quota.
-   */
+  /** It was refused, and {@link #why} names the cause. Other flags are not affected. */
   public static final class NotWritten extends Outcome {
     private final Instant roomAt;
 
@@ -160,7 +157,7 @@ public abstract class Outcome {
       this.roomAt = outcome.hasRoomAt() ? Wire.instant(outcome.getRoomAt()) : null;
     }
 
-    /** When the quota has room for it. Empty: never, or it is malformed. */
+    /** When the quota has room for it. Empty: never, or the quota is not the cause. */
     public Optional<Instant> roomAt() {
       return Optional.ofNullable(roomAt);
     }

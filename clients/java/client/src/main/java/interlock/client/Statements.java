@@ -46,7 +46,8 @@ final class Statements {
     RaiseCureRequest.Builder request =
         RaiseCureRequest.newBuilder()
             .setKind(Terms.CureKind.valueOf("CURE_KIND_" + kind))
-            .setCaseRef(caseRef);
+            .setCaseRef(caseRef)
+            .setAllCases(options.allCases);
     borrower.setOn(request::setSubject, request::setBorrower);
     return writes.send(
         PlatformGrpc.getRaiseCureMethod(), options, key -> request.setIdempotencyKey(key).build());

@@ -16,7 +16,8 @@ public final class WriteOptions {
           Collections.singletonList(Outcome.InEffect.class),
           false,
           OverQuota.HOLD,
-          DisputeGround.UNSPECIFIED);
+          DisputeGround.UNSPECIFIED,
+          false);
 
   final String idempotencyKey;
   final String by;
@@ -26,6 +27,7 @@ public final class WriteOptions {
   final boolean partial;
   final OverQuota overQuota;
   final DisputeGround ground;
+  final boolean allCases;
 
   private WriteOptions(
       String idempotencyKey,
@@ -35,7 +37,8 @@ public final class WriteOptions {
       List<Class<? extends Outcome>> accepted,
       boolean partial,
       OverQuota overQuota,
-      DisputeGround ground) {
+      DisputeGround ground,
+      boolean allCases) {
     this.idempotencyKey = idempotencyKey;
     this.by = by;
     this.why = why;
@@ -44,6 +47,7 @@ public final class WriteOptions {
     this.partial = partial;
     this.overQuota = overQuota;
     this.ground = ground;
+    this.allCases = allCases;
   }
 
   /** A random idempotency key, the client's deadline, and only outcomes that count. */
@@ -57,19 +61,19 @@ public final class WriteOptions {
    * writes it once.
    */
   public WriteOptions idempotencyKey(String key) {
-    return new WriteOptions(key, by, why, deadline, accepted, partial, overQuota, ground);
+    return new WriteOptions(key, by, why, deadline, accepted, partial, overQuota, ground, allCases);
   }
 
   /** Who does it and why, for the node's audit log; only to withdraw, and for disputes. */
   public WriteOptions audit(String by, String why) {
     return new WriteOptions(
-        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, allCases);
   }
 
   /** How long to try, in place of the client's deadline. */
   public WriteOptions deadline(Duration deadline) {
     return new WriteOptions(
-        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, allCases);
   }
 
   /**
@@ -83,12 +87,13 @@ public final class WriteOptions {
       accepted.add(outcome);
     }
     return new WriteOptions(
-        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, allCases);
   }
 
   /** Only for flags: a malformed one costs only itself, and is {@link Outcome.NotWritten}. */
   public WriteOptions partial() {
-    return new WriteOptions(idempotencyKey, by, why, deadline, accepted, true, overQuota, ground);
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, true, overQuota, ground, allCases);
   }
 
   /**
@@ -96,13 +101,19 @@ public final class WriteOptions {
    */
   public WriteOptions overQuota(OverQuota overQuota) {
     return new WriteOptions(
-        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, allCases);
   }
 
   /** Only for opening disputes: what the borrower says is wrong. Needs {@code rules = 3}. */
   public WriteOptions ground(DisputeGround ground) {
     return new WriteOptions(
-        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground);
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, allCases);
+  }
+
+  /** Only for a cure without a case: it is about all open cases, even if there are several. */
+  public WriteOptions allCases() {
+    return new WriteOptions(
+        idempotencyKey, by, why, deadline, accepted, partial, overQuota, ground, true);
   }
 
   /** Also accepts {@link Outcome.NoEffect}, unless the caller has called {@link #accept}. */

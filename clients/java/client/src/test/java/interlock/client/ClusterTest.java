@@ -1,5 +1,8 @@
 package interlock.client;
 
+import static interlock.client.Consent.CONSENT;
+import static interlock.client.Consent.lookUp;
+import static interlock.client.Consent.severeFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -53,6 +56,7 @@ class ClusterTest {
         calls.join();
         Eventually.holds("everybody is told", () -> changes.size() >= customers.get());
       }
+      assertChecksNeedNoCounter(client);
       for (int number = 0; number < customers.get(); number++) {
         Borrower borrower = Borrower.of(Subject.device("d-" + number));
         assertEquals(1, client.findFlags(FlagQuery.of(borrower)).size());
@@ -63,14 +67,21 @@ class ClusterTest {
     assertFalse(changes.stream().anyMatch(Change::isFromSnapshot));
   }
 
+  private static void assertChecksNeedNoCounter(InterlockClient client) throws Exception {
+    Application last = Application.of("A-1", List.of(Subject.device("last")));
+    Eventually.holds("it is complete", () -> client.checkApplication(last, CONSENT).isComplete());
+    ApplicationAnswer answer = client.checkApplication(last, CONSENT);
+    assertFalse(answer.counts().isPresent() || answer.fallback().isPresent());
+  }
+
   /** A round of calls for one new customer after another. Any failure ends it. */
   private void call(InterlockClient client) {
     while (!isStopping) {
       String name = "d-" + customers.get();
       Subject device = Subject.device(name);
-      client.lookupApplicant(device);
-      client.checkApplication(Application.of(name, List.of(device)), LookupOptions.defaults());
-      client.raiseFlag(Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK));
+      lookUp(client, device);
+      client.checkApplication(Application.of(name, List.of(device)), CONSENT);
+      client.raiseFlag(severeFlag(device, Reason.OVERDUE));
       client.addCustomers(List.of(Customer.of(name, List.of(device))));
       customers.incrementAndGet();
     }

@@ -11,44 +11,35 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three real nodes, as processes that the test kills and starts. */
+/** Three real nodes, as processes that the test kills and starts, and their counter. */
 public final class Consortium implements AutoCloseable {
   private static final int NODES = 3;
 
   private final Path directory;
   private final String program;
   private final List<Process> nodes = new ArrayList<>();
+  private Process counter;
 
   private Consortium(Path directory, String program) {
     this.directory = directory;
     this.program = program;
   }
 
-  /** Founds it with scripts/devnet. Its nodes listen for each other from {@code port} on. */
+  /** Founds it and starts the counter. It takes four ports from {@code port} on. */
   public static Consortium found(int port) throws Exception {
     String program = System.getenv("INTERLOCK");
     assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
     Path directory = Files.createTempDirectory("interlock-java");
     Consortium consortium = new Consortium(directory, program);
-    Process devnet =
-        consortium.start(
-            List.of(
-                root().resolve("scripts/devnet").toString(),
-                "--no-build",
-                "--nodes",
-                "" + NODES,
-                "--port",
-                "" + port,
-                "--policy",
-                root().resolve("clients/test-policy.toml").toString(),
-                "--dir",
-                directory.toString()),
-            "devnet.log");
+    String script = root().resolve("clients/found-test-consortium").toString();
+    output(new ProcessBuilder(script, directory.toString(), "" + port));
+
+    String config = directory.resolve("counter.toml").toString();
+    consortium.counter =
+        consortium.start(List.of(program, "counter", "run", "--config", config), "counter.log");
     Eventually.holds(
-        "the consortium is founded, see " + directory,
-        () -> Files.exists(directory.resolve("ready")) || !devnet.isAlive());
-    devnet.destroy();
-    devnet.waitFor();
+        "the counter is ready, see " + directory,
+        () -> Files.readString(directory.resolve("counter.log")).contains("is ready"));
     for (int number = 1; number <= NODES; number++) {
       consortium.nodes.add(null);
     }
@@ -56,7 +47,7 @@ public final class Consortium implements AutoCloseable {
   }
 
   /** The repository. */
-  static Path root() {
+  public static Path root() {
     Path place = Path.of("").toAbsolutePath();
     while (!Files.exists(place.resolve("scripts/devnet"))) {
       place = place.getParent();
@@ -132,7 +123,8 @@ public final class Consortium implements AutoCloseable {
     return output(new ProcessBuilder(command));
   }
 
-  static String output(ProcessBuilder command) throws Exception {
+  /** Runs a command that must succeed, and returns what it prints. */
+  public static String output(ProcessBuilder command) throws Exception {
     Process process = command.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes());
     if (process.waitFor() != 0) {
@@ -148,6 +140,7 @@ public final class Consortium implements AutoCloseable {
         node.destroyForcibly().onExit().join();
       }
     }
+    counter.destroyForcibly().onExit().join();
     deleteAll(directory);
   }
 

@@ -1,11 +1,10 @@
 package interlock.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static interlock.client.Consent.CONSENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import interlock.v1.PlatformOuterClass.ExplainResponse;
 import java.time.Duration;
@@ -18,30 +17,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client at a sandbox with a counter. */
+/** The client at the sandbox's counter. */
 @Timeout(120)
 class CounterTest {
-  private static final LookupOptions OPTIONS = LookupOptions.defaults().attributes();
+  private static final LookupOptions OPTIONS = CONSENT.attributes();
 
-  private static Process sandbox;
-  private static String target;
+  private static Sandbox sandbox;
   private static InterlockClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    String program = System.getenv("INTERLOCK");
-    assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
-    sandbox =
-        new ProcessBuilder(program, "dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json")
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    target = sandbox.inputReader(UTF_8).readLine().replaceAll(".*\"(unix:[^\"]*)\".*", "$1");
+    sandbox = Sandbox.start();
     client =
-        InterlockClient.builder()
-            .target(target)
-            .deadline(Duration.ofSeconds(60))
-            .onUnavailable(Measure.REVIEW)
-            .build();
+        InterlockClient.builder().target(sandbox.socket()).deadline(Duration.ofSeconds(60)).build();
   }
 
   @AfterAll
@@ -50,8 +38,7 @@ class CounterTest {
       client.close();
     }
     if (sandbox != null) {
-      sandbox.destroy();
-      sandbox.waitFor();
+      sandbox.close();
     }
   }
 
@@ -88,7 +75,7 @@ class CounterTest {
 
     ApplicationAnswer answer = client.checkApplication(Application.of("A-2", owes), OPTIONS);
     assertEquals(3, answer.attributes().orElseThrow().runningLoans());
-    assertEquals(Measure.REDUCE_LIMIT, answer.metRules().get(0).measure());
+    assertEquals(Measure.REVIEW, answer.metRules().get(1).measure());
     assertEquals(Optional.empty(), answer.sharedIdentifiers().get(0).within(30));
   }
 

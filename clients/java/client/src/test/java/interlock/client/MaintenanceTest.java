@@ -1,5 +1,8 @@
 package interlock.client;
 
+import static interlock.client.Consent.CONSENT;
+import static interlock.client.Consent.lookUp;
+import static interlock.client.Consent.severeFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,8 +39,7 @@ class MaintenanceTest {
     consortium.startAll();
     for (int number = 2; number <= 3; number++) {
       try (InterlockClient other = builder().target(consortium.target(number)).build()) {
-        other.raiseFlag(
-            Flag.on(LOCKED, Reason.FRAUD_SUSPECTED, Severity.CRITICAL, 100, Measure.LOCK));
+        other.raiseFlag(severeFlag(LOCKED, Reason.FRAUD_SUSPECTED));
       }
     }
     client = builder().target(consortium.target(1)).build();
@@ -45,7 +47,7 @@ class MaintenanceTest {
 
   @BeforeEach
   void awaitLock() throws Exception {
-    Eventually.holds("it is locked", () -> client.lookupApplicant(LOCKED).apply() == Measure.LOCK);
+    Eventually.holds("it is locked", () -> lookUp(client, LOCKED).apply() == Measure.LOCK);
   }
 
   @AfterAll
@@ -76,7 +78,7 @@ class MaintenanceTest {
 
   private static String token(String name) throws Exception {
     return consortium
-        .run(1, "token", "create", "--name", name, "--role", "lookup")
+        .run(1, "token", "create", "--name", name, "--backend", "--role", "lookup")
         .lines()
         .filter(line -> line.startsWith("ilk_"))
         .findFirst()
@@ -93,7 +95,7 @@ class MaintenanceTest {
   void presentsACertificateWithAnyKeyFormat(String generateKey) throws Exception {
     try (InterlockClient tls =
         mutualTls(generateKey).token(token(generateKey.split(" ")[0])).build()) {
-      assertEquals(Measure.LOCK, tls.lookupApplicant(LOCKED).apply());
+      assertEquals(Measure.LOCK, lookUp(tls, LOCKED).apply());
     }
   }
 
@@ -103,20 +105,20 @@ class MaintenanceTest {
     try (InterlockClient tls =
         mutualTls("ecparam -name secp384r1 -genkey -out client.key").tokenFile(file).build()) {
       Files.writeString(file, "");
-      assertEquals(Measure.LOCK, tls.lookupApplicant(LOCKED).apply());
+      assertEquals(Measure.LOCK, lookUp(tls, LOCKED).apply());
       Files.writeString(file, token("new"));
       AtomicBoolean revoked = new AtomicBoolean();
       CompletableFuture<Void> load =
           CompletableFuture.runAsync(
               () -> {
                 while (!revoked.get()) {
-                  tls.lookupApplicant(LOCKED);
+                  lookUp(tls, LOCKED);
                 }
               });
       consortium.run(1, "token", "revoke", "old");
       revoked.set(true);
       load.join();
-      assertEquals(Measure.LOCK, tls.lookupApplicant(LOCKED).apply());
+      assertEquals(Measure.LOCK, lookUp(tls, LOCKED).apply());
     }
   }
 
@@ -126,8 +128,9 @@ class MaintenanceTest {
     Tables.DEFAULT.create(source);
     Mirror mirror = Mirror.of(source, "default");
     Application application = Application.of("A-1", List.of(LOCKED));
-    LookupOptions options =
-        LookupOptions.defaults().deadline(Duration.ofSeconds(4)).onUnavailable(Measure.REVIEW);
+    Borrower unknown = Borrower.of(Subject.idNumber("110101199003070038"));
+    Application other = Application.of("A-2", unknown);
+    LookupOptions options = CONSENT.deadline(Duration.ofSeconds(20)).onUnavailable(Measure.REVIEW);
     try (Follower follower = Follower.builder(client, source, (connection, change) -> {}).start()) {
       Eventually.holds("it is ready", () -> mirror.status().toString().startsWith("ready"));
       for (int number = 1; number <= 3; number++) {
@@ -138,9 +141,14 @@ class MaintenanceTest {
         Eventually.holds("the mirror is degraded", () -> mirror.status().isDegraded());
         ApplicationAnswer answer = client.checkApplication(application, options);
         assertEquals(Measure.LOCK, answer.apply());
-        assertFalse(answer.isRecorded());
-        assertEquals("NOT_SIGNING", answer.fallback().orElseThrow().reason());
         assertTrue(answer.isDegraded());
+
+        answer = client.checkApplication(other, options);
+        assertEquals(Measure.REVIEW, answer.apply());
+        assertFalse(answer.isComplete() || answer.fallback().isPresent());
+        LastCheck check = client.explain(unknown).lastCheck().orElseThrow();
+        assertTrue(check.isRaisedByDegradation() && !check.degradedReasons().isEmpty());
+        assertTrue(client.getNotice(unknown, "en").lastCheck().orElseThrow().isDegraded());
       } finally {
         consortium.start(2);
         consortium.start(3);
@@ -148,7 +156,7 @@ class MaintenanceTest {
       Eventually.holds(
           "the mirror is ready", () -> mirror.status().readiness().orElseThrow().isReady());
       Eventually.holds(
-          "it is recorded", () -> client.checkApplication(application, options).isRecorded());
+          "checks are usual again", () -> client.checkApplication(other, options).isComplete());
     }
   }
 

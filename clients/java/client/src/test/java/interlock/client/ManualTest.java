@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The guide's examples, at a production sandbox and with a backend's token. */
+/** The guide's examples, at the sandbox and with a backend's token. */
 class ManualTest {
   @ParameterizedTest
   @CsvSource({"POSTGRES, 4.36.2", "MARIADB, 3.21.9", "MYSQL, 3.25.1"})

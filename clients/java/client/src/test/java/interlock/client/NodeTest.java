@@ -1,5 +1,8 @@
 package interlock.client;
 
+import static interlock.client.Consent.CONSENT;
+import static interlock.client.Consent.lookUp;
+import static interlock.client.Consent.severeFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -40,6 +43,7 @@ class NodeTest {
     for (InterlockClient client : List.of(one, two, three)) {
       // A node signs once it has asked its peers what it signed last.
       Eventually.holds("it signs", () -> client.raiseFlag(flag("start")) != null);
+      Eventually.holds("it is ready", () -> !lookUp(client, Subject.device("start")).isDegraded());
     }
   }
 
@@ -58,38 +62,33 @@ class NodeTest {
         .build();
   }
 
-  /** With a certificate for localhost, and tokens. */
+  /** With a certificate for localhost. */
   static void serveTls(Path home, int port, String more) throws Exception {
     Consortium.openssl(
         home,
         "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
             + " -subj /CN=localhost -addext subjectAltName=DNS:localhost"
             + " -keyout api.key -out api.crt");
-    String settings =
-        "[api]\nlisten = \"127.0.0.1:%d\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n";
+    String settings = "listen = \"127.0.0.1:%d\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n";
     Path config = home.resolve("node.toml");
-    String text =
-        Files.readString(config).replaceFirst("\\[api].*\n", settings.formatted(port) + more);
-    Files.writeString(config, text, StandardOpenOption.TRUNCATE_EXISTING);
+    Files.writeString(config, settings.formatted(port) + more, StandardOpenOption.APPEND);
   }
 
   private static Flag flag(String device) {
-    return Flag.on(
-        Subject.device(device), Reason.FRAUD_SUSPECTED, Severity.CRITICAL, 100, Measure.LOCK);
+    return severeFlag(Subject.device(device), Reason.FRAUD_SUSPECTED);
   }
 
   @Test
   void twoLendersLockAPersonEverywhere() throws Exception {
-    assertEquals(Measure.NONE, one.lookupApplicant(Subject.device("dev-1")).apply());
+    assertEquals(Measure.NONE, lookUp(one, Subject.device("dev-1")).apply());
     Outcome.InEffect first =
         assertInstanceOf(Outcome.InEffect.class, two.raiseFlag(flag("dev-1")).outcome());
     assertEquals(Measure.LOCK, first.supports().orElseThrow());
     three.raiseFlag(flag("dev-1"));
     Subject phone = Subject.phone("13800138001");
     Eventually.holds(
-        "it is locked",
-        () -> one.lookupApplicant(phone, Subject.device("dev-1")).apply() == Measure.LOCK);
-    ApplicantAnswer answer = one.lookupApplicant(phone, Subject.device("dev-1"));
+        "it is locked", () -> lookUp(one, phone, Subject.device("dev-1")).apply() == Measure.LOCK);
+    ApplicantAnswer answer = lookUp(one, phone, Subject.device("dev-1"));
     assertEquals(1, answer.decidedBy().orElseThrow());
     assertTrue(answer.isComplete());
     assertFalse(answer.fallback().isPresent());
@@ -111,7 +110,7 @@ class NodeTest {
         });
     Eventually.holds(
         "she is not locked",
-        () -> !one.lookupApplicant(Subject.device("dev-1")).apply().atLeast(Measure.LOCK));
+        () -> !lookUp(one, Subject.device("dev-1")).apply().atLeast(Measure.LOCK));
   }
 
   @Test
@@ -137,7 +136,7 @@ class NodeTest {
   void theThirdLenderSeesThatOthersWereAsked() throws Exception {
     Subject card = Subject.idNumber("110101199003070038");
     Application application = Application.of("A-1", List.of(Subject.device("tablet"), card));
-    LookupOptions options = LookupOptions.defaults();
+    LookupOptions options = CONSENT;
     ApplicationAnswer first = one.checkApplication(application, options);
     assertEquals(Measure.NONE, first.apply());
     ApplicationAnswer again = one.checkApplication(application, options);
@@ -174,14 +173,14 @@ class NodeTest {
     ClosedActivities closed = one.closeActivity(repaid, WithdrawCause.REPAID, options);
     assertEquals("1 ended, unknown: [1]", closed.toString());
     Application application = Application.of("A-1", List.of(borrower));
-    ApplicationAnswer answer = one.checkApplication(application, LookupOptions.defaults());
+    ApplicationAnswer answer = one.checkApplication(application, CONSENT);
     assertEquals(1, answer.counts().orElseThrow().loans());
   }
 
   @Test
   void aCureIsAboutItsCase() {
     Subject device = Subject.device("dev-5");
-    Flag late = Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK);
+    Flag late = severeFlag(device, Reason.OVERDUE);
     one.raiseFlag(late.caseRef("C-1"));
     WriteOptions any = WriteOptions.defaults().accept(Outcome.class);
     Outcome other = one.raiseCure(device, CureKind.REPAID, "C-2", any).outcome();
@@ -194,6 +193,39 @@ class NodeTest {
   }
 
   @Test
+  void aCureOfSeveralCasesMustSaySo() {
+    Subject device = Subject.device("dev-10");
+    Flag late = severeFlag(device, Reason.OVERDUE);
+    WriteOptions options = WriteOptions.defaults();
+    one.raiseFlags(List.of(late.caseRef("C-1"), late.caseRef("C-2")), options);
+    assertThrows(RefusedException.class, () -> one.raiseCure(device, CureKind.REPAID, options));
+    Outcome cured = one.raiseCure(device, CureKind.REPAID, options.allCases()).outcome();
+    assertEquals(Measure.NONE, ((Outcome.InEffect) cured).after().orElseThrow());
+  }
+
+  @Test
+  void anAppliedMeasureOfNoneIsSentAndARefusedFlagThrows() {
+    Subject device = Subject.device("dev-11");
+    Flag unapplied =
+        Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.NONE).noticeRef("N-1");
+    Outcome outcome = one.raiseFlag(unapplied).outcome();
+    assertEquals(Measure.NONE, ((Outcome.InEffect) outcome).supports().orElseThrow());
+
+    one.raiseFlag(severeFlag(device, Reason.OVERDUE));
+    var refused = assertThrows(NotInEffectException.class, () -> one.raiseFlag(unapplied));
+    assertEquals("REFUSED", refused.reason());
+  }
+
+  @Test
+  void aNewLoanIsSharedOrPrivate() {
+    Borrower borrower = Borrower.of(Subject.idNumber("11010519491231002X"));
+    LoanReport loan = LoanReport.of("L-private", borrower, Instant.now(), LoanStatus.CURRENT);
+    assertThrows(LoansNotAppliedException.class, () -> report(loan));
+    report(loan.keepPrivate());
+    assertFalse(one.getLoans(List.of("L-private")).get("L-private").isRunning());
+  }
+
+  @Test
   void aLoanFallsBehindAndIsSettled() {
     String number = "110101199003070011"; // also a valid ID number
     Borrower borrower =
@@ -203,6 +235,7 @@ class NodeTest {
         LoanReport.of(number, borrower, asOf, LoanStatus.OVERDUE)
             .daysOverdue(95)
             .appliedMeasure(Measure.LOCK)
+            .noticeRef("N-1")
             .recordActivity(asOf.minus(Duration.ofDays(200)));
     LoanOutcome preview = one.previewLoans(List.of(late), LoanOptions.defaults()).get(0);
     assertEquals(Measure.REDUCE_LIMIT, preview.after().orElseThrow());
@@ -233,6 +266,7 @@ class NodeTest {
         LoanReport.of("L-past", borrower, asOf.minus(Duration.ofDays(60)), LoanStatus.OVERDUE)
             .daysOverdue(95)
             .appliedMeasure(Measure.LOCK)
+            .noticeRef("N-1")
             .application("A-past")
             .balance(new BigDecimal("1E+4"))
             .overdueAmount(new BigDecimal("250.5"));
@@ -254,13 +288,13 @@ class NodeTest {
   @Test
   void aMistypedPhoneDoesNotHideAVictim() throws Exception {
     Subject victim = Subject.idNumber("110101199003070118");
-    assertFalse(one.lookupApplicant(victim).verifyIdentity());
+    assertFalse(lookUp(one, victim).verifyIdentity());
     one.raiseFlag(
-        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
-    Eventually.holds(
-        "the marker is in force", () -> one.lookupApplicant(victim).apply() == Measure.REVIEW);
+        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)
+            .noticeRef("N-1"));
+    Eventually.holds("the marker is in force", () -> lookUp(one, victim).apply() == Measure.REVIEW);
     Application application = Application.of("A-1", List.of(Subject.phone("139"), victim));
-    LookupOptions options = LookupOptions.defaults();
+    LookupOptions options = CONSENT;
     ApplicationAnswer answer = one.checkApplication(application, options);
     assertEquals(Measure.REVIEW, answer.apply());
     assertTrue(answer.verifyIdentity());
@@ -273,20 +307,22 @@ class NodeTest {
   void aForeignNumberIsOnePersonInEverySpelling() throws Exception {
     Subject victim = Subject.idNumber("KEN 9900002");
     one.raiseFlag(
-        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW));
+        Flag.on(victim, Reason.IDENTITY_THEFT_VICTIM, Severity.HIGH, 100, Measure.REVIEW)
+            .noticeRef("N-1"));
     Subject padded = Subject.idNumber("ke 09900002");
-    Eventually.holds("the marker is in force", () -> one.lookupApplicant(padded).verifyIdentity());
-    assertFalse(one.lookupApplicant(Subject.idNumber("UGA 9900002")).verifyIdentity());
+    Eventually.holds("the marker is in force", () -> lookUp(one, padded).verifyIdentity());
+    assertFalse(lookUp(one, Subject.idNumber("UGA 9900002")).verifyIdentity());
     Application cut = Application.of("A-KE", List.of(Subject.idNumber("KEN 990"))).strict();
-    assertThrows(RefusedException.class, () -> one.checkApplication(cut, LookupOptions.defaults()));
+    assertThrows(RefusedException.class, () -> one.checkApplication(cut, CONSENT));
   }
 
   @Test
   void attributesCountArrearsAndApplications() {
     Subject person = Subject.idNumber("110101199003070150");
-    one.raiseFlag(Flag.on(person, Reason.OVERDUE, Severity.HIGH, 100, Measure.REVIEW));
-    assertFalse(one.lookupApplicant(person).attributes().isPresent());
-    LookupOptions options = LookupOptions.defaults().attributes().purpose("loan application");
+    one.raiseFlag(
+        Flag.on(person, Reason.OVERDUE, Severity.HIGH, 100, Measure.REVIEW).noticeRef("N-1"));
+    assertFalse(lookUp(one, person).attributes().isPresent());
+    LookupOptions options = CONSENT.attributes();
     Attributes found =
         one.checkApplication(Application.of("A-1", List.of(person)), options).attributes().get();
     assertEquals(Severity.HIGH, found.overdue(12).worstSeverity().get());
@@ -294,8 +330,8 @@ class NodeTest {
     assertEquals(1, found.applied(7).lenders());
     assertEquals(0, found.granted(30).lenders());
     assertThrows(IllegalArgumentException.class, () -> found.overdue(5));
-    assertEquals(
-        1, one.lookupApplicant(List.of(person), options).attributes().get().overdueLenders());
+    ApplicantAnswer ofFlags = one.lookupApplicant(List.of(person), options.allowUnknownActivity());
+    assertEquals(1, ofFlags.attributes().get().overdueLenders());
   }
 
   @Test
@@ -309,10 +345,10 @@ class NodeTest {
     one.recordActivity(List.of(Activity.granted(person, "L-1")), options);
     List<Activity> repaid = List.of(Activity.granted(customer, "L-1"));
     assertEquals(1, one.closeActivity(repaid, WithdrawCause.REPAID, options).closed());
-    one.checkApplication(Application.of("A-1", customer), LookupOptions.defaults());
+    one.checkApplication(Application.of("A-1", customer), CONSENT);
     assertEquals(1, one.disputeActivity(person, options.ground(DisputeGround.NOT_MINE)).disputed());
 
-    Flag late = Flag.on(device, Reason.OVERDUE, Severity.CRITICAL, 100, Measure.LOCK);
+    Flag late = severeFlag(device, Reason.OVERDUE);
     String flag = one.raiseFlag(late.caseRef("L-1")).outcome().statement();
     one.openDispute(flag, options.ground(DisputeGround.REPAID));
     Outcome.InEffect missed =
@@ -320,12 +356,12 @@ class NodeTest {
     assertTrue(missed.nothingMatched());
     assertEquals(List.of("L-1"), missed.openCases());
     one.raiseCure(customer, CureKind.REPAID, "L-1", options);
-    assertEquals(Measure.NONE, one.lookupApplicant(customer, LookupOptions.defaults()).apply());
+    assertEquals(Measure.NONE, one.lookupApplicant(customer, CONSENT).apply());
   }
 
   @Test
   void refusalsNameTheFieldAndAreNoFallback() {
-    LookupOptions options = LookupOptions.defaults().onUnavailable(Measure.REVIEW);
+    LookupOptions options = CONSENT.onUnavailable(Measure.REVIEW);
     List<Subject> person = List.of(Subject.device("dev-3"), Subject.idNumber("12"));
     RefusedException wrong =
         assertThrows(RefusedException.class, () -> one.lookupApplicant(person, options));
@@ -344,19 +380,20 @@ class NodeTest {
     List<CompletableFuture<ApplicantAnswer>> answers =
         IntStream.range(0, 2_000)
             .mapToObj(i -> List.of(Subject.device("many-" + i)))
-            .map(person -> one.lookupApplicantAsync(person, LookupOptions.defaults()))
+            .map(person -> one.lookupApplicantAsync(person, CONSENT))
             .collect(Collectors.toList());
     answers.forEach(answer -> assertEquals(Measure.NONE, answer.join().apply()));
     List<Subject> subjects =
         IntStream.range(0, 2_500)
             .mapToObj(i -> Subject.device("many-" + i))
             .collect(Collectors.toList());
-    assertEquals(2_500, one.lookupSubjects(subjects, LookupOptions.defaults()).size());
+    assertEquals(2_500, one.lookupSubjects(subjects, CONSENT).size());
   }
 
   @Test
   void callsOverTlsWithAToken() throws Exception {
-    String output = consortium.run(1, "token", "create", "--name", "loans", "--role", "lookup");
+    String output =
+        consortium.run(1, "token", "create", "--name", "loans", "--backend", "--role", "lookup");
     String token = output.lines().filter(line -> line.startsWith("ilk_")).findFirst().orElseThrow();
     ClientBuilder builder =
         FakeNode.builder()
@@ -364,15 +401,14 @@ class NodeTest {
             .deadline(Duration.ofSeconds(5))
             .trustedCertificates(consortium.home(1).resolve("api.crt"));
     try (InterlockClient client = builder.token(token).build()) {
-      assertEquals(Measure.NONE, client.lookupApplicant(Subject.device("dev-4")).apply());
+      assertEquals(Measure.NONE, lookUp(client, Subject.device("dev-4")).apply());
       RefusedException refused =
           assertThrows(RefusedException.class, () -> client.raiseFlag(flag("dev-4")));
       assertEquals("MISSING_ROLE", refused.reason());
     }
     try (InterlockClient client = builder.token("ilk_wrong").onUnavailable(Measure.NONE).build()) {
       RefusedException refused =
-          assertThrows(
-              RefusedException.class, () -> client.lookupApplicant(Subject.device("dev-4")));
+          assertThrows(RefusedException.class, () -> lookUp(client, Subject.device("dev-4")));
       assertEquals("BAD_TOKEN", refused.reason());
     }
   }

@@ -1,5 +1,7 @@
 package interlock.client;
 
+import static interlock.client.Consent.lookUp;
+import static interlock.client.Consent.severeFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,8 +63,7 @@ class ProxyTest {
   }
 
   private static Flag flag(String device) {
-    return Flag.on(
-        Subject.device(device), Reason.FRAUD_SUSPECTED, Severity.CRITICAL, 100, Measure.LOCK);
+    return severeFlag(Subject.device(device), Reason.FRAUD_SUSPECTED);
   }
 
   private static boolean isUnavailable(Follower follower, String words) {
@@ -85,7 +86,7 @@ class ProxyTest {
     }
 
     try (InterlockClient client = client(target(fault) + "," + target("proxy"))) {
-      assertEquals(Measure.NONE, client.lookupApplicant(Subject.device("lost")).apply());
+      assertEquals(Measure.NONE, lookUp(client, Subject.device("lost")).apply());
     }
   }
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A running {@code interlock dev --production}, with its addresses and the backend's token. */
+/** A running {@code interlock dev}, with its addresses and the backend's token. */
 public record Sandbox(Process process, String address, String token, String socket)
     implements AutoCloseable {
   private static final Pattern READY =
@@ -18,7 +18,7 @@ public record Sandbox(Process process, String address, String token, String sock
     String program = System.getenv("INTERLOCK");
     assumeTrue(program != null, "INTERLOCK is not set: run clients/java/test");
     Process process =
-        new ProcessBuilder(program, "dev", "--production", "--listen", "127.0.0.1:0", "-o", "json")
+        new ProcessBuilder(program, "dev", "--listen", "127.0.0.1:0", "-o", "json")
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Matcher printed = READY.matcher(String.valueOf(process.inputReader().readLine()));

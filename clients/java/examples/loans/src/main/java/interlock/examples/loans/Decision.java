@@ -23,10 +23,8 @@ record Decision(State state, long amount) {
     if (answer.verifyIdentity()) {
       return new Decision(State.VERIFY_IDENTITY, amount);
     }
-    boolean mayBeTooMild =
-        answer.isDegraded() || !answer.isComplete() || answer.fallback().isPresent();
     // Each measure includes the milder ones, so a reduced offer needs a review too.
-    if (measure.atLeast(Measure.REVIEW) || mayBeTooMild) {
+    if (measure.atLeast(Measure.REVIEW) || !answer.isComplete()) {
       return new Decision(State.REVIEW, amount);
     }
     // Your own credit scoring belongs here.

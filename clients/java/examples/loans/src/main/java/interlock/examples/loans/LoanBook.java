@@ -43,7 +43,7 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
       LoanOptions.defaults().overQuota(OverQuota.REFUSE).allow(LoanResult.values());
 
   private static final String ENTRIES =
-      "SELECT s.*, granted_at, a.*"
+      "SELECT s.*, granted_at, has_consent, a.*"
           + " FROM loan_state s JOIN loan l USING (id) JOIN account a USING (customer)";
 
   private record State(String loan, long asOf, LoanStatus status, int daysOverdue, String buyer) {
@@ -67,7 +67,12 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
   }
 
   /** A state, with the other columns that its report needs. */
-  private record Entry(State state, boolean isReported, long grantedAt, Accounts.Account account) {
+  private record Entry(
+      State state,
+      boolean isReported,
+      long grantedAt,
+      boolean hasConsent,
+      Accounts.Account account) {
     static Entry read(ResultSet row) throws SQLException {
       State state =
           new State(
@@ -80,33 +85,35 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
           state,
           row.getBoolean("is_reported"),
           row.getLong("granted_at"),
+          row.getBoolean("has_consent"),
           Accounts.Account.read(row));
     }
 
     LoanReport report() {
       Borrower borrower = Borrower.of(account.identifiers());
-      return LoanReport.of(
-              state.loan(), borrower, Instant.ofEpochMilli(state.asOf()), state.status())
-          .daysOverdue(state.daysOverdue())
-          .appliedMeasure(IN_ARREARS.contains(state.status()) ? Measure.LOCK : Measure.NONE)
-          .noticeRef(IN_ARREARS.contains(state.status()) ? state.noticeSubject() : "")
-          .buyer(state.buyer())
-          // Without this, other lenders' checks do not count the loan.
-          .recordActivity(Instant.ofEpochMilli(grantedAt));
+      LoanReport report =
+          LoanReport.of(state.loan(), borrower, Instant.ofEpochMilli(state.asOf()), state.status())
+              .daysOverdue(state.daysOverdue())
+              .appliedMeasure(IN_ARREARS.contains(state.status()) ? Measure.LOCK : Measure.NONE)
+              .noticeRef(IN_ARREARS.contains(state.status()) ? state.noticeSubject() : "")
+              .buyer(state.buyer());
+      // Other lenders' checks count the loan only if the borrower has consented.
+      Instant granted = Instant.ofEpochMilli(grantedAt);
+      return hasConsent ? report.recordActivity(granted) : report.grantedAt(granted).keepPrivate();
     }
   }
 
-  /** Adds a loan to the book, in the transaction that pays it out. */
+  /** Adds a loan to the book, in the transaction that pays it out. Its form has the consent. */
   static int add(Sql sql, String loan, String customer, long now) throws SQLException {
-    sql.update("INSERT INTO loan VALUES (?, ?, ?, ?)", loan, customer, now, now);
+    sql.update("INSERT INTO loan VALUES (?, ?, ?, ?, TRUE)", loan, customer, now, now);
     return store(sql, new State(loan, now, LoanStatus.CURRENT, 0, ""), now);
   }
 
-  /** The customer's newest outstanding loan that has been reported to the node. */
+  /** The customer's newest outstanding loan that has been shared through the node. */
   static Optional<String> runningLoan(Sql sql, String customer) throws SQLException {
     String query =
         ENTRIES
-            + " WHERE customer = ? AND s.as_of = l.as_of"
+            + " WHERE customer = ? AND s.as_of = l.as_of AND has_consent"
             + " AND EXISTS (SELECT 1 FROM loan_state r WHERE r.id = l.id AND r.is_reported)"
             + " ORDER BY granted_at DESC";
     return sql.query(query, Entry::read, customer).stream()
@@ -199,7 +206,13 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
       Entry entry = sql.one(ENTRIES + " WHERE id = ? AND s.as_of = l.as_of", Entry::read, loan);
       State state = entry.state();
       if (state.isOutstanding() && state.asOf() < midnight.toInstant().toEpochMilli()) {
-        entry = new Entry(state.aged(midnight), false, entry.grantedAt(), entry.account());
+        entry =
+            new Entry(
+                state.aged(midnight),
+                false,
+                entry.grantedAt(),
+                entry.hasConsent(),
+                entry.account());
         store(sql, entry.state(), null);
       }
       batch.add(entry);

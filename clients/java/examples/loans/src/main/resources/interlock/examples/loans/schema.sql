@@ -29,10 +29,11 @@ CREATE TABLE IF NOT EXISTS application (
     UNIQUE (check_at, id)
 );
 CREATE TABLE IF NOT EXISTS loan (
-    id         VARCHAR(36) NOT NULL PRIMARY KEY,    -- the ID of its application
-    customer   VARCHAR(64) NOT NULL,
-    granted_at BIGINT      NOT NULL,
-    as_of      BIGINT      NOT NULL,                -- identifies its current row in loan_state
+    id          VARCHAR(36) NOT NULL PRIMARY KEY,   -- the ID of its application
+    customer    VARCHAR(64) NOT NULL,
+    granted_at  BIGINT      NOT NULL,
+    as_of       BIGINT      NOT NULL,               -- identifies its current row in loan_state
+    has_consent BOOLEAN     NOT NULL,               -- whether the borrower lets other lenders count it
     UNIQUE (customer, id)
 );
 CREATE TABLE IF NOT EXISTS loan_state (

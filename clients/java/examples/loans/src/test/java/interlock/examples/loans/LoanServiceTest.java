@@ -1,5 +1,7 @@
 package interlock.examples.loans;
 
+import static interlock.client.Consent.lookUp;
+import static interlock.client.Consent.severeFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -13,7 +15,6 @@ import interlock.client.Measure;
 import interlock.client.Mirror;
 import interlock.client.Outcome;
 import interlock.client.Reason;
-import interlock.client.Severity;
 import interlock.client.Subject;
 import interlock.client.WithdrawCause;
 import interlock.client.WriteOptions;
@@ -104,8 +105,7 @@ class LoanServiceTest {
   }
 
   private void openAccounts() throws Exception {
-    Eventually.holds(
-        "the node is ready", () -> !nodes.get(1).lookupApplicant(device(0)).isDegraded());
+    Eventually.holds("the node is ready", () -> !lookUp(nodes.get(1), device(0)).isDegraded());
     for (int customer = 0; customer < CUSTOMERS; customer++) {
       String form =
           "customer=K-" + customer + "&id_number=11010519491231002X&device=device-" + customer;
@@ -117,8 +117,7 @@ class LoanServiceTest {
 
   /** Flags a customer at both other lenders, which locks him here. Returns the flags. */
   private List<String> lock(int customer) {
-    Flag flag =
-        Flag.on(device(customer), Reason.FRAUD_SUSPECTED, Severity.CRITICAL, 100, Measure.LOCK);
+    Flag flag = severeFlag(device(customer), Reason.FRAUD_SUSPECTED);
     return List.of(
         nodes.get(2).raiseFlags(List.of(flag), ANY).outcome().statement(),
         nodes.get(3).raiseFlags(List.of(flag), ANY).outcome().statement());
@@ -150,7 +149,7 @@ class LoanServiceTest {
         () -> {
           Map<String, Measure> node = new TreeMap<>();
           for (int customer = 0; customer < CUSTOMERS; customer++) {
-            Measure apply = nodes.get(1).lookupApplicant(device(customer)).apply();
+            Measure apply = lookUp(nodes.get(1), device(customer)).apply();
             if (locked.containsKey(customer) != apply.atLeast(Measure.LOCK)) {
               return false;
             }

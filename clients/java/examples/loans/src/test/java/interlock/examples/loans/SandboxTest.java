@@ -1,6 +1,8 @@
 package interlock.examples.loans;
 
+import static interlock.client.Consent.CONSENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import interlock.client.Application;
@@ -14,7 +16,6 @@ import interlock.client.LoanOptions;
 import interlock.client.LoanReport;
 import interlock.client.LoanResult;
 import interlock.client.LoanStatus;
-import interlock.client.LookupOptions;
 import interlock.client.Measure;
 import interlock.client.Reason;
 import interlock.client.Sandbox;
@@ -44,11 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Applications and the nightly job, at a production sandbox and with a backend's token. */
+/** Applications and the nightly job, at the sandbox and with a backend's token. */
 class SandboxTest {
-  private static final LookupOptions CONSENT =
-      LookupOptions.defaults().purpose("test").consent("K-1");
-
   private static Sandbox sandbox;
   private static InterlockClient node;
 
@@ -145,6 +143,16 @@ class SandboxTest {
         Sql.transaction(database, sql -> sql.one(letter, row -> row.getString(1), "K-13")));
     book.setStatus("A-13", LoanStatus.SETTLED, 0, "");
     awaitDefaulter(book, Measure.NONE, 1);
+  }
+
+  @Test
+  void aLoanWithoutConsentIsReportedAndNotCounted() throws Exception {
+    use(Database.POSTGRES);
+    String customer = open(190, "dev-190");
+    Sql.transaction(database, sql -> LoanBook.add(sql, "L-190", customer, day(-730).millis()));
+    Sql.transaction(database, sql -> sql.update("UPDATE loan SET has_consent = FALSE"));
+    assertEquals(0, NightlyJob.run(node, database, today));
+    assertFalse(node.getLoans(List.of("L-190")).get("L-190").isRunning());
   }
 
   private static void awaitDefaulter(LoanBook book, Measure measure, int loans) throws Exception {

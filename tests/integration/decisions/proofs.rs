@@ -1,12 +1,13 @@
 //! A decision is proven by one node and checked by the program alone, with no node running; a stopped
 //! node's log is gone through again.
 
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use interlock_wire::v1::{DecisionChange::Effective, Measure, Severity};
 
 use crate::support::calls::{flag, tag};
-use crate::support::consortium::Consortium;
+use crate::support::consortium::{Consortium, run};
 use crate::support::node::program;
 
 /// How the program ended, and what it printed as JSON.
@@ -52,7 +53,18 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         let out = text(&consortium.path(name));
         let event = event.map(|number| number.to_string());
         let mut words = vec![
-            "proof", "export", "--node", &node, "--tag", &tag, "--out", &out,
+            "proof",
+            "export",
+            "--node",
+            &node,
+            "--tag",
+            &tag,
+            "--out",
+            &out,
+            "--purpose",
+            "test",
+            "--consent",
+            "K-1",
         ];
         if let Some(event) = &event {
             words.extend(["--event", event]);
@@ -60,6 +72,8 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         let (code, exported) = ran(&words);
         assert_eq!(code, Some(0), "{name}");
         assert_eq!(exported["subject"], tag);
+        let mode = std::fs::metadata(&out).expect("it exists").mode();
+        assert_eq!(mode & 0o777, 0o600, "a proof is a credit report");
         assert_eq!(
             ran(&words).0,
             Some(8),
@@ -68,7 +82,18 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
         files.push(out);
     }
     let unknown = "ff".repeat(32);
-    let (code, _) = ran(&["proof", "export", "--node", &node, "--tag", &unknown]);
+    let (code, _) = ran(&[
+        "proof",
+        "export",
+        "--node",
+        &node,
+        "--tag",
+        &unknown,
+        "--purpose",
+        "test",
+        "--consent",
+        "K-1",
+    ]);
     assert_eq!(code, Some(5), "nothing is known on somebody else");
     let (code, replayed) = ran(&["audit", "recompute", "--node", &node]);
     assert_eq!(
@@ -95,18 +120,10 @@ async fn a_lock_is_proven_with_no_node_running_and_as_it_was_at_each_event() {
     let verify = |file: &str, id: &str| ran(&["proof", "verify", file, "--consortium", id]).0;
     assert_eq!(verify(&files[0], &id), Some(0));
     assert_eq!(verify(&files[0], &unknown), Some(1), "another consortium's");
-    let said = program()
-        .args(["proof", "verify", &files[0]])
-        .output()
-        .expect("it starts");
-    let said = String::from_utf8(said.stdout).expect("text");
-    for part in [
-        "VERIFIED: LOCK",
-        "NOT CHECKED",
-        "acme",
-        "bolt",
-        "no such file can show",
-    ] {
+    let unnamed = ran(&["proof", "verify", &files[0]]);
+    assert_eq!(unnamed.0, Some(2), "anyone can make up a consortium");
+    let said = run(&["proof", "verify", &files[0], "--consortium", &id]);
+    for part in ["VERIFIED: LOCK", "acme", "bolt", "no such file can show"] {
         assert!(said.contains(part), "{part}:\n{said}");
     }
 

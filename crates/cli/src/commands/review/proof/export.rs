@@ -1,7 +1,6 @@
 //! `interlock proof export`.
 
 use std::fmt;
-use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
@@ -14,6 +13,7 @@ use serde::Serialize;
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
+use crate::private_file::PrivateFile;
 use crate::view::short;
 
 /// Export a proof of a decision that can be verified without a node. It contains record headers and
@@ -34,7 +34,7 @@ pub(crate) struct Export {
     /// the API does not otherwise reveal. A token may need the role `disclose`.
     #[arg(long)]
     names_lenders: bool,
-    /// Output file, which must not exist; - writes to stdout. Default: decision-TAG.proof or
+    /// Output file, which must not exist and gets mode 600; - writes to stdout. Default: decision-TAG.proof or
     /// decision-TAG-N.proof, where TAG is the start of the subject's tag.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -88,10 +88,9 @@ impl Export {
             return Ok(Exit::Done);
         }
 
-        let failed = || format!("cannot write {}", out.display());
-        let mut file = File::create_new(&out).with_context(failed)?;
-        file.write_all(&bytes).with_context(failed)?;
-        file.sync_all().with_context(failed)?;
+        let file = PrivateFile::create(&out)?;
+        file.file().write_all(&bytes).context(file.failure())?;
+        file.finish()?;
         output.result(&Exported {
             file: out.display().to_string(),
             bytes: bytes.len(),

@@ -287,13 +287,12 @@ impl fmt::Display for VerdictView {
         writeln!(f, "subject     {}", self.subject)?;
         writeln!(f, "at          {}", self.at)?;
 
-        let checked = if self.consortium_checked {
-            "as you named it"
-        } else {
-            "NOT CHECKED: name it with --charter or --consortium; anybody can make one up"
-        };
         let name = printable(&self.consortium_name);
-        writeln!(f, "consortium  {} ({name}), {checked}", self.consortium)?;
+        writeln!(
+            f,
+            "consortium  {} ({name}), as you named it",
+            self.consortium
+        )?;
         writeln!(
             f,
             "charter     version {}; {} checked",

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{ArgGroup, Args};
 use interlock_engine::proof::{VerifyError, verify};
 use interlock_record::ConsortiumId;
 use interlock_rules::charter::file as charter_file;
@@ -19,7 +19,7 @@ use crate::output::Output;
 /// invalid, and 3 if the file is not a proof. Specify the consortium with --charter or
 /// --consortium: anyone can create a consortium and produce valid proofs for it.
 #[derive(Debug, Args)]
-#[command(after_help = "\
+#[command(group = ArgGroup::new("trusted").required(true), after_help = "\
 Example:
   interlock proof verify lock.proof --charter charter.toml
   interlock proof verify lock.proof --consortium 6b1d...e0 -o json")]
@@ -28,10 +28,10 @@ pub(crate) struct Verify {
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The consortium's first charter, or the chain that begins with it.
-    #[arg(long, value_name = "FILE", conflicts_with = "consortium")]
+    #[arg(long, value_name = "FILE", group = "trusted")]
     charter: Option<PathBuf>,
     /// The consortium's id: the hash of its first charter.
-    #[arg(long, value_name = "ID")]
+    #[arg(long, value_name = "ID", group = "trusted")]
     consortium: Option<ConsortiumId>,
 }
 

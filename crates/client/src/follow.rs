@@ -45,7 +45,7 @@ pub trait Watch: Rpc<Response = Streaming<<Self as Watch>::Message>> {
 
     /// Prepares the request for a follower.
     #[doc(hidden)]
-    fn ask_for_heartbeats(&mut self) {}
+    fn prepare(&mut self);
 
     /// How long the node may take for each message before its heartbeats start.
     #[doc(hidden)]
@@ -85,6 +85,10 @@ impl Watch for WatchDecisionsRequest {
         }
     }
 
+    fn prepare(&mut self) {
+        self.early_warnings = true;
+    }
+
     fn max_initial_silence(&self) -> Duration {
         if self.cursor.is_empty() && self.start() != WatchStart::Tail {
             MAX_SCAN_SILENCE
@@ -114,7 +118,7 @@ impl Watch for WatchJournalRequest {
         self.latest = 0;
     }
 
-    fn ask_for_heartbeats(&mut self) {
+    fn prepare(&mut self) {
         self.heartbeats = true;
     }
 
@@ -193,13 +197,13 @@ impl Client {
     ///
     /// It passes on every message, and stores no measures. If you enforce them, ease none while the last
     /// `caught_up` says that the node is degraded, and read a snapshot once it is ready: a restored node
-    /// may lack an override. On every connection, `caught_up` precedes the first event. Set the request's
-    /// `early_warnings`, so that a later fault is also reported before the events that it affects.
+    /// may lack an override. On every connection, `caught_up` precedes the first event. It sets the request's
+    /// `early_warnings`, so a later fault is also reported before the events that it affects.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn follow<W: Watch>(&self, mut request: W) -> Result<Follower<W>, Error> {
-        request.ask_for_heartbeats();
+        request.prepare();
         let mut follower = Follower {
             client: self.clone(),
             request,

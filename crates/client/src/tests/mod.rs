@@ -243,12 +243,9 @@ async fn neither_a_greeting_nor_a_warning_ends_the_backlog_on_any_connection() {
         event,
         caught_up(None),
     ];
-    let (_node, client) =
+    let (node, client) =
         Node::start([Reply::Messages(messages.clone()), Reply::Messages(messages)]);
-    let request = v1::WatchDecisionsRequest {
-        early_warnings: true,
-        ..Default::default()
-    };
+    let request = v1::WatchDecisionsRequest::default();
     let mut follower = client.follow(request).await.expect("open");
     // Four messages, `Disconnected`, `Reconnected`, and the same four again.
     for read in 1..=10 {
@@ -258,6 +255,9 @@ async fn neither_a_greeting_nor_a_warning_ends_the_backlog_on_any_connection() {
             matches!(read, 4 | 10),
             "{read}: {followed:?}"
         );
+    }
+    for call in node.calls() {
+        assert!(call.request::<v1::WatchDecisionsRequest>().early_warnings);
     }
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::CountersRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, MetaKey};
 use interlock_engine::replica::{
-    EntryFilter, JournalEntry, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
+    EntryFilter, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
     read_retained_journal,
 };
 use interlock_record::{Time, hex, unhex};
@@ -131,43 +131,42 @@ pub(in crate::services) struct Heartbeat<F> {
     pub message: F,
 }
 
-/// Sends a message for each journal entry of a range from which `message` makes one, and
-/// `heartbeat` with the number of the last entry when nothing happens. Returns the status to end
-/// the stream with, or `None` once the client has gone.
-pub(in crate::services) async fn send_journal<M: Send + 'static>(
+/// Why a stream ends: its status, or `None` if it is complete or the client has gone.
+pub(in crate::services) type Ended = Option<Status>;
+
+/// Sends the messages that `messages` makes of each page of a range, and `heartbeat` with the number
+/// of the last entry when nothing happens.
+pub(in crate::services) async fn send_journal_pages<M: Send + 'static, F>(
     context: &ReadContext,
     range: JournalRange,
     sender: &MessageSender<M>,
-    message: impl Fn(&JournalEntry) -> Option<M> + Send + Sync,
+    messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
     heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
-) -> Option<Status> {
-    let messages = |page: Arc<JournalPage>| {
-        let messages = page.entries.iter().filter_map(&message).collect();
-        std::future::ready(Ok(messages))
-    };
-    send_journal_pages(context, range, sender, messages, heartbeat).await
+) -> Ended
+where
+    F: Future<Output = Result<Vec<M>, Status>> + Send,
+{
+    let sent = send_journal_while(context, range, sender, messages, heartbeat, |_| true);
+    sent.await.err().flatten()
 }
 
-/// As [`send_journal`], with all messages of a page made at once: that may take reading the store.
-pub(in crate::services) async fn send_journal_pages<M: Send + 'static, F>(
+/// As [`send_journal_pages`], but sends nothing under a verdict that `goes_on` rejects. It then returns the number
+/// of the last entry whose messages were sent.
+pub(in crate::services) async fn send_journal_while<M: Send + 'static, F>(
     context: &ReadContext,
-    JournalRange {
-        after,
-        entries,
-        through: last,
-        resumed,
-    }: JournalRange,
+    range: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
     heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
-) -> Option<Status>
+    goes_on: impl Fn(&Verdict) -> bool + Send + Sync,
+) -> Result<u64, Ended>
 where
     F: Future<Output = Result<Vec<M>, Status>> + Send,
 {
     let mut journal = context.writer.watch_journal();
     let shutdown = context.shutdown.begun();
     tokio::pin!(shutdown);
-    let mut sent = after;
+    let mut sent = range.after;
     let mut last_message = Instant::now();
     let mut verdicts = context.readiness.published.subscribe();
     let mut told = heartbeat.verdict.reasons;
@@ -176,33 +175,33 @@ where
         // Read first, so that "ready" follows the entries that made it true.
         let mut verdict = context.readiness.verdict();
         if verdict.cluster.is_some_and(|health| health.is_cut_off) {
-            return Some(not_current());
+            return Err(Some(not_current()));
         }
 
         let end = *journal.borrow_and_update();
-        if resumed.is_some_and(|cursor| cursor.store != context.store.id()) {
-            return Some(BadCursor::OtherStore.into());
+        if range
+            .resumed
+            .is_some_and(|cursor| cursor.store != context.store.id())
+        {
+            return Err(Some(BadCursor::OtherStore.into()));
+        }
+        if !goes_on(&verdict) {
+            return Ok(sent);
         }
 
         while sent < end {
-            let page = match next_page(context, sent + 1, entries).await {
-                Ok(page) => page,
-                Err(status) => return Some(status),
-            };
+            let page = next_page(context, sent + 1, range.entries).await?;
             if page.through <= sent {
                 break;
             }
 
             let through = page.through;
-            let messages = match messages(page).await {
-                Ok(messages) => messages,
-                Err(status) => return Some(status),
-            };
+            let messages = messages(page).await?;
 
             // Read again, because the node may have degraded while these messages were made.
-            match verdict_after_read(context).await {
-                Ok(later) => verdict.add_reasons(&later.reasons),
-                Err(status) => return Some(status),
+            verdict.add_reasons(&verdict_after_read(context).await?.reasons);
+            if !goes_on(&verdict) {
+                return Ok(sent);
             }
 
             let mut warning = None;
@@ -215,15 +214,15 @@ where
 
             for message in warning.into_iter().chain(messages) {
                 if sender.send(Ok(message)).await.is_err() {
-                    return None;
+                    return Err(None);
                 }
                 last_message = Instant::now();
             }
             sent = through;
         }
 
-        if last.is_some_and(|last| sent >= last) {
-            return None;
+        if range.through.is_some_and(|last| sent >= last) {
+            return Err(None);
         }
 
         if last_message.elapsed() >= HEARTBEAT || verdict.reasons != told {
@@ -232,19 +231,19 @@ where
             if let Some(message) = (heartbeat.message)(sent, verdict, false)
                 && sender.send(Ok(message)).await.is_err()
             {
-                return None;
+                return Err(None);
             }
         }
 
         tokio::select! {
             changed = journal.changed() => {
                 if changed.is_err() {
-                    return Some(shutting_down());
+                    return Err(Some(shutting_down()));
                 }
             }
             Ok(()) = verdicts.changed() => {}
-            () = sender.closed() => return None,
-            () = &mut shutdown => return Some(shutting_down()),
+            () = sender.closed() => return Err(None),
+            () = &mut shutdown => return Err(Some(shutting_down())),
             () = tokio::time::sleep_until(last_message + HEARTBEAT) => {}
         }
     }

@@ -2,6 +2,7 @@
 //! the journal, without end. With a cursor only the changes after it.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,20 +12,22 @@ use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent, MAX_SET_BACK,
 };
 use interlock_record::{Measure, SubjectTag, Time};
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::v1::watch_decisions_response::Kind;
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::borrower::Borrower;
 use super::super::common::journal_stream::{
-    Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
-    send_journal, send_journal_pages, stream, verdict_after_read,
+    Cursor, Ended, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
+    send_journal_while, stream, verdict_after_read,
 };
 use super::super::common::{requests, responses};
 use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream, shutting_down};
 
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;
+use super::watch_restrictions::{Cursors, as_restriction, send_restrictions};
 use crate::readiness::Verdict;
 
 /// How long the state of customers waits at most for records that others have and the node lacks.
@@ -35,7 +38,7 @@ const CATCH_UP_POLL: Duration = Duration::from_millis(100);
 /// How many subjects' decisions are read at once for the state.
 const SUBJECTS_AT_ONCE: usize = 256;
 
-type Message = v1::WatchDecisionsResponse;
+pub(super) type Message = v1::WatchDecisionsResponse;
 
 /// Which decisions a client wants.
 pub(super) struct Filter {
@@ -45,7 +48,7 @@ pub(super) struct Filter {
     /// Empty: all kinds.
     changes: Vec<i32>,
     /// Only this member's customers, with their references.
-    customers: bool,
+    pub customers: bool,
     /// The people of a watch by raw identifiers, in place of `subjects`.
     people: Option<Arc<WatchedPeople>>,
     /// Whether a new fault is reported before the pending events.
@@ -56,6 +59,23 @@ impl Filter {
     pub(super) fn wants(&self, subject: SubjectTag, measures: &[Measure]) -> bool {
         (self.subjects.is_empty() || self.subjects.contains(&subject))
             && measures.iter().any(|measure| *measure >= self.at_least)
+    }
+
+    /// Whether the client wants events with this `change`.
+    pub(super) fn wants_change(&self, change: i32) -> bool {
+        self.changes.is_empty() || self.changes.contains(&change)
+    }
+
+    /// Whether the node must keep easings from this client, which has not asked for the warning to ignore them.
+    pub(super) fn holds_easings(&self, verdict: &Verdict) -> bool {
+        !self.early_warnings && verdict.reasons.contains(&v1::DegradedReason::DataLoss)
+    }
+
+    /// Prepares for entries that are read again.
+    fn forget_sent(&self) {
+        if let Some(people) = &self.people {
+            people.forget_sent();
+        }
     }
 }
 
@@ -113,104 +133,132 @@ pub(super) async fn watch_decisions(
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let _open = customers.then(|| context.customer_streams.subscribe());
-        send_decisions(&context, Arc::new(filter), range, with_state, &sender).await
+        send_decisions(&context, Arc::new(filter), range, with_state, &sender)
+            .await
+            .err()
+            .flatten()
     }))
 }
 
-/// Returns the status to end the stream with, or `None` once the client has gone.
+/// Sends the snapshot, if one is wanted, and then the events, without end.
 async fn send_decisions(
     context: &ReadContext,
     filter: Arc<Filter>,
     mut range: JournalRange,
     with_state: bool,
     sender: &MessageSender<Message>,
-) -> Option<Status> {
+) -> Result<Infallible, Ended> {
     let mut subjects = 0;
-    if with_state && filter.customers {
-        if let Err(ended) = wait_for_records(context, sender).await {
-            return ended;
-        }
+    let mut verdict = context.readiness.verdict();
+    if with_state {
+        (range.after, subjects, verdict) = send_snapshot(context, &filter, range, sender).await?;
+    }
+
+    let caught_up = |number, subjects, verdict, is_early| Message {
+        kind: Some(state_end(context, &filter, subjects, verdict, is_early)),
+        cursor: range.cursor(&context.store, number).to_string(),
+    };
+    let greeting = caught_up(range.after, subjects, verdict.clone(), false);
+    sender.send(Ok(greeting)).await.map_err(|_| None)?;
+
+    let messages = |page| async {
+        let events = page_events(context, &filter, page).await?.into_iter();
+        let messages = events.map(|(number, event)| Message {
+            kind: Some(Kind::Event(event)),
+            cursor: range.cursor(&context.store, number).to_string(),
+        });
+        Ok(messages.collect())
+    };
+    let mut rest = range;
+    loop {
+        let heartbeat = Heartbeat {
+            verdict,
+            early_warnings: filter.early_warnings,
+            message: |number, verdict, is_early| Some(caught_up(number, 0, verdict, is_early)),
+        };
+        let goes_on = |verdict: &Verdict| !filter.holds_easings(verdict);
+        rest.after =
+            send_journal_while(context, rest, sender, messages, heartbeat, goes_on).await?;
+
+        filter.forget_sent();
+        rest.after = send_restrictions(context, &filter, rest, Cursors::Sent, sender).await?;
+        filter.forget_sent();
+        verdict = Verdict {
+            reasons: vec![v1::DegradedReason::DataLoss],
+            ..Verdict::default()
+        };
+    }
+}
+
+/// Sends the snapshot without its end. Returns the last entry that it is sure to include, the number of decisions,
+/// and the verdict on them.
+async fn send_snapshot(
+    context: &ReadContext,
+    filter: &Arc<Filter>,
+    mut range: JournalRange,
+    sender: &MessageSender<Message>,
+) -> Result<(u64, u64, Verdict), Ended> {
+    let journal_end = || *context.writer.watch_journal().borrow();
+    if filter.customers {
+        wait_for_records(context, sender).await?;
         // Read again, because the state will include the records that arrived during the wait.
-        range.after = *context.writer.watch_journal().borrow();
+        range.after = journal_end();
+    }
+    // A follower lifts every measure that a snapshot lacks, so the snapshot itself is an easing.
+    if filter.holds_easings(&context.readiness.verdict()) {
+        send_state(context, filter, sender, as_restriction).await?;
+        send_restrictions(context, filter, range, Cursors::Withheld, sender).await?;
+        range.after = journal_end();
     }
 
     let mut verdict = context.readiness.verdict();
-    if with_state {
-        // The state may include changes after `range.after`. The client gets them once more as events.
-        match send_state(context, &filter, sender).await {
-            Ok(sent) => subjects = sent,
-            Err(status) => return Some(status),
-        }
-        // The node may have degraded while the state was read.
-        match verdict_after_read(context).await {
-            Ok(later) => verdict.add_reasons(&later.reasons),
-            Err(status) => return Some(status),
-        }
+    // The state may include changes after `range.after`. The client gets them once more as events.
+    let subjects = send_state(context, filter, sender, |_, it| Some(Kind::State(it))).await?;
+    // The node may have degraded while the state was read.
+    verdict.add_reasons(&verdict_after_read(context).await?.reasons);
+    if filter.holds_easings(&verdict) {
+        let why =
+            "the node has found a loss of data during the snapshot: start again without a cursor";
+        return Err(Some(refusal(ErrorReason::CursorOfOtherStore, why)));
+    }
+    Ok((range.after, subjects, verdict))
+}
+
+/// The events of a page that pass the filter, each with the entry after which a client would resume.
+pub(super) async fn page_events(
+    context: &ReadContext,
+    filter: &Arc<Filter>,
+    page: Arc<JournalPage>,
+) -> Result<Vec<(u64, v1::DecisionEvent)>, Status> {
+    if !filter.customers && filter.people.is_none() {
+        let event = |entry: &JournalEntry| Some((entry.number, decision_event(entry, filter)?));
+        return Ok(page.entries.iter().filter_map(event).collect());
     }
 
-    let cursor = |number| range.cursor(&context.store, number).to_string();
-    let caught_up = |number, subjects, verdict, is_early| {
-        let end = state_end(context, &filter, subjects, verdict, is_early);
-        let kind = Some(v1::watch_decisions_response::Kind::CaughtUp(end));
-        Message {
-            kind,
-            cursor: cursor(number),
-        }
-    };
-    if sender
-        .send(Ok(caught_up(range.after, subjects, verdict.clone(), false)))
-        .await
-        .is_err()
-    {
-        return None;
-    }
-
-    let message = |(number, event)| {
-        let kind = Some(v1::watch_decisions_response::Kind::Event(event));
-        Message {
-            kind,
-            cursor: cursor(number),
-        }
-    };
-    let heartbeat = Heartbeat {
-        verdict,
-        early_warnings: filter.early_warnings,
-        message: |number, verdict, is_early| Some(caught_up(number, 0, verdict, is_early)),
-    };
-
-    if filter.customers || filter.people.is_some() {
-        let messages = |page: Arc<JournalPage>| {
-            let this = context.clone();
-            let filter = filter.clone();
-            let events = read_for_stream(move || match &filter.people {
-                Some(people) => people.events(&this, &filter, &page),
-                None => customers_events(&this, &filter, &page),
-            });
-            async move { Ok(events.await?.into_iter().map(message).collect()) }
-        };
-        return send_journal_pages(context, range, sender, messages, heartbeat).await;
-    }
-    let event = |entry: &JournalEntry| {
-        decision_event(entry, &filter).map(|event| message((entry.number, event)))
-    };
-    send_journal(context, range, sender, event, heartbeat).await
+    let this = context.clone();
+    let filter = filter.clone();
+    read_for_stream(move || match &filter.people {
+        Some(people) => people.events(&this, &filter, &page),
+        None => customers_events(&this, &filter, &page),
+    })
+    .await
 }
 
 /// The end of a snapshot of so many subjects, or a heartbeat.
-fn state_end(
+pub(super) fn state_end(
     context: &ReadContext,
     filter: &Filter,
     subjects: u64,
     verdict: Verdict,
     is_early: bool,
-) -> v1::StateEnd {
+) -> Kind {
     // One report has either a loss or its acknowledgement, so the client cannot miss both.
     let report = context.writer.last_report();
     let acknowledged_at = report
         .counters
         .loss_acknowledged_at
         .and_then(Time::from_micros);
-    v1::StateEnd {
+    Kind::CaughtUp(v1::StateEnd {
         subjects,
         readiness: Some(verdict.into()),
         loss: report.loss.as_ref().map(super::super::operator::loss),
@@ -223,7 +271,7 @@ fn state_end(
         } else {
             0
         },
-    }
+    })
 }
 
 /// Waits, for a limited time, until the node has caught up with its peers. Its store may be new or an old
@@ -234,7 +282,7 @@ fn state_end(
 async fn wait_for_records(
     context: &ReadContext,
     sender: &MessageSender<Message>,
-) -> Result<(), Option<Status>> {
+) -> Result<(), Ended> {
     let patience = tokio::time::sleep(CATCH_UP_PATIENCE);
     tokio::pin!(patience);
     loop {
@@ -254,17 +302,22 @@ async fn wait_for_records(
     }
 }
 
-/// Sends every decision that passes the filter, and returns how many there were.
+/// Sends what `kind` makes of every decision that passes the filter, and returns how many messages there were.
 async fn send_state(
     context: &ReadContext,
     filter: &Arc<Filter>,
     sender: &MessageSender<Message>,
+    kind: fn(&Filter, v1::SubjectDecision) -> Option<Kind>,
 ) -> Result<u64, Status> {
+    let send = |decisions: Vec<v1::SubjectDecision>| {
+        let kinds = decisions.into_iter().filter_map(|it| kind(filter, it));
+        send_part(kinds.collect(), sender)
+    };
     if let Some(people) = filter.people.clone() {
         let this = context.clone();
         let filter = filter.clone();
         let decisions = read_for_stream(move || people.state(&this, &filter)).await?;
-        return Ok(send_part(decisions, sender).await);
+        return Ok(send(decisions).await);
     }
 
     let mut scan = if filter.customers {
@@ -295,18 +348,17 @@ async fn send_state(
         if sender.is_closed() {
             return Ok(count);
         }
-        count += send_part(decisions, sender).await;
+        count += send(decisions).await;
     }
 }
 
 /// Sends a part of the state, and returns how many decisions the client got.
-async fn send_part(decisions: Vec<v1::SubjectDecision>, sender: &MessageSender<Message>) -> u64 {
+async fn send_part(kinds: Vec<Kind>, sender: &MessageSender<Message>) -> u64 {
     let mut count = 0;
-    for decision in decisions {
-        let kind = Some(v1::watch_decisions_response::Kind::State(decision));
+    for kind in kinds {
         if sender
             .send(Ok(Message {
-                kind,
+                kind: Some(kind),
                 cursor: String::new(),
             }))
             .await
@@ -396,7 +448,7 @@ pub(super) fn entry_event(
     filter: &Filter,
     (subject, measures, event): EventParts,
 ) -> Option<v1::DecisionEvent> {
-    let wanted = filter.changes.is_empty() || filter.changes.contains(&event.change);
+    let wanted = filter.wants_change(event.change);
     (wanted && filter.wants(subject, &measures)).then(|| v1::DecisionEvent {
         number: entry.number,
         recorded_at: Some(timestamp(entry.recorded_at)),

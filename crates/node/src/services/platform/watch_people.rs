@@ -51,6 +51,14 @@ impl WatchedPeople {
         Self(Mutex::new(people))
     }
 
+    /// Forgets which measures the client knows, as at the start of a resumed stream.
+    pub(super) fn forget_sent(&self) {
+        let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for person in &mut people.all {
+            person.sent = None;
+        }
+    }
+
     /// The decision of each person who has one, or for whom the node cannot tell. Blocks.
     pub(super) fn state(
         &self,

@@ -14,6 +14,7 @@ use crate::access::Caller;
 use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::ReadState;
+use crate::services::common::journal_stream::send_journal_pages;
 use crate::system::shutdown::Shutdown;
 use crate::writer::{Freshness, Report, WriterSide, WriterView, mirror};
 
@@ -50,7 +51,7 @@ fn everything() -> Arc<Filter> {
         changes: Vec::new(),
         customers: false,
         people: None,
-        early_warnings: false,
+        early_warnings: true,
     })
 }
 
@@ -159,7 +160,7 @@ async fn the_request_decides_whether_a_fault_is_reported_early() {
             early_warnings,
             ..Default::default()
         };
-        let opening = Caller::Anonymous.scope(watch_decisions(&context, &request, Vec::new()));
+        let opening = Caller::Owner.scope(watch_decisions(&context, &request, Vec::new()));
         let mut messages = Box::pin(opening.await.expect("it opens"));
         messages
             .next()
@@ -253,7 +254,12 @@ async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() 
         let directory = tempfile::tempdir().expect("a directory");
         let context = context(directory.path(), subjects);
         let (sender, mut messages) = mpsc::channel(1);
-        let sending = async move { send_state(&context, &everything(), &sender).await };
+        let sending = async move {
+            send_state(&context, &everything(), &sender, |_, it| {
+                Some(Kind::State(it))
+            })
+            .await
+        };
         // There is one thread for all of this.
         let sending = tokio::spawn(sending);
         let mut sent = BTreeSet::new();

@@ -67,7 +67,6 @@ error_reasons! {
         NoToken = "NO_TOKEN",
     }
     PermissionDenied {
-        CrossOrigin = "CROSS_ORIGIN",
         MissingRole = "MISSING_ROLE",
         NotAPerson = "NOT_A_PERSON",
         NotEntitled = "NOT_ENTITLED",
@@ -79,7 +78,6 @@ error_reasons! {
     FailedPrecondition {
         ActionConflict = "ACTION_CONFLICT",
         AnotherProposal = "ANOTHER_PROPOSAL",
-        ApiIsOpen = "API_IS_OPEN",
         ApprovalExpired = "APPROVAL_EXPIRED",
         ApprovalPending = "APPROVAL_PENDING",
         ApprovalRejected = "APPROVAL_REJECTED",
@@ -96,7 +94,6 @@ error_reasons! {
         NotInCluster = "NOT_IN_CLUSTER",
         NotNoted = "NOT_NOTED",
         NotProposed = "NOT_PROPOSED",
-        NoLookupLog = "NO_LOOKUP_LOG",
         NoLoss = "NO_LOSS",
         NoPepper = "NO_PEPPER",
         NoSuccessor = "NO_SUCCESSOR",

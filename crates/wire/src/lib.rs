@@ -12,13 +12,15 @@
 //! | `audited`, in an exported proof | The Rust client refuses the response. |
 //! | `ground`, in the responses to disputes | The clients report that the ground was ignored. |
 //! | `reads_details` | `loan report` fails, and imports warn that amounts are ignored. |
+//! | `require_map` | A dry run of an import goes on with a guessed map. |
+//! | `lookups_logged`, `strict_four_eyes` | The console hides the look-up log, and does not say that a write will wait. |
 //! | `polls_signer` | `doctor` skips its check of the signer. |
 //! | [`OPTIONAL_STREAM_HEADER`], in the response | The Rust client does not use the stream. |
 //! | `Hello.takes_drafts` | A peer offers no drafts. |
 //! | `CallRequest.keeps_copies` | The counter returns no copies, so its database cannot be recovered. |
 //!
-//! Two more are still read, because they can be false. `require_map` follows a setting. `Usage.keeps_history` is false
-//! at a counter of 0.6.0 with schema 1, and the node's branches on it go with the support for that release.
+//! One more is still read, because it can be false. `Usage.keeps_history` is false at a counter of 0.6.0 with schema 1,
+//! and the node's branches on it go with the support for that release.
 
 mod attributes;
 mod codec;

@@ -193,7 +193,8 @@ impl Violations {
         }
     }
 
-    pub(crate) fn into_status(mut self) -> Status {
+    /// `INVALID_ARGUMENT` with the first violations, and how many more there are.
+    pub fn into_status(mut self) -> Status {
         let mut message = self.first.first().map_or_else(String::new, |violation| {
             format!("{}: {}", violation.field, violation.description)
         });

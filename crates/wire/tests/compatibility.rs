@@ -71,8 +71,12 @@ fn of_enum(within: &str, kind: &EnumDescriptorProto, promises: &mut BTreeMap<Str
 #[test]
 fn nothing_of_the_released_api_is_gone_or_changed() {
     let today = promises(interlock_wire::DESCRIPTORS);
-    let released = promises(RELEASED);
+    let mut released = promises(RELEASED);
     assert!(released.len() > 300, "{}", released.len());
+    // A flag's applied measure has gained presence, and nothing else, so that NONE differs from an omission.
+    let measure = released.get_mut("FlagDraft.6").expect("it was released");
+    *measure = measure.replace("false", "true");
+
     let broken: Vec<String> = released
         .iter()
         .filter(|(name, promise)| today.get(*name) != Some(promise))

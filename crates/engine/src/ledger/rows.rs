@@ -31,7 +31,9 @@ use interlock_types::loss::LossRow;
 use prost::Message;
 
 pub use approvals::{ApprovalRow, UnapprovedRow};
-pub use changes::{AnswerRow, ChangeRow, DraftRow, PendingChangeRow, RegistrationRow, ReportRow};
+pub use changes::{
+    AnswerRow, ChangeRow, DraftRow, DraftSource, PendingChangeRow, RegistrationRow, ReportRow,
+};
 pub use checks::{CheckPage, CheckRow, CheckSummary, LenderRange};
 pub use customers::{
     BrakeAnswerRow, BrakeRow, BrakeWindowRow, CohortRow, CustomerCountsRow, CustomerRow,

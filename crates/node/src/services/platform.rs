@@ -15,6 +15,7 @@ mod suppressed_measure;
 mod watch_customers;
 mod watch_decisions;
 mod watch_people;
+mod watch_restrictions;
 
 use std::pin::{Pin, pin};
 use std::sync::OnceLock;
@@ -173,11 +174,17 @@ impl Platform for PlatformService {
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
         let (statement, borrower) = requests::cure(&resolver, &mut request)?;
+        let terms = requests::cure_terms(&request);
+        // It changes nothing in the statement, and a sibling may not know it, so a retry is the same request without it.
+        request.all_cases = false;
         resolver.check_audited(&origin, &[])?;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let borrower = self.with_customer(borrower).await?;
-        let draft = Draft::new(0, statement, borrower.identifiers);
+        let draft = Draft {
+            terms,
+            ..Draft::new(0, statement, borrower.identifiers)
+        };
         let mut answer = self
             .write
             .publish_drafts(&origin, request, vec![draft], None)
@@ -432,6 +439,11 @@ impl PlatformService {
             statements,
             malformed,
         } = flags;
+        // Stored digests do not tell an explicit NONE from an absent measure.
+        for flag in &mut request.flags {
+            flag.applied_measure
+                .take_if(|it| *it == i32::from(v1::Measure::None));
+        }
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let answer = self

@@ -260,6 +260,7 @@ fn flag_request(number: usize) -> Request<v1::RaiseFlagsRequest> {
         reason: v1::Reason::Overdue.into(),
         severity: v1::Severity::High.into(),
         confidence: 100,
+        applied_measure: Some(v1::Measure::Lock.into()),
         ..v1::FlagDraft::default()
     };
     let idempotency_key = format!("flag {number}");

@@ -101,10 +101,29 @@ pub struct DraftRow {
     /// Likewise.
     #[prost(bool, tag = "5")]
     pub within_quota: bool,
+    /// Likewise.
+    #[prost(enumeration = "DraftSource", tag = "6")]
+    pub source: i32,
+}
+
+/// Who has drafted a statement. A caller's may be refused for what it leaves out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, prost::Enumeration)]
+#[repr(i32)]
+pub enum DraftSource {
+    /// The node has derived or restored it, or a caller has confirmed its scope.
+    Node = 0,
+    /// A caller.
+    Caller = 1,
+    /// A caller who has not stated the flag's applied measure.
+    CallerWithoutMeasure = 2,
 }
 
 /// A stored [`LoanReport`](crate::replica::LoanReport).
 #[derive(Clone, PartialEq, Eq, Message)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a report"
+)]
 pub struct ReportRow {
     /// The loan number.
     #[prost(string, tag = "1")]
@@ -136,6 +155,12 @@ pub struct ReportRow {
     /// The date of the reinstatement that it makes, µs, if that is not its `as_of`.
     #[prost(sint64, optional, tag = "10")]
     pub reinstated_at: Option<i64>,
+    /// Whether it says that the loan is not to be shared.
+    #[prost(bool, tag = "11")]
+    pub keep_private: bool,
+    /// Whether the loan has an entry at the counter.
+    #[prost(bool, tag = "12")]
+    pub has_entry: bool,
 }
 
 /// A customer to register.

@@ -163,6 +163,9 @@ pub struct OutcomeRow {
     /// When there is room for it in the quota, µs.
     #[prost(sint64, optional, tag = "4")]
     pub room_at: Option<i64>,
+    /// Why it was refused, if not for the quota; otherwise 0.
+    #[prost(uint32, tag = "5")]
+    pub refusal: u32,
 }
 
 /// Counters.

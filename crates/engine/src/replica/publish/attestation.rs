@@ -90,6 +90,9 @@ impl Publisher {
             };
 
             let outcome = written.and_then(|it| it.outcomes.get(index as usize));
+            if outcome.is_some_and(|it| it.flag_refusal().is_some()) {
+                continue;
+            }
             // A recall is followed by the flags that it restores. Only now is it known which were written,
             // so this is where they are reduced to one entry per subject.
             if act == "RECALL" {

@@ -7,9 +7,7 @@
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_record::{
-    Activity, Cure, Flag, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag,
-};
+use interlock_record::{Cure, Flag, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag};
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
@@ -17,8 +15,7 @@ use crate::ledger::{Ledger, LedgerError, evidence_of};
 use crate::replica::evidence::index::{KnownStatement, known_statement, salt_of};
 use crate::replica::evidence::known::{case_digest, history_digest, is_case, is_history_of};
 use crate::replica::publish::SaltedStatement;
-use crate::replica::publish::activities::activity_case;
-use crate::replica::publish::activity_cases::{SealedCases, sealed};
+use crate::replica::publish::activity_cases::{SealedCases, seal_case_number};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;
@@ -53,23 +50,6 @@ pub(crate) fn seal_cases(
                 }
                 continue;
             }
-            Ok(Statement::Activity(
-                activity @ Activity {
-                    case_ref: Some(_), ..
-                },
-            )) => {
-                let case = activity.case_ref.as_deref().unwrap_or_default();
-                sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
-                let case_ref = Some(activity_case(feeds.own.member, activity.subject, case));
-                replace(
-                    bytes,
-                    &Statement::Activity(Activity {
-                        case_ref,
-                        ..activity
-                    }),
-                );
-                continue;
-            }
             _ => continue,
         };
 
@@ -86,7 +66,7 @@ pub(crate) fn seal_cases(
 
         flag.case_ref = Some(digest);
         if replace(bytes, &Statement::Flag(flag)) {
-            sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
+            sealed_cases.insert(*salt, seal_case_number(salt, case.as_bytes()));
         }
     }
     Ok(sealed_cases)
@@ -168,7 +148,7 @@ pub(super) fn flag_case_number(known: &KnownStatement, local: &LocalRow) -> Opti
             .find(|it| Some(&it.digest) == flag.case_ref.as_ref())?;
         return open_under(&case_key(&salt), &row.sealed);
     }
-    let case = String::from_utf8(sealed(&salt, &known.sealed_case)).ok()?;
+    let case = String::from_utf8(seal_case_number(&salt, &known.sealed_case)).ok()?;
     let member = known.position.member;
     (is_case(&flag, member, Some(&case)) || is_history_of(&flag, member, &case)).then_some(case)
 }

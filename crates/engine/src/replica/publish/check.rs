@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use interlock_record::{
-    Activity, Flag, MemberId, Release, SealError, Span, Statement, StatementId, SubjectTag, Time,
+    Flag, MemberId, Release, SealError, Span, Statement, StatementId, SubjectTag, Time,
 };
 use interlock_rules::timeline::{DisputeState, Disputes, dispute_of};
 
@@ -71,17 +71,6 @@ impl Publisher {
             return Ok(Err(SealError::StatementCount { got: 0 }.into()));
         }
 
-        let activities = drafts
-            .iter()
-            .filter(|it| matches!(it.statement, Statement::Activity(_)));
-        let activities = activities.count();
-        if activities > 0 && work.uses_counter {
-            return Ok(Err(PublishRefused::UsesCounter));
-        }
-        if activities > 0 && !feeds.has_room_for_activities(work.now, activities) {
-            return Ok(Err(PublishRefused::TooManyActivities));
-        }
-
         let ahead = feeds
             .charters
             .newest()
@@ -94,16 +83,30 @@ impl Publisher {
             if let Err(refused) = check_meaning(index, &statement, &draft.borrower, feeds, work)? {
                 return Ok(Err(refused));
             }
-            match statement.encode() {
+            match encode_for_signing(index, &statement) {
                 Ok(bytes) => statements.push((draft.salt, bytes)),
-                Err(error) => return Ok(Err(PublishRefused::Statement { index, error })),
+                Err(refused) => return Ok(Err(refused)),
             }
         }
         Ok(Ok(CheckedRequest::Sign(statements)))
     }
 }
 
-/// A flag or an activity whose caller gave no time is observed when it is signed. So is one that seems to have been observed a little
+/// Encodes the statement at `index` of a request. Whatever the node signs passes through here, so that no
+/// application or loan enters its feed.
+pub(super) fn encode_for_signing(
+    index: usize,
+    statement: &Statement,
+) -> Result<Vec<u8>, PublishRefused> {
+    if matches!(statement, Statement::Activity(_)) {
+        return Err(PublishRefused::Activity);
+    }
+    statement
+        .encode()
+        .map_err(|error| PublishRefused::Statement { index, error })
+}
+
+/// A flag whose caller gave no time is observed when it is signed. So is one that seems to have been observed a little
 /// later, by a clock that is `ahead` of this one, or before this one was set back.
 fn observed_by(now: Time, ahead: Span, statement: &Statement) -> Cow<'_, Statement> {
     let is_now = |observed_at: Time| {
@@ -114,12 +117,6 @@ fn observed_by(now: Time, ahead: Span, statement: &Statement) -> Cow<'_, Stateme
             observed_at: now,
             ..flag.clone()
         })),
-        Statement::Activity(activity) if is_now(activity.observed_at) => {
-            Cow::Owned(Statement::Activity(Activity {
-                observed_at: now,
-                ..activity.clone()
-            }))
-        }
         _ => Cow::Borrowed(statement),
     }
 }
@@ -147,13 +144,10 @@ fn check_meaning(
         return Ok(Err(PublishRefused::NeedsRules { index, needs, has }));
     }
 
-    let observed_at = match statement {
-        Statement::Flag(flag) => Some(flag.observed_at),
-        Statement::Activity(activity) => Some(activity.observed_at),
-        _ => None,
-    };
-    if let Some(observed_at) = observed_at.filter(|at| *at > work.now) {
-        let ahead = observed_at.since(work.now);
+    if let Statement::Flag(flag) = statement
+        && flag.observed_at > work.now
+    {
+        let ahead = flag.observed_at.since(work.now);
         return Ok(Err(PublishRefused::ObservedLater { index, ahead }));
     }
 

@@ -7,6 +7,7 @@ use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 use crate::ledger::rows::{DisputeRow, StoredRow as _};
 use crate::ledger::{Column, DisputeOf, LedgerError};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
+use crate::replica::publish::check::encode_for_signing;
 use crate::replica::publish::fan_out::copies_of_dispute;
 use crate::replica::publish::pack::{Pack, split_into_bodies};
 use crate::replica::publish::skip::WrittenPart;
@@ -93,11 +94,7 @@ impl Publisher {
         work: &mut Work<'_>,
     ) -> Result<Result<Signed, PublishRefused>, LedgerError> {
         let encoded = drafts.iter().enumerate().map(|(index, draft)| {
-            let bytes = Statement::encode(&draft.statement);
-            Ok((
-                draft.salt,
-                bytes.map_err(|error| PublishRefused::Statement { index, error })?,
-            ))
+            encode_for_signing(index, &draft.statement).map(|bytes| (draft.salt, bytes))
         });
         let mut statements = match encoded.collect::<Result<Vec<_>, _>>() {
             Ok(statements) if statements.is_empty() => return Ok(Ok(Vec::new())),

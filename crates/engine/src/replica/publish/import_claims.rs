@@ -1,4 +1,4 @@
-//! Tracks who has sent an imported activity, so that an undo removes only what nobody else has sent.
+//! Reads who has sent an imported activity that is in the feed, so that an undo removes only what nobody else has sent.
 //!
 //! There is one row for each record and sender. Its value is a bitmap of the statements that the sender
 //! repeated, and is empty for the import that wrote the record.
@@ -6,13 +6,12 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use interlock_record::{MAX_STATEMENTS, Position};
+use interlock_record::Position;
 use interlock_types::effects::ImportKind;
 
-use crate::ledger::rows::{ImportRow, ImportedRecord, LoanRow, ReturnedRow, loss_awaiting_replay};
+use crate::ledger::rows::{ImportRow, LoanRow, ReturnedRow, loss_awaiting_replay};
 use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
 use crate::replica::step::interface::LoanCaveat;
-use crate::replica::step::work::Work;
 
 const PREFIX: &[u8] = b"import-claim/";
 /// The sender of a call that is not part of an import.
@@ -171,47 +170,10 @@ const fn is_complete(import: &ImportRow) -> bool {
     import.file.changes > 0 && import.applied >= import.file.changes
 }
 
-/// Notes that an import has written a record of activities.
-pub(crate) fn note_written(record: &ImportedRecord, import: u64, work: &mut Work<'_>) {
-    work.draft
-        .put_key(Column::Meta, key(record.feed, record.sequence, import));
-}
-
-/// Notes that the current write repeats an activity.
-pub(crate) fn note_repeated(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let feed = at.feed.0;
-    let sequence = at.sequence;
-    let (byte, bit) = bit_of(at);
-    let key = key(
-        feed,
-        sequence,
-        work.import.as_ref().map_or(NO_IMPORT, |it| it.id),
-    );
-    let stored = work.draft.get(Column::Meta, &key)?;
-    if let (None, Some(import)) = (&stored, &mut work.import) {
-        import.records.push(ImportedRecord {
-            feed,
-            sequence,
-            salts: Vec::new(),
-            is_repeated: true,
-        });
-    }
-    let mut bitmap = stored.unwrap_or_else(|| vec![0; MAX_STATEMENTS.div_ceil(8)]);
-    if let Some(byte) = bitmap.get_mut(byte).filter(|it| **it & bit == 0) {
-        *byte |= bit;
-        work.draft.put_bytes(Column::Meta, key, bitmap);
-    }
-    Ok(())
-}
-
 const fn bit_of(at: Position) -> (usize, u8) {
     (at.index as usize / 8, 1 << (at.index % 8))
 }
 
 fn record_prefix(feed: u32, sequence: u64) -> Vec<u8> {
     [PREFIX, &feed.to_be_bytes(), &sequence.to_be_bytes()].concat()
-}
-
-fn key(feed: u32, sequence: u64, sender: u64) -> Vec<u8> {
-    [&record_prefix(feed, sequence)[..], &sender.to_be_bytes()].concat()
 }

@@ -9,7 +9,6 @@ use interlock_types::not_signing::NotSigning;
 
 use crate::ledger::{Column, LedgerError};
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::publish::activity_cases::keep_known_cases;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::check::CheckedRequest;
@@ -19,7 +18,7 @@ use crate::replica::publish::sign::PendingSignature;
 use crate::replica::publish::skip::{QuotaRoom, WrittenPart};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::gossip::UnprovenClaim;
-use crate::replica::step::interface::{IdempotencyKey, SaltedDraft, Seed};
+use crate::replica::step::interface::{IdempotencyKey, PublishRefused, SaltedDraft, Seed};
 use crate::replica::step::work::Work;
 
 mod activities;
@@ -37,6 +36,7 @@ pub(super) mod import_claims;
 mod key_use;
 mod loan_copies;
 mod no_effect;
+mod omissions;
 mod pack;
 pub(super) mod preview;
 pub(super) mod returned;
@@ -50,9 +50,9 @@ mod simulated;
 mod skip;
 mod trustee;
 
-pub use activities::{OwnActivity, activities_of_case};
+pub use activities::{OwnActivity, activities_of_case, activity_case};
 pub(crate) use activity_cases::keep_known_case;
-pub use activity_cases::{may_have_number, numbered_activities, own_case_number};
+pub use activity_cases::{may_have_number, numbered_activities, own_case_number, seal_case_number};
 pub use activity_state::{ActivityChange, ActivityState, StoredActivity};
 pub use answers::is_restart_blocked;
 pub(crate) use attestation::audit_name;
@@ -224,18 +224,13 @@ impl Publisher {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
 
-            // The same application may come twice at once.
-            let activities = activities::identities(&drafts);
             // The checks must see what earlier requests of this step say about the same borrower.
             let tags = concerned_tags(&drafts, &work.draft)?;
-            if pack.affects(&tags) || !pack.activities.is_disjoint(&activities) {
+            if pack.affects(&tags) {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
 
-            // A trustee may not sign cures, so its repayments become withdrawals before the checks.
-            trustee::replace_repayments(&mut drafts, reader(feeds, work))?;
-            routing::route(&mut drafts, reader(feeds, work))?;
-            match self.check(&drafts, request.as_ref(), feeds, work)? {
+            match self.prepare(&mut drafts, request.as_ref(), feeds, work)? {
                 Ok(CheckedRequest::Sign(statements)) => {
                     let left = quota_left.get_or_insert_with(|| feeds.quota_left(work.now));
                     let room = QuotaRoom {
@@ -250,8 +245,6 @@ impl Publisher {
                         }
                     };
 
-                    // Even a request that writes nothing can supply case numbers that a restore has lost.
-                    keep_known_cases(&drafts, &part.skipped, feeds, work)?;
                     if part.statements.is_empty() {
                         let result = Ok(skip::answer(&part.skipped, request, work)?);
                         work.published.insert(number, result);
@@ -279,7 +272,6 @@ impl Publisher {
                         Ok(()) => {
                             *left = left.saturating_sub(part.flags);
                             pack.is_held |= is_held;
-                            pack.activities.extend(activities);
                             pack.add_tags(&tags);
                             pack.cases.extend(cases);
                             pack.push(number, part, request);
@@ -298,6 +290,28 @@ impl Publisher {
             }
         }
         self.sign_pack(pack, feeds, work)
+    }
+
+    /// Turns a request's drafts into the statements that this node would sign, and checks them.
+    fn prepare(
+        &self,
+        drafts: &mut Vec<SaltedDraft>,
+        request: Option<&IdempotencyKey>,
+        feeds: &Feeds,
+        work: &Work<'_>,
+    ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerError> {
+        let ambiguous = omissions::ambiguous_cure(drafts, reader(feeds, work))?;
+        // A trustee may not sign cures, so its repayments become withdrawals before the checks.
+        trustee::replace_repayments(drafts, reader(feeds, work))?;
+        routing::route(drafts, reader(feeds, work))?;
+
+        // A retry gets its first answer, whichever cases are open by now.
+        Ok(
+            match (self.check(drafts, request, feeds, work)?, ambiguous) {
+                (Ok(CheckedRequest::Sign(_)), Some(refused)) => Err(refused),
+                (checked, _) => checked,
+            },
+        )
     }
 }
 

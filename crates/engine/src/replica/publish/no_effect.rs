@@ -1,7 +1,6 @@
 //! Which statements would change nothing or only do harm, so that they are not written.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 
 use interlock_record::{
     Flag, Outcome, Reason, Recall, Statement, StatementId, SubjectTag, Withdraw,
@@ -14,20 +13,20 @@ use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
-use crate::replica::publish::activities::{ActivityIdentity, identity_of, recorded};
 use crate::replica::publish::fan_out::is_at_most;
+use crate::replica::publish::omissions::refused_flags;
 use crate::replica::publish::preview::restores;
 use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
 use crate::replica::step::interface::{
     NoEffect, OBSERVED_WHEN_SIGNED, SaltedDraft, StatementOutcome,
 };
 
-/// A request's statements that would have no effect, by their place.
+/// A request's statements that are refused or would have no effect, by their place.
 pub(crate) fn without_effect(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<SkippedStatement>, LedgerError> {
-    let mut skipped = Vec::new();
+    let mut skipped = refused_flags(drafts, reader, |draft| reader.history(draft.tags()))?;
     // A recall may be followed by the flags that it restores.
     let recalls = drafts.iter().map_while(|it| match &it.statement {
         Statement::Recall(recall) => Some(recall),
@@ -39,13 +38,13 @@ pub(crate) fn without_effect(
     // Of flags with one identity, the last one counts. If the policy distinguishes cases, the flag of each
     // case that was observed last counts.
     let mut order: Vec<_> = drafts.iter().enumerate().collect();
+    order.retain(|(index, _)| skipped.binary_search_by_key(index, |it| it.index).is_err());
     order.sort_by_key(|(_, draft)| match &draft.statement {
         Statement::Flag(flag) if has_cases && flag.case_ref.is_some() => flag.observed_at,
         _ => OBSERVED_WHEN_SIGNED,
     });
 
     let mut last: BTreeMap<(SubjectTag, Reason, Option<&str>), usize> = BTreeMap::new();
-    let mut activities: BTreeMap<ActivityIdentity, usize> = BTreeMap::new();
     for (index, draft) in order.into_iter().rev() {
         let found = match &draft.statement {
             // An echo replaces nothing.
@@ -69,27 +68,6 @@ pub(crate) fn without_effect(
                 }
             }
             Statement::Flag(echo) => outdated_restore(echo, draft, &recalls, reader)?,
-            Statement::Activity(activity) => {
-                match identity_of(activity).map(|identity| activities.entry(identity)) {
-                    None => None,
-                    Some(Entry::Occupied(other)) => {
-                        Some((AnswerTarget::Other(*other.get()), NoEffect::Repeated, None))
-                    }
-                    Some(Entry::Vacant(same)) => {
-                        let known = recorded(activity, &reader.history(draft.tags())?);
-                        if known.is_none() {
-                            same.insert(index);
-                        }
-                        known.map(|known| {
-                            (
-                                AnswerTarget::Statement(known),
-                                NoEffect::Recorded,
-                                Some(known),
-                            )
-                        })
-                    }
-                }
-            }
             Statement::Withdraw(withdraw) => withdrawn_in_vain(withdraw, reader)?,
             _ => None,
         };
@@ -105,7 +83,7 @@ pub(crate) fn without_effect(
     Ok(skipped)
 }
 
-type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
+pub(super) type InVain = Option<(AnswerTarget, NoEffect, Option<StatementId>)>;
 
 /// A flag to restore that was superseded or ended after it was selected.
 fn outdated_restore(
@@ -136,7 +114,7 @@ fn outdated_restore(
 }
 
 /// A flag that would end a live one without taking its place, or that reports again what is settled.
-fn flag_in_vain(
+pub(super) fn flag_in_vain(
     flag: &Flag,
     draft: &SaltedDraft,
     recalls: &[&Recall],

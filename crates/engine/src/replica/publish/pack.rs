@@ -1,7 +1,7 @@
 //! Packing: the statements of several callers share a record, so that one signature and one fsync
 //! serve them all.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
@@ -9,8 +9,8 @@ use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Ti
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::SaltedStatement;
-use crate::replica::publish::activities::ActivityIdentity;
 use crate::replica::publish::activity_cases::SealedCases;
+use crate::replica::publish::omissions::lacks_case;
 use crate::replica::publish::skip::{SkippedStatement, WrittenPart};
 use crate::replica::replication::daily_limit::PendingFlags;
 use crate::replica::step::interface::{IdempotencyKey, OBSERVED_WHEN_SIGNED, SaltedDraft};
@@ -28,8 +28,6 @@ pub(crate) struct Pack {
     pub flags: PendingFlags,
     /// For each tag that they concern, the latest [`ConcernedTag::observed_at`].
     observed: BTreeMap<SubjectTag, Time>,
-    /// The activities among them that have a case number.
-    pub activities: BTreeSet<ActivityIdentity>,
     /// The case numbers to store with the statements.
     pub cases: SealedCases,
     /// How many flags there are among them.
@@ -64,7 +62,6 @@ pub(super) fn concerned_tags(
     let mut concerned = Vec::new();
     for draft in drafts {
         let observed_at = match &draft.statement {
-            Statement::Activity(_) => continue,
             Statement::Flag(flag) => flag.observed_at,
             _ => OBSERVED_WHEN_SIGNED,
         };
@@ -72,7 +69,7 @@ pub(super) fn concerned_tags(
             .statement
             .target()
             .map_or(Ok(None), |id| subject_of(ledger, id))?;
-        let depends_on_all = target.is_some() || draft.has_several_tags();
+        let depends_on_all = target.is_some() || draft.has_several_tags() || lacks_case(draft);
         let tags = draft.tags().chain(target);
         concerned.extend(tags.map(|tag| ConcernedTag {
             tag,

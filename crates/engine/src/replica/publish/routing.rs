@@ -3,7 +3,7 @@
 //! Points are never summed across tags, so from rules 3 all members keep a borrower's evidence on the
 //! oldest tag that is still in use. Under earlier rules, all members write to the current tag.
 
-use interlock_record::{ActivityKind, Flag, Statement, SubjectTag};
+use interlock_record::{Flag, Statement, SubjectTag};
 use interlock_rules::timeline::DisputeState;
 
 use crate::ledger::LedgerError;
@@ -36,9 +36,6 @@ fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), 
     let history = reader.history(identifier.all.iter().copied())?;
     match &mut draft.statement {
         Statement::Flag(flag) => flag.subject = history.tag_for_flag(&identifier, flag),
-        Statement::Activity(activity) => {
-            activity.subject = history.tag_for_activity(&identifier, activity.kind);
-        }
         Statement::Cure(cure) => {
             let flagged = history.oldest(&identifier, |on| {
                 on.flags().any(|it| it.is_covered_by(cure))
@@ -70,31 +67,6 @@ impl History<'_> {
         self.oldest(identifier, disputed)
             .or_else(|| self.oldest(identifier, holds_case))
             .unwrap_or_else(|| self.tag_in_use(identifier))
-    }
-
-    pub(crate) fn tag_for_activity(
-        &self,
-        identifier: &IdentifierTags,
-        kind: ActivityKind,
-    ) -> SubjectTag {
-        let rules = self
-            .reader
-            .policy()
-            .activities
-            .iter()
-            .filter(|rule| rule.kind == kind);
-        let within = if self.follows_evidence() {
-            rules.map(|rule| rule.within).max()
-        } else {
-            None
-        };
-        // Ended loans count too: a bounced payment reopens them.
-        let is_recent = |on: &TagHistory<'_>| {
-            let mut activities = on.known.evidence.activities.iter();
-            activities.any(|it| it.kind == kind && Some(on.at.since(it.observed_at)) < within)
-        };
-        self.oldest(identifier, is_recent)
-            .unwrap_or(identifier.current)
     }
 
     fn tag_in_use(&self, identifier: &IdentifierTags) -> SubjectTag {

@@ -1,5 +1,7 @@
 //! Finds out whether a statement that was written achieved less than its caller may assume.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag, Time};
 
 use crate::ledger::rows::LocalRow;
@@ -161,16 +163,17 @@ impl History<'_> {
                 case_ref: None,
             }) && !it.is_cured()
         });
-        let mut cases = Vec::new();
-        for it in open.iter().rev().take(MAX_OPEN_CASES) {
+        let mut cases = BTreeSet::new();
+        for it in open.iter().rev() {
             let case = own_case_number(self.reader.ledger, it.placed.id)?;
-            cases.push(
+            cases.insert(
                 case.or_else(|| it.flag.case_ref.clone())
                     .unwrap_or_default(),
             );
+            if cases.len() == MAX_OPEN_CASES {
+                break;
+            }
         }
-        cases.sort();
-        cases.dedup();
-        Ok(cases)
+        Ok(cases.into_iter().collect())
     }
 }

@@ -20,7 +20,7 @@ use interlock_types::audit::AuditFacts;
 use interlock_types::claims::SignedHead;
 
 use crate::ledger::LedgerError;
-use crate::replica::publish::activity_cases::{SealedCases, flag_cases, keep_cases};
+use crate::replica::publish::activity_cases::{SealedCases, flag_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
 use crate::replica::publish::skip::merged;
@@ -266,7 +266,6 @@ fn accept_signed(
         let ids: Vec<_> = (0..record.header().statements)
             .map(|index| statement_id(&record.id(), index))
             .collect();
-        keep_cases(record, &ids, &batch.cases, work)?;
         let sequence = record.header().sequence;
         work.signed = Some(SignedHead {
             sequence,
@@ -275,13 +274,7 @@ fn accept_signed(
 
         let limits = feeds.charters.limits_at(record.header().time);
         for (index, id) in (0..).zip(ids) {
-            let is_activity = Statement::is_activity_bytes(content(record, index));
-            let a_day = if is_activity {
-                limits.activities_a_day()
-            } else {
-                limits.statements_a_day
-            };
-            let outcome = if day_before + u64::from(index) >= a_day {
+            let outcome = if day_before + u64::from(index) >= limits.statements_a_day {
                 StatementOutcome::OverDailyLimit
             } else if held && Statement::is_flag_bytes(content(record, index)) {
                 StatementOutcome::Held

@@ -5,10 +5,13 @@ use interlock_rules::evidence::PositionedStatement;
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{LocalRow, StatementRow};
-use crate::ledger::{Column, Ledger, LedgerError};
+use crate::ledger::{Column, Ledger, LedgerError, row};
 use crate::local::LocalSettings;
+use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::check::CheckedRequest;
+use crate::replica::publish::omissions::refused_flags;
 use crate::replica::publish::routing::route;
+use crate::replica::publish::skip::{self, SkippedStatement};
 use crate::replica::publish::{PublishRequest, Publisher, reader};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::{PriorRequest, remember};
@@ -80,11 +83,26 @@ impl Publisher {
             Err(refused) => return Ok(Err(refused)),
         };
 
+        let reader = reader(feeds, work);
+        let mut refused = refused_flags(drafts, reader, |it| with_simulated(it, reader))?;
+        for skipped in &mut refused {
+            // `with_simulated` does not keep the ids of simulated flags.
+            if let StatementOutcome::Refused { stands, .. } = &mut skipped.outcome {
+                *stands = None;
+            }
+        }
+        if !refused.is_empty() && refused.len() == drafts.len() {
+            return Ok(Ok(skip::answer(&refused, request, work)?));
+        }
+
         let mut ids = Vec::with_capacity(drafts.len());
-        for (draft, (salt, bytes)) in drafts.iter().zip(salted) {
+        for (place, (draft, (salt, bytes))) in drafts.iter().zip(salted).enumerate() {
             let Statement::Flag(flag) = &draft.statement else {
                 continue;
             };
+            if refused.iter().any(|it| it.index == place) {
+                continue;
+            }
 
             let id = simulated_id(&salt, &bytes);
             let key = flag.subject.0.to_vec();
@@ -121,8 +139,29 @@ impl Publisher {
                 }));
             ids.push(id);
         }
-        Ok(Ok(local_answer(ids, request, work)))
+        Ok(Ok(local_answer(ids, &refused, request, work)))
     }
+}
+
+/// The evidence on a draft's borrower, as if the simulated flags had been signed.
+fn with_simulated<'a>(
+    draft: &SaltedDraft,
+    reader: EvidenceReader<'a>,
+) -> Result<History<'a>, LedgerError> {
+    let mut history = reader.history(draft.tags())?;
+    for on in &mut history.tags {
+        let local = row::<LocalRow>(reader.ledger, on.tag.as_bytes())?.unwrap_or_default();
+        let mut flags = Vec::new();
+        for bytes in &local.simulated_flags {
+            flags.push(
+                StatementRow::from_bytes(Column::Local, bytes)?
+                    .placed()?
+                    .statement,
+            );
+        }
+        *on = on.with(flags);
+    }
+    Ok(history)
 }
 
 fn withdraw_simulated(
@@ -139,7 +178,7 @@ fn withdraw_simulated(
     let (target, subject) = flag;
     drop_simulated(subject, work, |placed| placed.id == target)?;
     let id = simulated_id(&draft.salt, target.as_bytes());
-    Ok(Ok(local_answer(vec![id], request, work)))
+    Ok(Ok(local_answer(vec![id], &[], request, work)))
 }
 
 /// Drops the simulated OVERDUE flags of a case.
@@ -176,13 +215,16 @@ fn drop_simulated(
 /// The answer to a request that was handled here; a retry gets the same.
 fn local_answer(
     ids: Vec<StatementId>,
+    refused: &[SkippedStatement],
     request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
 ) -> Published {
+    let kept = ids.into_iter().map(|id| (id, StatementOutcome::InEffect));
+    let (statements, outcomes) = skip::merged(kept.collect(), refused);
     let published = Published {
-        outcomes: vec![StatementOutcome::InEffect; ids.len()],
+        outcomes,
         unknown: Vec::new(),
-        statements: ids,
+        statements,
         time: work.now,
         sequence: 0,
         repeated: Repeated::No,

@@ -165,7 +165,10 @@ pub(crate) fn answer(
         sequence,
         repeated,
     };
-    remember(request, &published, &mut work.draft);
+    // As after a call that fails, the key stays free for the corrected request.
+    if published.refusal_of_all().is_none() {
+        remember(request, &published, &mut work.draft);
+    }
     Ok(published)
 }
 

@@ -1,7 +1,7 @@
 //! Problems with statements and request fields, each with its sentence and its code.
 
 use interlock_engine::local::InvalidActor;
-use interlock_engine::replica::{NoEffect, StatementOutcome, WriteWarning};
+use interlock_engine::replica::{FlagRefusal, NoEffect, StatementOutcome, WriteWarning};
 use interlock_record::{IdType, IdentifierError};
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Unspecified, first_violation};
@@ -17,6 +17,8 @@ pub(in crate::services) enum NotCounted {
     Held { groups: u32, sequence: u64 },
     #[error("the quota has no room for it")]
     OverQuota,
+    #[error(transparent)]
+    Refused(FlagRefusal),
     #[error("this node has made more statements today (UTC) than the charter allows")]
     OverDailyLimit,
     #[error("{}", reason_of(*.0))]
@@ -45,6 +47,7 @@ impl NotCounted {
             StatementOutcome::OverDailyLimit => Some(Self::OverDailyLimit),
             StatementOutcome::NoEffect { why, .. } => Some(Self::NoEffect(why)),
             StatementOutcome::OverQuota { .. } => Some(Self::OverQuota),
+            StatementOutcome::Refused { why, .. } => Some(Self::Refused(why)),
         }
     }
 }
@@ -56,6 +59,8 @@ impl Diagnose for NotCounted {
                 .with("groups", groups)
                 .with("sequence", sequence),
             Self::OverQuota => Code::OverQuotaRefused.into(),
+            Self::Refused(FlagRefusal::NoAppliedMeasure) => Code::AppliedMeasureMissing.into(),
+            Self::Refused(FlagRefusal::WouldLower) => Code::WouldLowerFlag.into(),
             Self::OverDailyLimit => Code::OverDailyLimit.into(),
             Self::NoEffect(NoEffect::Repeated) => Code::DuplicateInRequest.into(),
             Self::NoEffect(NoEffect::Expired) => Code::WouldEndLiveFlag.into(),
@@ -93,7 +98,7 @@ impl std::fmt::Display for NotAchieved {
                 )
             }
             WriteWarning::NothingMatched(cases) => {
-                let cases = quoted(cases).replace("\"\"", "a flag without a case number");
+                let cases = open_cases(cases);
                 write!(
                     f,
                     "nothing matched this case number, so nothing was lifted; still open: {cases}"
@@ -143,6 +148,36 @@ impl Diagnose for NotAchieved {
     }
 }
 
+/// A cure without a case number, while these cases are open. An empty one is a flag without a case.
+#[derive(Debug)]
+pub(in crate::services) struct CaseRequired<'a>(pub &'a [String]);
+
+impl std::fmt::Display for CaseRequired<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let unnumbered = if self.0.iter().any(String::is_empty) {
+            " (to end only the flag without a number, withdraw it)"
+        } else {
+            ""
+        };
+        // The cases come last, because a long description is truncated.
+        let cases = open_cases(self.0);
+        write!(
+            f,
+            "several cases are open, so name one, or set all_cases{unnumbered}: {cases}"
+        )
+    }
+}
+
+impl Diagnose for CaseRequired<'_> {
+    fn diagnostic(&self) -> Diagnostic {
+        Code::CaseRequired.into()
+    }
+}
+
+fn open_cases(cases: &[String]) -> String {
+    quoted(cases).replace("\"\"", "a flag without a case number")
+}
+
 fn quoted(cases: &[String]) -> String {
     cases
         .iter()
@@ -166,7 +201,9 @@ fn reason_of(why: NoEffect) -> &'static str {
             "its case was repaid after its ground was observed: say that it is new if it is"
         }
         NoEffect::Upheld => "an objection was upheld after its ground was observed",
-        NoEffect::Recorded => "it was recorded before, with the same case number",
+        NoEffect::Recorded => {
+            "it was recorded before, with the same case number or, without one, for the same day"
+        }
         NoEffect::Erased => {
             "not counted: the loan was erased at the counter, for withdrawn consent or on another \
              ground. If you may share it again, report it as a correction with record_activity and \
@@ -258,21 +295,13 @@ impl Diagnose for ContainsIdentifier {
     }
 }
 
-/// Input that is accepted, but that is probably wrong. `api.strict_input` refuses the first two.
+/// Input that is accepted, but that is probably wrong.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
 pub(in crate::services) enum Tolerated {
     #[error(
         "a reference or key contains the borrower's {0}, and may be stored as clear text: use one that identifies nobody"
     )]
     Identifier(IdType),
-    #[error(
-        "observed_at looks like an unset value, so the statement may never count: send the time of the event, or omit the field"
-    )]
-    UnsetTime,
-    #[error(
-        "a phone without + is read as a landline in China, because the node has no `country`: set it in node.toml, to CN if that is right"
-    )]
-    LocalPhone,
     #[error(
         "an identity number that starts with PAN or BVN is read as another country's (PAN is Panama): write IND before an Indian PAN, and NGA BVN before a BVN"
     )]
@@ -287,14 +316,9 @@ impl Diagnose for Tolerated {
     fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
-            Self::UnsetTime => Code::TimeUnset.into(),
             Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
             Self::MisreadLabel => IdentifierError::Country {
                 id_type: IdType::IdNumber,
-            }
-            .diagnostic(),
-            Self::LocalPhone => IdentifierError::Country {
-                id_type: IdType::Phone,
             }
             .diagnostic(),
         }

@@ -32,9 +32,9 @@ pub(in crate::services) async fn draft_outcomes(
             .zip(&published.outcomes)
             .map(|(draft, outcome)| {
                 let of_row = |row: Option<&DecisionRow>| match outcome {
-                    StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                        MeasureStep::none(row, now)
-                    }
+                    StatementOutcome::NoEffect { .. }
+                    | StatementOutcome::OverQuota { .. }
+                    | StatementOutcome::Refused { .. } => MeasureStep::none(row, now),
                     _ => change(row, &published, drafts.len()),
                 };
                 let (tags, shortfall) = aftermath(context, draft, published.time, source)?;
@@ -195,7 +195,9 @@ fn outcome_of(
         StatementOutcome::Held => v1::StatementEffect::Held,
         StatementOutcome::OverDailyLimit => v1::StatementEffect::Inert,
         StatementOutcome::NoEffect { .. } => v1::StatementEffect::NoEffect,
-        StatementOutcome::OverQuota { .. } => v1::StatementEffect::Refused,
+        StatementOutcome::OverQuota { .. } | StatementOutcome::Refused { .. } => {
+            v1::StatementEffect::Refused
+        }
     };
 
     let why = NotCounted::of(outcome, charters.newest().release_k, published.sequence);
@@ -211,6 +213,10 @@ fn outcome_of(
     };
     match outcome {
         StatementOutcome::NoEffect {
+            stands: Some(stands),
+            ..
+        }
+        | StatementOutcome::Refused {
             stands: Some(stands),
             ..
         } => told.stands = stands.0.to_vec(),

@@ -185,14 +185,23 @@ impl ReadContext {
         let is_held = published.outcomes.contains(&StatementOutcome::Held);
         let quota = if is_held { self.quota().await? } else { None };
         let named = published.statements.iter().zip(&published.outcomes);
-        let is_refused = |it: &StatementOutcome| matches!(it, StatementOutcome::OverQuota { .. });
         let named = named.map(|(id, it)| {
-            if is_refused(it) {
+            if it.is_refused() {
                 Vec::new()
             } else {
                 id.0.to_vec()
             }
         });
+
+        // Sequence numbers begin at 1: a simulated flag has none.
+        let mut accepted = published
+            .outcomes
+            .iter()
+            .filter(|it| it.flag_refusal().is_none());
+        let simulated = published.sequence == 0
+            && !is_at_counter
+            && published.refusal_of_all().is_none()
+            && accepted.all(|it| *it == StatementOutcome::InEffect);
         Ok(Response::new(v1::PublishResponse {
             statements: if published.outcomes.is_empty() {
                 published
@@ -206,13 +215,7 @@ impl ReadContext {
             time: Some(timestamp(published.time)),
             sequence: published.sequence,
             repeated_request: published.repeated == Repeated::Yes,
-            // Sequence numbers begin at 1: a simulated flag has none.
-            simulated: published.sequence == 0
-                && !is_at_counter
-                && published
-                    .outcomes
-                    .iter()
-                    .all(|it| *it == StatementOutcome::InEffect),
+            simulated,
             outcomes,
             quota,
             measures_hidden,

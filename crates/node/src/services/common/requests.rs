@@ -12,13 +12,13 @@ use interlock_record::{Statement, SubjectTag};
 use tonic::Status;
 
 pub(in crate::services) use self::fields::{
-    PageSize, event_time, free_text, measure, non_empty, observation_time, optional_time,
-    page_limit, reference_format, statement_ids,
+    PageSize, event_time, free_text, measure, non_empty, optional_time, page_limit,
+    reference_format, statement_ids,
 };
 pub(in crate::services) use self::flags::{FlagRules, FlagStatements, flags};
 pub(in crate::services) use self::idempotency::{digest_of_bytes, idempotency, idempotency_key};
 pub(in crate::services) use self::statements::{
-    cure, dispute, erase, recall, receipt, release, resolve, withdraw,
+    cure, cure_terms, dispute, erase, recall, receipt, release, resolve, withdraw,
 };
 
 /// A value of a request whose fields are right, or the status that lists what is wrong.

@@ -17,11 +17,12 @@ use interlock_rules::charter::{Charters, UnreadableCharter};
 use interlock_rules::policy::{Policy, Schedule};
 use interlock_rules::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
 use interlock_wire::{
-    ErrorReason, refusal, refusal_for_approval, refusal_for_now, sentence_and_code, timestamp, v1,
+    Diagnose, ErrorReason, Violations, refusal, refusal_for_approval, refusal_for_now,
+    sentence_and_code, timestamp, v1,
 };
 use tonic::Status;
 
-use super::diagnostics::SubjectError;
+use super::diagnostics::{CaseRequired, NotCounted, SubjectError};
 use crate::services::borrower::Timing;
 use crate::writer::Freshness;
 
@@ -483,6 +484,8 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
                 Duration::from_micros(micros),
             );
         }
+        PublishRefused::SeveralCases(cases) => return invalid("case_ref", &CaseRequired(cases)),
+        PublishRefused::Flags(why) => return invalid("flags", &NotCounted::Refused(*why)),
         PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
         PublishRefused::Statement { .. } => ErrorReason::BadStatement,
         PublishRefused::ObservedLater { .. } => ErrorReason::ObservedInFuture,
@@ -491,8 +494,7 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
         PublishRefused::NeedsRules { .. } => ErrorReason::NeedsRules,
         PublishRefused::NoSuchDispute { .. } => ErrorReason::NoSuchDispute,
         PublishRefused::TooManyFlags { .. } => ErrorReason::TooManyFlags,
-        PublishRefused::UsesCounter => ErrorReason::CounterUnavailable,
-        PublishRefused::TooManyActivities => ErrorReason::TooManyActivities,
+        PublishRefused::Activity => ErrorReason::CounterUnavailable,
         PublishRefused::SimulatedApart { .. } => ErrorReason::SimulatedApart,
         PublishRefused::KeyReused => ErrorReason::IdempotencyKeyReused,
         PublishRefused::NotSigning(_) => ErrorReason::NotSigning,
@@ -500,6 +502,12 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
         PublishRefused::Seal(_) => ErrorReason::CannotSeal,
     };
     refusal(reason, refused)
+}
+
+fn invalid(field: &str, problem: &impl Diagnose) -> Status {
+    let mut violations = Violations::default();
+    violations.add_coded(field, problem);
+    violations.into_status()
 }
 
 /// The status for a manual action that was refused.

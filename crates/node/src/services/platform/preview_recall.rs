@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::LocalRow;
+use interlock_engine::ledger::rows::{DraftSource, LocalRow};
 use interlock_engine::replica::{
     Published, RecallPreview, StatementOutcome, notice_ref, own_case_number, preview_recall,
     recall_statements,
@@ -120,7 +120,7 @@ impl PlatformService {
         let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
         let needs_approval = self.would_wait(&[draft]).await?;
         let mut restore_needs_approval = false;
-        if request.restore && self.settings.strict_four_eyes {
+        if request.restore && self.settings.four_eyes {
             let flags = first_replaced(self, recall.clone(), MAX_RESTORED).await?;
             restore_needs_approval = self.would_wait(&restored(self, flags).await?).await?;
         }
@@ -185,7 +185,11 @@ async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Ve
         latest: context.latest_observation(),
         needs_notice: false,
     };
-    Ok(requests::flags(&resolver, &mut request, rules)?.statements)
+    let mut drafts = requests::flags(&resolver, &mut request, rules)?.statements;
+    for draft in &mut drafts {
+        draft.terms.source = DraftSource::Node;
+    }
+    Ok(drafts)
 }
 
 /// The messages for a client.
@@ -310,7 +314,7 @@ fn again(
         reason: v1::Reason::from(flag.reason).into(),
         severity: v1::Severity::from(flag.severity).into(),
         confidence: flag.confidence.into(),
-        applied_measure: responses::measure_number(flag.applied_measure),
+        applied_measure: Some(responses::measure_number(flag.applied_measure)),
         observed_at: Some(timestamp(flag.observed_at)),
         expires_at: flag.expires_at.map(timestamp),
         evidence_digest: flag

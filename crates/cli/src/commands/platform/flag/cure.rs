@@ -23,7 +23,7 @@ pub(crate) struct Cure {
     /// The kind of improvement.
     #[arg(long, ignore_case = true, value_parser = term::<CureKind>())]
     kind: CureKind,
-    /// The case number used in this member's flags. Default: the cure applies to all its cases.
+    /// The case number used in this member's flags. Required if several cases are open.
     #[arg(
         long,
         value_name = "TEXT",
@@ -31,6 +31,9 @@ pub(crate) struct Cure {
         hide_default_value = true
     )]
     case_ref: String,
+    /// Apply the cure to all of the borrower's open cases.
+    #[arg(long, conflicts_with = "case_ref")]
+    all_cases: bool,
     #[command(flatten)]
     write: ReasonedWriteArgs,
 }
@@ -44,6 +47,7 @@ impl Cure {
             kind: wire(self.kind),
             idempotency_key,
             case_ref: self.case_ref,
+            all_cases: self.all_cases,
         };
         self.write
             .publish(output, request, Client::raise_cure)

@@ -11,18 +11,19 @@ use crate::client::{
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 
 /// Raise a flag against one or more borrowers.
 ///
 /// Prints the id of each flag, in the order of the subjects: identity numbers, phones, bank cards,
-/// devices, passports, travel permits, residence permits, tags. A later flag on the same borrower for the same reason replaces the earlier one.
+/// devices, passports, travel permits, residence permits, tags. A later flag on the same borrower for the same
+/// reason and case replaces the earlier one. Without --case-ref, a flag that would lower it is refused.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock flag raise --id-number 11010519491231002X --reason OVERDUE --severity HIGH \\
-      --confidence 90 --applied-measure FREEZE --case-ref C-2041")]
+      --confidence 90 --applied-measure FREEZE --case-ref C-2041 --notice-ref N-17")]
 pub(crate) struct Raise {
     #[command(flatten)]
     subjects: SubjectArgs,
@@ -44,11 +45,11 @@ pub(crate) struct Raise {
     /// When the behaviour was observed, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
     /// Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    observed_at: Option<Moment>,
+    observed_at: Option<TypedTime>,
     /// When the flag expires, such as 90d (from now) or 2027-06-30 (end of day). Default: set by
     /// the policy.
     #[arg(long = "until", value_name = "TIME", value_parser = times::until)]
-    expires_at: Option<Moment>,
+    expires_at: Option<TypedTime>,
     /// SHA-256 of the evidence that this member keeps, 64 hexadecimal digits.
     #[arg(long, value_name = "HEX")]
     evidence_digest: Option<Digest>,
@@ -105,10 +106,10 @@ impl Raise {
                 Failure::usage("expected --id-type with --tag: a tag does not show it").into(),
             );
         }
-        let observed_at = self
-            .observed_at
-            .map(|at| timestamp(at.told("--observed-at")));
-        let expires_at = self.expires_at.map(|at| timestamp(at.told("--until")));
+        let observed_at = times::at(self.observed_at, &self.write.node).await?;
+        let observed_at = observed_at.map(|at| timestamp(at.told("--observed-at")));
+        let expires_at = times::at(self.expires_at, &self.write.node).await?;
+        let expires_at = expires_at.map(|at| timestamp(at.told("--until")));
         let derived_from = id_bytes(&self.derived_from, &self.write.node).await?;
         let draft = |subject| v1::FlagDraft {
             derived_from: derived_from.clone(),
@@ -135,7 +136,7 @@ impl Raise {
             reason: wire(self.reason),
             severity: wire(self.severity),
             confidence: self.confidence,
-            applied_measure: wire(self.applied_measure),
+            applied_measure: Some(wire(self.applied_measure)),
             evidence_digest: self
                 .evidence_digest
                 .map(|digest| digest.as_bytes().to_vec())

@@ -16,7 +16,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, counted};
 use crate::table::Table;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::{Render, previewed, timestamp};
 
 /// Withdraw all of this member's earlier flags that match every given filter, in one record.
@@ -30,10 +30,10 @@ Example:
 pub(crate) struct Recall {
     /// Flags at or after this time, such as 7d (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long = "since", value_name = "TIME", value_parser = times::since)]
-    from: Option<Moment>,
+    from: Option<TypedTime>,
     /// Flags before this time; a date includes that whole day.
     #[arg(long = "until", value_name = "TIME", value_parser = times::before)]
-    to: Option<Moment>,
+    to: Option<TypedTime>,
     /// Flags with this rule version.
     #[arg(long, value_name = "TEXT")]
     rule_version: Option<String>,
@@ -131,9 +131,11 @@ impl fmt::Display for Planned {
 impl Recall {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (by, why) = self.person.fields(&self.write.node).await?;
+        let from = times::at(self.from, &self.write.node).await?;
+        let to = times::at(self.to, &self.write.node).await?;
         let request = v1::RecallRequest {
-            from: self.from.map(|from| timestamp(from.told("--since"))),
-            to: self.to.map(|to| timestamp(to.told("--until"))),
+            from: from.map(|from| timestamp(from.told("--since"))),
+            to: to.map(|to| timestamp(to.told("--until"))),
             rule_version: self.rule_version.unwrap_or_default(),
             reason: self.reason.map_or(0, wire),
             cause: wire(self.cause),

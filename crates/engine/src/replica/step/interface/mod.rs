@@ -26,7 +26,7 @@ pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{
     CountedLoan, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
 };
-pub use outcome::{NoEffect, StatementOutcome, WriteWarning};
+pub use outcome::{FlagRefusal, NoEffect, StatementOutcome, WriteWarning};
 pub use publishing::{
     IdempotencyKey, MAX_FLAGS_ON_SUBJECT_A_DAY, OBSERVED_WHEN_SIGNED, PublishOptions,
     PublishRefused, Published, QuotaUse, REQUEST_MARK_BYTES, Repeated, SaltedDraft, Seed,

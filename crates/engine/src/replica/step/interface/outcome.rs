@@ -25,6 +25,28 @@ pub enum StatementOutcome {
         /// When there is room for it; none: never.
         room_at: Option<Time>,
     },
+    /// Nothing was written, because the caller has left out something that the flag needs.
+    Refused {
+        /// Why.
+        why: FlagRefusal,
+        /// The signed flag that it would have replaced.
+        stands: Option<StatementId>,
+    },
+}
+
+/// Why a caller's flag is refused. The numbers are stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum FlagRefusal {
+    /// It has points, but would support no measure.
+    #[error(
+        "applied_measure is missing, so the flag would restrict nobody: send the measure that you have applied, or an explicit NONE, with a new idempotency key"
+    )]
+    NoAppliedMeasure = 1,
+    /// It has no case number, so it may be about another problem than the flag that it would lower.
+    #[error(
+        "without a case number, it would replace a more severe flag: send a case_ref, or withdraw that flag first"
+    )]
+    WouldLower = 2,
 }
 
 /// Why a statement would have had no effect.
@@ -63,18 +85,33 @@ const ALL: [NoEffect; 9] = [
 ];
 const HELD: u32 = 1;
 const OVER_DAILY_LIMIT: u32 = 2;
-const OVER_QUOTA: u32 = 3;
+/// Any refusal. [`OutcomeRow::refusal`] has the cause.
+const REFUSED: u32 = 3;
 /// The number of the first [`NoEffect`].
 const NO_EFFECT: u32 = 16;
 
 impl StatementOutcome {
+    /// Whether the statement was refused, for the quota or another cause.
+    pub const fn is_refused(&self) -> bool {
+        matches!(self, Self::OverQuota { .. } | Self::Refused { .. })
+    }
+
+    /// Why the flag was refused, if not for the quota.
+    pub const fn flag_refusal(&self) -> Option<FlagRefusal> {
+        match self {
+            Self::Refused { why, .. } => Some(*why),
+            _ => None,
+        }
+    }
+
     /// Its row for the statement at `index` of a request; none if it is in effect.
     pub(crate) fn row(&self, index: usize) -> Option<OutcomeRow> {
         let (code, stands, room_at) = match self {
             Self::InEffect => return None,
             Self::Held => (HELD, None, None),
             Self::OverDailyLimit => (OVER_DAILY_LIMIT, None, None),
-            Self::OverQuota { room_at } => (OVER_QUOTA, None, *room_at),
+            Self::OverQuota { room_at } => (REFUSED, None, *room_at),
+            Self::Refused { stands, .. } => (REFUSED, *stands, None),
             Self::NoEffect { why, stands } => {
                 let number = ALL.iter().position(|it| it == why).unwrap_or_default();
                 (
@@ -89,6 +126,7 @@ impl StatementOutcome {
             code,
             stands: stands.map(|id| id.0.to_vec()).unwrap_or_default(),
             room_at: room_at.map(Time::micros),
+            refusal: self.flag_refusal().map_or(0, |why| why as u32),
         })
     }
 
@@ -104,10 +142,16 @@ impl StatementOutcome {
     }
 
     pub(crate) fn of_row(row: &OutcomeRow) -> Self {
+        let stands = StatementId::from_slice(&row.stands);
+        let mut refusals = [FlagRefusal::NoAppliedMeasure, FlagRefusal::WouldLower].into_iter();
+        if let Some(why) = refusals.find(|it| *it as u32 == row.refusal) {
+            return Self::Refused { why, stands };
+        }
+
         match row.code {
             HELD => Self::Held,
             OVER_DAILY_LIMIT => Self::OverDailyLimit,
-            OVER_QUOTA => Self::OverQuota {
+            REFUSED => Self::OverQuota {
                 room_at: row.room_at.and_then(Time::from_micros),
             },
             code => Self::NoEffect {
@@ -115,7 +159,7 @@ impl StatementOutcome {
                     .get(code.wrapping_sub(NO_EFFECT) as usize)
                     .copied()
                     .unwrap_or(NoEffect::TakenBack),
-                stands: StatementId::from_slice(&row.stands),
+                stands,
             },
         }
     }

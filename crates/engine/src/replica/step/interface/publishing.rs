@@ -6,9 +6,9 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::RequestRow;
+use crate::ledger::rows::{DraftSource, RequestRow};
 use crate::local::IdentifierTags;
-use crate::replica::step::interface::outcome::StatementOutcome;
+use crate::replica::step::interface::outcome::{FlagRefusal, StatementOutcome};
 
 /// The most flags that a node raises on one subject in a day (UTC, record time).
 pub const MAX_FLAGS_ON_SUBJECT_A_DAY: u64 = 1_000;
@@ -110,6 +110,8 @@ pub struct PublishOptions {
     pub is_new: bool,
     /// The flag is not to be written if the breaker would hold it.
     pub within_quota: bool,
+    /// Who has drafted it.
+    pub source: DraftSource,
 }
 
 /// How much of its quota a feed has used.
@@ -196,6 +198,13 @@ pub struct Published {
 }
 
 impl Published {
+    /// Why the first flag was refused, if all were.
+    pub fn refusal_of_all(&self) -> Option<FlagRefusal> {
+        let mut refusals = self.outcomes.iter().map(StatementOutcome::flag_refusal);
+        let first = refusals.next()??;
+        refusals.all(|it| it.is_some()).then_some(first)
+    }
+
     /// The answer that an earlier request with the same key got.
     pub(crate) fn earlier(row: &RequestRow, now: Time) -> Self {
         let statements: Vec<StatementId> = row
@@ -283,14 +292,9 @@ pub enum PublishRefused {
         /// Which of the request, from 0.
         index: usize,
     },
-    /// This node's feed may say no more of applications and loans today.
-    #[error(
-        "this node has recorded as many applications and loans today (UTC) as the charter allows beside flags: nothing was recorded, try again tomorrow, or agree on a greater `statements_a_day`"
-    )]
-    TooManyActivities,
-    /// This member uses a counter, and so signs no activity.
-    #[error("this member uses a counter, so its applications and loans are never published")]
-    UsesCounter,
+    /// The request has an application or a loan, which every member could read in a feed.
+    #[error("applications and loans are never published: share them through a counter")]
+    Activity,
     /// One request has both simulated flags and statements to publish.
     #[error(
         "statement {index}: flags for this reason are only simulated here: raise them in a request of their own"
@@ -308,6 +312,12 @@ pub enum PublishRefused {
         /// When there is room for them; none: never.
         room_at: Option<Time>,
     },
+    /// A cure names no case, although it would apply to several. An empty one is a flag without a case.
+    #[error("the cure names no case, although several are open")]
+    SeveralCases(Vec<String>),
+    /// Every flag of an approved request is refused.
+    #[error(transparent)]
+    Flags(FlagRefusal),
     /// The key was used for another request.
     #[error("the idempotency key was used for another request")]
     KeyReused,

@@ -4,9 +4,7 @@ use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in};
 use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
 
-use super::super::diagnostics::{ContainsIdentifier, Tolerated};
-use super::super::warning;
-use crate::services::borrower::Resolver;
+use super::super::diagnostics::ContainsIdentifier;
 
 /// How many entries a list has by default, and at most.
 pub(in crate::services) type PageSize = (u32, u32);
@@ -110,21 +108,6 @@ pub(in crate::services) fn event_time(
         return None;
     }
     optional_time(field, timestamp, violations)
-}
-
-/// As [`event_time`], but an unset value is only warned about unless `api.strict_input` is set.
-#[expect(clippy::option_option, reason = "as for `optional_time`")]
-pub(in crate::services) fn observation_time(
-    resolver: &Resolver,
-    field: impl Into<String>,
-    timestamp: Option<&Timestamp>,
-    violations: &mut Violations,
-) -> Option<Option<Time>> {
-    if !resolver.is_strict && timestamp.is_some_and(|at| at.seconds <= LAST_UNSET_SECOND) {
-        warning::note_input(Tolerated::UnsetTime);
-        return optional_time(field, timestamp, violations);
-    }
-    event_time(field, timestamp, violations)
 }
 
 /// A measure, whose number may be one that this version does not know.

@@ -1,5 +1,6 @@
 //! Converts a `RaiseFlags` request to flags.
 
+use interlock_engine::ledger::rows::DraftSource;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, PublishOptions};
 use interlock_record::{Digest, Flag, IdType, Statement, StatementId, Time};
@@ -8,7 +9,7 @@ use interlock_wire::v1::{self, subject::By};
 
 use super::super::diagnostics::InvalidItem;
 use super::fields::{
-    free_text, measure, non_empty, observation_time, optional_time, reference_format, statement_id,
+    event_time, free_text, measure, non_empty, optional_time, reference_format, statement_id,
 };
 use super::{Draft, Validated};
 use crate::services::borrower::{Resolver, Usage, wipe_identifiers};
@@ -74,6 +75,10 @@ pub(in crate::services) fn flags(
         let terms = PublishOptions {
             is_new: draft.is_new,
             within_quota,
+            source: match draft.applied_measure {
+                Some(_) => DraftSource::Caller,
+                None => DraftSource::CallerWithoutMeasure,
+            },
         };
         let notice = non_empty(&draft.notice_ref);
         let drafted = |(statement, borrower)| Draft {
@@ -167,15 +172,11 @@ fn flag(
         .filter(|confidence| (1..=100).contains(confidence))
         .ok_or("expected a whole number from 1 to 100");
     let confidence = violations.check(at("confidence"), confidence);
-    let applied_measure = measure(at("applied_measure"), draft.applied_measure, violations);
+    let applied_measure = draft.applied_measure.unwrap_or_default();
+    let applied_measure = measure(at("applied_measure"), applied_measure, violations);
 
-    let observed_at = observation_time(
-        resolver,
-        at("observed_at"),
-        draft.observed_at.as_ref(),
-        violations,
-    )
-    .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
+    let observed_at = event_time(at("observed_at"), draft.observed_at.as_ref(), violations)
+        .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
     if draft.observed_at.is_some() && observed_at.is_some_and(|observed_at| observed_at > latest) {
         let now = resolver.now;
         violations.add(

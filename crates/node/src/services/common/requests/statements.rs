@@ -1,5 +1,7 @@
 //! Converts the requests that make one statement each.
 
+use interlock_engine::ledger::rows::DraftSource;
+use interlock_engine::replica::PublishOptions;
 use interlock_record::{
     Country, Cure, Dispute, Erase, FeedId, FeedNumber, Recall, Receipt, Release, Resolve,
     Statement, StatementId, Withdraw,
@@ -128,7 +130,12 @@ pub(in crate::services) fn cure(
     let fields = (request.subject.as_mut(), request.borrower.as_mut());
     let borrower = resolver.either("", fields, Usage::Write, &mut violations);
     let kind = violations.check("kind", request.kind().try_into());
-    resolver.check_existing_case(&request.case_ref, borrower.as_ref(), &mut violations);
+    resolver.check_existing_case(
+        "case_ref",
+        &request.case_ref,
+        borrower.as_ref(),
+        &mut violations,
+    );
     let cure = borrower.zip(kind).and_then(|(borrower, kind)| {
         let subject = borrower.preferred().current;
         let case_ref = non_empty(&request.case_ref);
@@ -141,6 +148,19 @@ pub(in crate::services) fn cure(
         Some((statement, borrower))
     });
     violations.finish(cure)
+}
+
+/// The terms on which a request's cure is written.
+pub(in crate::services) fn cure_terms(request: &v1::RaiseCureRequest) -> PublishOptions {
+    let source = if request.all_cases {
+        DraftSource::Node
+    } else {
+        DraftSource::Caller
+    };
+    PublishOptions {
+        source,
+        ..PublishOptions::default()
+    }
 }
 
 pub(in crate::services) fn receipt(

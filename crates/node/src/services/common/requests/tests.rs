@@ -59,7 +59,7 @@ fn raising(subject: v1::Subject) -> v1::RaiseFlagsRequest {
         reason: v1::Reason::Overdue.into(),
         severity: v1::Severity::High.into(),
         confidence: 100,
-        applied_measure: v1::Measure::Lock.into(),
+        applied_measure: Some(v1::Measure::Lock.into()),
         ..Default::default()
     };
     v1::RaiseFlagsRequest {

@@ -32,6 +32,8 @@ pub struct LenderResults {
     pub undated_loans: u64,
     /// The applications without a usable check.
     pub unusable_applications: u64,
+    /// Those of them that were checked while the node was degraded.
+    pub degraded_applications: u64,
     /// The applications in `measures` whose answers were incomplete or had partial counts.
     pub incomplete_applications: u64,
     applications: ApplicationBatch,
@@ -94,6 +96,7 @@ impl LenderResults {
             unmatched: LoanPerformance::new(),
             undated_loans: 0,
             unusable_applications: 0,
+            degraded_applications: 0,
             incomplete_applications: 0,
             applications: ApplicationBatch::new(MAX_APPLICATIONS),
             last_truncated: None,
@@ -157,6 +160,7 @@ impl LenderResults {
                 self.incomplete_applications += u64::from(!is_complete(&check));
             } else {
                 self.unusable_applications += 1;
+                self.degraded_applications += u64::from(check.is_degraded());
             }
         })
     }

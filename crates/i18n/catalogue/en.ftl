@@ -245,6 +245,11 @@ notice_applies_to_account = Your account at { $lender } is not restricted. Each 
 notice_applies_to_drawdowns = Your account at { $lender } is not restricted, but each drawdown is checked separately.
 notice_check = When we checked your application on { $date }, a program found the following, which can lead to a review of an application or to a lower limit.
 notice_drawdown_check = When we checked your drawdown on { $date }, a program found the following, which can lead us to ask for more proof or to pay out less.
+notice_check_degraded =
+    { $kind ->
+        [DRAWDOWN] When we checked your drawdown on { $date }, our own system could not confirm that its records were up to date, so it called for a review. This says nothing about you. You may ask us to check again.
+       *[APPLICATION] When we checked your application on { $date }, our own system could not confirm that its records were up to date, so it called for a review. This says nothing about you. You may ask us to check again.
+    }
 # Only if the check would have been milder without the running loans.
 notice_check_repayment_helps = Repaying helps: once a lender reports that you have repaid one of these loans, later checks no longer count it as a running loan.
 # Replaces the end date in notice_applications and notice_loans once it has passed.
@@ -429,6 +434,8 @@ explain_end_cause =
 explain_note = note: { $note }
 explain_note_counts_partial = the counts of applications and loans may be too low, because some members now use a counter
 explain_note_check_partial = the counts of the last check may be too low, because some applications and loans could not be counted then
+explain_note_check_raised = the last check gave a stricter answer through no fault of the borrower, only because the node was degraded: { $reasons }
+explain_note_check_degraded = the last check may have been wrong, because the node was degraded: { $reasons }
 # $problem is in English.
 explain_note_counter = applications and loans are unknown, and the last check may be missing: { $problem }
 # Empty, and then not shown, in a language whose name for the reason already says this.
@@ -902,6 +909,7 @@ report_check_drawdown = Drawdown check; not counted as an application
 report_check_own = By our own records alone
 report_check_rebuilt = Unknown: rebuilt from the counter
 report_check_incomplete = The answer was incomplete.
+report_check_degraded = This lender's system could not confirm that its records were up to date. This says nothing about the person.
 report_check_counts = Lenders applied to: { $lenders }; running loans: { $loans }
 report_other_activities = Other lenders' records are only counted, including closed ones. Applications: { $applications }. Loans: { $loans }.
 report_activity =
@@ -1012,7 +1020,10 @@ node_loan_reopened = the loan runs again, although it was reported as settled: i
 node_loan_flags_stay = the loan no longer counts as running, and its arrears are not flagged again until new ones begin or it is reinstated; its flags and history stay: if they are wrong, report the repayment or correct the loan
 node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
 node_loan_field_ignored = the report is accepted without an invalid value that it does not need, such as a phone, loan date or balance
-node_loan_not_shared = this report does not share the new loan with the counter: to share it, import a later list with “Let other members count the running loans”
+node_loan_not_shared = this report neither shares the new loan with the counter nor marks it as private: choose whether other members may count the running loans
+node_loan_stays_shared = the loan is already shared, and marking it as private does not end that: to remove its entry from the counter, erase it
+node_applied_measure_missing = the flag is refused, because it does not say which measure this lender has applied
+node_would_lower_flag = the flag is refused, because without a case number it would replace a more severe one: enter a case number, or withdraw that flag first
 node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it
 node_loan_repayment_unmatched = no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower
 node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
@@ -1263,18 +1274,17 @@ doctor_content_unavailable =
     }
 doctor_content_unavailable_why = lender counts may be too low, and a flag may be missing
 doctor_content_unavailable_fix = reconnect the members that are unavailable: the node keeps asking
-doctor_lookups_off = the look-up log is off
-doctor_lookups_off_why = nothing records who looked up a borrower, although the law may require it
-doctor_lookups_off_fix = set log = { $directory } under [lookups] in { $config }, and restart the node
 doctor_lookups_brief = the look-up log is kept for only { $keep }
 doctor_lookups_brief_why = in China, logs must be kept for six months, and records of providing personal data to others for three years
 doctor_lookups_brief_fix = set keep = "1100d" under [lookups] in { $config }, and restart the node
-doctor_feeds = applications and loans that you share go through the feeds
-doctor_feeds_why = every member can read from its own store who your customers are
-doctor_feeds_fix = use a counter: { $see }
-doctor_counter_restart_fix = restart the node, which has not read [counter] yet
+doctor_no_counter = the policy has activity rules, and this node has no counter
+doctor_no_counter_why = every application and drawdown check fails, and no loan is shared
+doctor_stored_charter = the charter cannot be read from the store
+doctor_counter_unread = the running node has no counter, although its configuration has [counter]
+doctor_counter_unread_why = it cannot share or count applications and loans
+doctor_counter_restart_fix = restart the node
 doctor_counter_unnamed = the charter does not name the counter
-doctor_counter_unnamed_why = a member without [counter], such as a new one, publishes its applicants and misses yours
+doctor_counter_unnamed_why = a member that does not use it yet, such as a new one, cannot start to
 doctor_counter_waits = the node has [counter], and waits for a charter version to name the counter
 doctor_counter_starts = the node switches to the counter at { $from }
 doctor_counter_unprepared = the counter starts at { $from }, but the running node lacks [counter] or the charter's counter key
@@ -1387,9 +1397,6 @@ doctor_no_fsync_why = a power failure can lose acknowledged writes and corrupt t
 doctor_pooler = PostgreSQL is behind a transaction pooler
 doctor_pooler_why = it drops the session's settings, so statements can be slow or fail
 doctor_database_skipped = PostgreSQL's settings were not checked, because this command cannot read the cluster's log
-doctor_country_unset = country is not set, and the time zone is not China's
-doctor_country_unset_why = identity numbers and phones without a country are read as Chinese
-doctor_country_unset_fix = set country in node.toml, to "CN" if that is right
 doctor_country_changed = country has changed from { $stored } to { $country } on a used store
 doctor_country_changed_why = numbers and phones without a country no longer find their earlier flags, loans and customers
 doctor_country_changed_fix = change it back, or confirm the change: { $command }

@@ -31,8 +31,6 @@ doctor_own_silence_fix = if you have sold those loans, tell the other members, a
 doctor_arrears_unchecked = the node is still checking for unreported arrears
 doctor_arrears_unchecked_why = this takes longer with a large store
 doctor_arrears_unchecked_fix = run this command again in a few minutes
-doctor_repeats = repeated loan reports used up the quota within the last 7 days (unchanged flags: { $repeats }, quota: { $quota })
-doctor_repeats_why = flags for new arrears are held or refused while the quota is used up
 doctor_renewal_capped = renew_every under [loans] is { $interval }, and is shortened to { $cap }
 doctor_renewal_capped_why = the interval is limited to a third of the age at which the policy's OVERDUE flags first lose points
 doctor_renewal_fix = set renew_every = "{ $interval }" under [loans] in { $config }, and restart the node

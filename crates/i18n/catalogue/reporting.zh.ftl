@@ -19,8 +19,6 @@ doctor_own_silence_fix = 如这些借款已转让，请告知其他成员，不�
 doctor_arrears_unchecked = 节点仍在检查未再报送的逾期
 doctor_arrears_unchecked_why = 存储较大时，此项检查耗时较长
 doctor_arrears_unchecked_fix = 请几分钟后再次运行本命令
-doctor_repeats = 最近 7 天内，重复报送的借款曾用尽配额（内容未变的标记：{ $repeats } 条，配额：{ $quota } 条）
-doctor_repeats_why = 配额用尽期间，新增逾期的标记会被暂扣或拒绝
 doctor_renewal_capped = 配置中 [loans] 下的 renew_every 为 { $interval }，实际缩短为 { $cap }
 doctor_renewal_capped_why = 该间隔最长为策略中逾期标记开始衰减所需时间的三分之一
 doctor_renewal_fix = 在 { $config } 的 [loans] 下设置 renew_every = "{ $interval }"，然后重启节点

@@ -8,6 +8,7 @@ results_bad_loan = Bad loan
 results_bad_loan_means = Written off or at least { $bad } overdue, within { $window } of its grant
 results_undated = Loans left out because they have no grant date: { $count }.
 results_unusable = Applications left out because they have no usable answer: { $count }. Their checks were made in simulated mode or rebuilt from the counter, or it is unknown whether this lender alone would have noticed a shared phone, card or device.
+results_degraded = Applications left out because the node was degraded when it checked them: { $count }. Their answers do not show what sharing adds.
 results_incomplete = Applications whose answer or counts were incomplete: { $count }. They count with the measure that was given.
 results_wrongful_partial = Some wrongful measures may be missing, or count as other lenders' mistakes because their flags have been erased.
 results_answer_applications = Sharing added a warning to { $warned } of { $all } applications.

@@ -8,6 +8,7 @@ results_bad_loan = 不良贷款
 results_bad_loan_means = 放款后 { $window }内，发生核销或逾期达到 { $bad }
 results_undated = 有 { $count } 笔贷款没有放款日期，未纳入统计。
 results_unusable = 有 { $count } 笔申请没有可用的核查结果，未纳入统计。这些核查是在试运行期间进行的，或是根据计数服务的记录重建的，或无法确定本机构单独行动时能否发现多人共用手机号、银行卡或设备。
+results_degraded = 有 { $count } 笔申请核查时节点处于降级状态，未纳入统计。这些核查结果不能反映共享的作用。
 results_incomplete = 有 { $count } 笔申请的核查结果或计数不完整，按当时给出的措施统计。
 results_wrongful_partial = 错误措施可能统计不全；标记已删除的，计为其他机构的误报。
 results_answer_applications = { $all } 笔申请中，有 { $warned } 笔只在共享时才有预警。

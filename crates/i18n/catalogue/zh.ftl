@@ -248,6 +248,11 @@ notice_applies_to_account = 您在{ $lender }的账户未受限制。每笔借�
 notice_applies_to_drawdowns = 您在{ $lender }的账户未受限制，但每次提款都会单独核查。
 notice_check = 我们于 { $date } 核查您的借款申请时，系统发现以下情况，可能导致申请转入人工审核或额度降低。
 notice_drawdown_check = 我们于 { $date } 核查您的提款时，系统发现以下情况，我们可能因此请您补充证明材料，或减少放款金额。
+notice_check_degraded =
+    { $kind ->
+        [DRAWDOWN] 我们于 { $date } 核查您的提款时，本机构系统无法确认记录是否为最新，因此转入人工审核。这与您本人的情况无关。您可以要求我们重新核查。
+       *[APPLICATION] 我们于 { $date } 核查您的借款申请时，本机构系统无法确认记录是否为最新，因此转入人工审核。这与您本人的情况无关。您可以要求我们重新核查。
+    }
 # Only if the check would have been milder without the running loans.
 notice_check_repayment_helps = 还款有助于通过核查：上述任一笔借款结清并经放款机构报送后，此后的核查不再将其计入未结清借款。
 # Replaces the end date in notice_applications and notice_loans once it has passed.
@@ -437,6 +442,8 @@ explain_end_cause =
 explain_note = 注意：{ $note }
 explain_note_counts_partial = 部分机构已改用计数服务，申请和借款的计数可能偏低
 explain_note_check_partial = 最近一次核查时，部分申请和借款未能计入，计数可能偏低
+explain_note_check_raised = 最近一次核查结果从严，与借款人无关，仅因当时节点处于降级状态：{ $reasons }
+explain_note_check_degraded = 最近一次核查的结果可能有误，因为当时节点处于降级状态：{ $reasons }
 # $problem is in English.
 explain_note_counter = 计数服务不可用，申请和借款情况未知，最近一次核查可能缺失（{ $problem }）
 # Empty, and then not shown, in a language whose name for the reason already says this.
@@ -882,6 +889,7 @@ report_check_drawdown = 提款核查，不计为借款申请
 report_check_own = 仅按本机构记录
 report_check_rebuilt = 未知（根据计数服务重建）
 report_check_incomplete = 核查结果不完整。
+report_check_degraded = 本机构系统当时无法确认记录是否为最新，与本人情况无关。
 report_check_counts = 申请机构 { $lenders } 家，在贷 { $loans } 笔
 report_other_activities = 其他机构的记录只列数量（含已结束的）：申请 { $applications } 次，放款 { $loans } 笔。
 report_activity =
@@ -992,7 +1000,10 @@ node_loan_reopened = 这笔借款此前已报送为结清，现又报送为未�
 node_loan_flags_stay = 这笔借款不再计为在贷，且在发生新的逾期或人工恢复之前不再标记；已有的标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
 node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回
 node_loan_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略
-node_loan_not_shared = 本次报送未将这笔新借款计入多头借贷统计；如需计入，请导入日期更晚的名单，并勾选“将未结清的借款计入多头借贷统计”
+node_loan_not_shared = 本次报送既未将这笔新借款计入多头借贷统计，也未将其标为不共享；请选择是否将未结清的借款计入多头借贷统计
+node_loan_stays_shared = 这笔借款已经共享，标为不共享不会撤销共享；如需从计数服务中移除，请将其删除
+node_applied_measure_missing = 标记被拒绝：未填写本机构已采取的措施
+node_would_lower_flag = 标记被拒绝：没有业务编号时，它会取代一条更严重的标记；请填写业务编号，或先撤回该标记
 node_loan_not_repayment = 受托机构只能报送借款已结清或不再逾期；如标记有误，请将其撤回
 node_loan_repayment_unmatched = 未撤回任何标记：该借款人名下没有这笔借款的标记，请核对编号和借款人
 node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
@@ -1234,18 +1245,17 @@ doctor_catching_up_fix = 请等待，节点会自动完成
 doctor_content_unavailable = 有 { $count } 条内容在所有可连接的成员处均不存在
 doctor_content_unavailable_why = 统计到的放款机构数可能偏低，也可能缺少标记
 doctor_content_unavailable_fix = 请恢复与未连接成员的连接，节点会继续请求
-doctor_lookups_off = 未启用查询日志
-doctor_lookups_off_why = 没有记录谁查询了借款人，而法律可能要求留存此类记录
-doctor_lookups_off_fix = 在 { $config } 的 [lookups] 下设置 log = { $directory }，然后重启节点
 doctor_lookups_brief = 查询日志仅保留 { $keep }
 doctor_lookups_brief_why = 在中国，日志须留存至少六个月，对外提供个人信息的记录须留存至少三年
 doctor_lookups_brief_fix = 在 { $config } 的 [lookups] 下设置 keep = "1100d"，然后重启节点
-doctor_feeds = 本机构共享的申请和贷款通过记录链发送
-doctor_feeds_why = 每家机构都能从自己的存储中得知本机构有哪些客户
-doctor_feeds_fix = 建议使用计数服务：{ $see }
-doctor_counter_restart_fix = 节点尚未读取 [counter]，请重启节点
+doctor_no_counter = 策略含有多头借贷规则，而本节点没有计数服务
+doctor_no_counter_why = 所有申请核查和提款核查都会失败，贷款也不会共享
+doctor_stored_charter = 无法从存储中读取章程
+doctor_counter_unread = 配置中已有 [counter]，但运行中的节点没有计数服务
+doctor_counter_unread_why = 节点无法共享或统计申请和贷款
+doctor_counter_restart_fix = 请重启节点
 doctor_counter_unnamed = 章程未指定计数服务
-doctor_counter_unnamed_why = 未配置 [counter] 的机构（如新加入的机构）会公开其申请人，也看不到本机构的申请
+doctor_counter_unnamed_why = 尚未使用计数服务的机构（如新加入的机构）无法开始使用
 doctor_counter_waits = 节点已配置 [counter]，正在等待章程指定计数服务
 doctor_counter_starts = 节点将于 { $from } 改用计数服务
 doctor_counter_unprepared = 计数服务将于 { $from } 启用，但运行中的节点缺少 [counter] 或章程指定的计数密钥
@@ -1358,9 +1368,6 @@ doctor_no_fsync_why = 断电可能导致已确认的写入丢失，并损坏数�
 doctor_pooler = PostgreSQL 前面有事务级连接池
 doctor_pooler_why = 连接池会丢弃会话设置，语句可能变慢或失败
 doctor_database_skipped = 本命令无法读取集群的日志，因此未检查 PostgreSQL 的设置
-doctor_country_unset = 未设置 country，而时区不是中国时区
-doctor_country_unset_why = 未注明国家的证件号和电话号码将按中国号码处理
-doctor_country_unset_fix = 在 node.toml 中设置 country；如确为中国，请设为 "CN"
 doctor_country_changed = 存储中已有数据，而 country 已从 { $stored } 改为 { $country }
 doctor_country_changed_why = 未注明国家的证件号和电话号码将查不到此前的标记、借款和客户
 doctor_country_changed_fix = 改回原设置，或执行以下命令确认更改：{ $command }

@@ -3,9 +3,12 @@
 mod approvals;
 mod breaker;
 mod customers;
+mod degraded;
 pub(crate) mod disputes;
 mod explanations;
+mod held_easings;
 mod independence;
+mod omissions;
 mod outcomes;
 mod previews;
 mod proofs;

@@ -69,11 +69,14 @@ impl Render for LastCheckView {
         } else {
             "check"
         };
+        let Some(seen) = self.seen else {
+            return writeln!(f, "\nlast {check}, {at}: from flags alone");
+        };
         writeln!(
             f,
             "\nlast {check}, {at}: {}; {}",
             self.measure,
-            self.seen.shown()
+            seen.shown()
         )?;
         let shared = self
             .shared_identifiers

@@ -155,15 +155,23 @@ impl Writer<'_> {
     }
 }
 
-/// A note for each set of counts that may be too low.
-pub fn partial_counts(account: &ExplanationView) -> Vec<Message> {
+/// A note if the last check was answered by a degraded node, and one for each set of counts that may be too low.
+pub fn check_notes(account: &ExplanationView) -> Vec<Message> {
+    let degraded = account.last_check.as_ref().and_then(|check| {
+        let reasons = check.degraded.as_ref()?.causes()?;
+        Some(if check.raised_by_degradation {
+            msg!(explain_note_check_raised, reasons)
+        } else {
+            msg!(explain_note_check_degraded, reasons)
+        })
+    });
     let current = account
         .counts_partial
         .then(|| msg!(explain_note_counts_partial));
     let checked = account
         .last_check_partial
         .then(|| msg!(explain_note_check_partial));
-    current.into_iter().chain(checked).collect()
+    [degraded, current, checked].into_iter().flatten().collect()
 }
 
 /// A window's other people, their lenders and their defaults, as table cells.

@@ -10,7 +10,7 @@ use interlock_record::{Measure, Span, Time};
 use jiff::Timestamp;
 pub use jiff::tz::TimeZone;
 
-pub use self::activity::{partial_counts, shared_counts};
+pub use self::activity::{check_notes, shared_counts};
 pub use self::sections::percent;
 pub use self::summary::activity_reason;
 use crate::view::{ExplanationView, FlagView, Term, group_periods};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
-use super::{Lists, Writer, duration, name, partial_counts};
+use super::{Lists, Writer, check_notes, duration, name};
 use crate::diagnostic;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
@@ -190,7 +190,7 @@ impl Writer<'_> {
             .iter()
             .filter_map(|hint| self.hint(hint))
             .chain(self.counter_problem());
-        let hints = hints.chain(partial_counts(self.account));
+        let hints = hints.chain(check_notes(self.account));
         caution
             .into_iter()
             .chain(self.own_restriction())

@@ -268,3 +268,26 @@ fn a_check_is_past_once_its_last_finding_has_ended() {
         );
     }
 }
+
+#[test]
+fn a_degraded_check_names_the_nodes_fault() {
+    for (raised_by_degradation, expected) in [
+        (
+            true,
+            "only because the node was degraded: it has not caught up",
+        ),
+        (
+            false,
+            "wrong, because the node was degraded: it has not caught up",
+        ),
+    ] {
+        let check = v1::LastCheck {
+            degraded_reasons: vec![v1::DegradedReason::Behind.into()],
+            raised_by_degradation,
+            ..Default::default()
+        };
+        let [chinese, english] = with_counter("", Some(check));
+        assert!(english.contains(expected), "{english}");
+        assert!(chinese.contains("尚未同步完毕"), "{chinese}");
+    }
+}

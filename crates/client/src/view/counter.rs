@@ -4,7 +4,7 @@ use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ActivityView, SeenView, Term, some, time};
+use super::{ActivityView, ReadinessView, SeenView, Term, some, time};
 
 /// How many other people have used a phone, card or device in applications at any member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -67,6 +67,12 @@ pub struct LastCheckView {
     /// Whether a drawdown was checked, and not an application.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drawdown: bool,
+    /// Why the node was degraded when it answered. `None` if it was ready.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub degraded: Option<ReadinessView>,
+    /// Whether that made the answer more severe than the evidence called for.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub raised_by_degradation: bool,
 }
 
 /// What a borrower may be told about a check that required a measure.
@@ -81,6 +87,9 @@ pub struct CheckReasonsView {
     /// Whether a drawdown was checked, and not an application.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drawdown: bool,
+    /// Whether only the node's degradation required the measure. That says nothing about the borrower.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub degraded: bool,
 }
 
 impl LastCheckView {
@@ -159,7 +168,13 @@ impl From<v1::LastCheck> for LastCheckView {
             index: None,
             ..it.into()
         };
+        let readiness = v1::Readiness {
+            ready: check.degraded_reasons.is_empty(),
+            reasons: check.degraded_reasons,
+        };
         Self {
+            degraded: (!readiness.ready).then(|| readiness.into()),
+            raised_by_degradation: check.raised_by_degradation,
             at: time(check.at),
             drawdown: check.drawdown,
             measure: Term::from_wire(check.measure),
@@ -175,6 +190,7 @@ impl From<v1::CheckReasons> for CheckReasonsView {
         Self {
             at: time(reasons.at),
             drawdown: reasons.drawdown,
+            degraded: reasons.degraded,
             activities: reasons.activities.into_iter().map(Into::into).collect(),
             shared_id_types: reasons
                 .shared_id_types

@@ -26,11 +26,12 @@ pub struct LookupView {
 pub struct ApplicantView {
     /// The measure to enforce.
     pub apply: Term<Measure>,
-    /// The index of the identifier that determines it.
+    /// The index of the identifier that determines it. `None` if the measure is NONE, or if a check gave it only
+    /// because the node is degraded.
     pub decided_by: Option<usize>,
     /// One decision per identifier, in request order.
     pub identifiers: Vec<SubjectView>,
-    /// Whether every identifier was looked up. If not, `apply` may be too mild.
+    /// Whether every identifier was looked up and, in a check, the node was ready. If not, `apply` may be too mild.
     pub complete: bool,
     /// Whether a victim marker requires an identity check before lending.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -45,8 +46,8 @@ pub struct ApplicantView {
 pub struct ApplicationView {
     /// The decision for the applicant.
     pub applicant: ApplicantView,
-    /// The applicant's recent applications and open loans. `None` only if `allow_unknown_counts` was
-    /// set and the counter could not be used; the measure then rests on flags alone.
+    /// The applicant's recent applications and open loans. `None` if the measure rests on flags
+    /// alone: the consortium has no counter, or it could not be used (see `not_recorded_reason`).
     #[serde(rename = "seen")]
     pub counts: Option<SeenView>,
     /// With a counter: the policy's activity rules that the applicant meets.
@@ -61,7 +62,7 @@ pub struct ApplicationView {
     pub known: bool,
     /// Whether it is recorded. If not, other members do not count it.
     pub recorded: bool,
-    /// The error reason, if `allow_unrecorded` or `allow_unknown_counts` was set, and the write or the counter failed.
+    /// The error reason, if the request allowed an answer although the application could not be recorded.
     pub not_recorded_reason: Option<String>,
     /// How current the answer is.
     pub freshness: FreshnessView,

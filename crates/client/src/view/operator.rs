@@ -100,7 +100,7 @@ pub struct StatusView {
     /// The node's cluster, if it is in one. Signing, quota, brake and heads are then the leader's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterView>,
-    /// The node's counter, unless it shares activity through the feeds.
+    /// The node's counter, unless it uses no counter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counter: Option<CounterStatusView>,
 }

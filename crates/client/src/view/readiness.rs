@@ -20,14 +20,16 @@ pub struct ReadinessView {
 impl ReadinessView {
     /// A sentence that says why the node is degraded; `None` if it is ready.
     pub fn warning(&self) -> Option<Message> {
+        Some(msg!(degraded, reasons = self.causes()?))
+    }
+
+    /// The reasons as a list; `None` if there are none.
+    pub(crate) fn causes(&self) -> Option<Message> {
         let reasons = self
             .reasons
             .iter()
             .map(|reason| msg!(degraded_reason, reason));
-        Some(msg!(
-            degraded,
-            reasons = Message::list(reasons, msg!(separator_items))?
-        ))
+        Message::list(reasons, msg!(separator_items))
     }
 }
 

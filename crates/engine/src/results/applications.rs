@@ -95,7 +95,7 @@ impl ApplicationBatch {
 
 impl Application {
     fn merge(&mut self, other: &Self) {
-        let rank = |it: &CheckSummary| (it.severity(), super::is_complete(it));
+        let rank = |it: &CheckSummary| (it.severity(), it.is_degraded(), super::is_complete(it));
         let at = self.summary.at.min(other.summary.at);
         self.summary = CheckSummary {
             at,

@@ -294,6 +294,41 @@ fn an_application_counts_once_with_its_most_severe_answer() {
 }
 
 #[test]
+fn a_degraded_check_is_left_out_and_hides_no_other() {
+    let clear = CheckSummary {
+        at: days(21),
+        measure: Some(0),
+        own_measure: Some(0),
+        ..CheckSummary::default()
+    };
+    let degraded = CheckSummary {
+        at: days(20),
+        measure: Some(Measure::Review.number().into()),
+        own_measure: None,
+        degraded_reasons: 4,
+        ..clear
+    };
+    let checks = [("once", degraded), ("twice", degraded), ("twice", clear)];
+    let rows = (0..)
+        .zip(checks)
+        .map(|(micros, (case_ref, summary))| CheckRow {
+            summary,
+            answered_at: Some(micros),
+            subject: tag(1),
+            case_ref: case_ref.to_owned(),
+            expires_at: days(180),
+            ..CheckRow::default()
+        });
+
+    let (results, _) = count_checks(&rows.collect::<Vec<_>>(), MAX_APPLICATIONS);
+
+    let counted: Vec<_> = results.measures.keys().copied().collect();
+    assert_eq!(counted, [(Measure::None, Measure::None)]);
+    assert_eq!(results.unusable_applications, 1);
+    assert_eq!(results.degraded_applications, 1);
+}
+
+#[test]
 fn the_period_starts_after_the_last_loan_whose_early_states_are_gone() {
     let nightly = || loan((100..500).map(|on| (on, Current, 0)));
     let loans = [

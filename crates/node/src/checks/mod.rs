@@ -14,7 +14,7 @@ use interlock_store::Store;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-pub(crate) use self::rows::{findings_of, new_row, reasons, recorded_check};
+pub(crate) use self::rows::{findings_of, new_row, note_degradation, reasons, recorded_check};
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::shutdown::Shutdown;
 use crate::writer::WriterView;

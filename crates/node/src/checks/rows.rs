@@ -26,11 +26,39 @@ pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: T
     }
 }
 
-/// The counts of a check, and the measure that they required.
+/// Records in a check's summary that a degraded node gave this response.
+pub(crate) fn note_degradation(
+    summary: &mut CheckSummary,
+    response: &v1::CheckApplicationResponse,
+) {
+    let readiness = response.freshness.iter().flat_map(|it| &it.readiness);
+    for reason in readiness.flat_map(v1::Readiness::reasons) {
+        summary.degraded_reasons |= 1 << i32::from(reason);
+    }
+    if summary.is_degraded() {
+        summary.is_raised = response.apply() != v1::Measure::None && response.decided_by.is_none();
+        // Without this measure, results leave the check out even where the fields above are unknown or lost.
+        summary.own_measure = None;
+    }
+}
+
+/// The counts of a check, the measure that they required, and the node's faults. `None` if it has none of these.
 pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
-    let findings = v1::LastCheck::decode(row.findings.as_deref()?).ok()?;
+    let summary = row.summary;
+    let findings = match row.findings.as_deref() {
+        Some(bytes) => v1::LastCheck::decode(bytes).ok()?,
+        None if summary.is_degraded() => v1::LastCheck {
+            at: Some(timestamp(time(summary.at))),
+            ..Default::default()
+        },
+        None => return None,
+    };
+
+    let reasons = (0..64).filter(|number| (summary.degraded_reasons >> number) & 1 == 1);
     Some(v1::LastCheck {
-        counts_partial: row.summary.is_partial,
+        degraded_reasons: reasons.collect(),
+        raised_by_degradation: summary.is_raised,
+        counts_partial: summary.is_partial,
         drawdown: row.is_drawdown(),
         ..findings
     })
@@ -38,6 +66,16 @@ pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
 
 /// What a borrower may see of the findings: not how many others have used an identifier.
 pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
+    // The findings called for less than the answer, so they are not its reasons.
+    if check.raised_by_degradation {
+        return Some(v1::CheckReasons {
+            at: check.at,
+            drawdown: check.drawdown,
+            degraded: true,
+            ..Default::default()
+        });
+    }
+
     let mut shared_id_types: Vec<_> = check
         .shared_identifiers
         .iter()
@@ -57,6 +95,7 @@ pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
             .copied()
             .collect(),
         shared_id_types,
+        degraded: false,
     })
 }
 
@@ -74,6 +113,7 @@ pub(crate) fn recorded_check(row: &CheckRow) -> v1::RecordedCheck {
         lenders: row.summary.lenders,
         loans: row.summary.loans,
         counts_partial: row.summary.is_partial,
+        degraded: row.summary.is_degraded(),
         reasons: findings_of(row).as_ref().and_then(reasons),
         attributes: row
             .attributes

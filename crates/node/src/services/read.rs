@@ -91,12 +91,8 @@ pub(crate) struct ReadState {
     pub time_zone: TimeZone,
     /// The country of identity numbers and phones that name none.
     pub country: Country,
-    /// Whether the operator has chosen that country.
-    pub is_country_set: bool,
     /// The configured contact for borrowers, which takes precedence over the charter's.
     pub borrower_contact: Option<Arc<str>>,
-    /// The setting `api.strict_input`.
-    pub strict_input: bool,
     /// Tells when the node shuts down, which ends the streams.
     pub shutdown: Shutdown,
 }

@@ -182,7 +182,8 @@ pub(super) const CHECKS: &[Column<Check>] = &[
         });
         // A column of its own would change the CSV layout that scripts read.
         let kind = it.drawdown.then(|| "DRAWDOWN".to_owned());
-        Value::List(kind.into_iter().chain(reasons).collect())
+        let degraded = it.degraded.then(|| "DEGRADED".to_owned());
+        Value::List(kind.into_iter().chain(degraded).chain(reasons).collect())
     }),
     ("expires_at", |it| time(it.expires_at)),
     ("subject", |it| text(&it.subject)),

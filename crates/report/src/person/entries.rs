@@ -77,7 +77,10 @@ pub struct Check {
     /// Whether a drawdown was checked, and not an application.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drawdown: bool,
-    /// Why the counts required a measure.
+    /// Whether the node was degraded when it answered.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub degraded: bool,
+    /// Why the check required a measure.
     pub reasons: Option<CheckReasonsView>,
     /// The scorecard attributes, if the answer had them.
     pub attributes: Option<Attributes>,
@@ -127,6 +130,7 @@ impl From<v1::RecordedCheck> for Check {
             loans: check.loans,
             counts_partial: check.counts_partial,
             drawdown: check.drawdown,
+            degraded: check.degraded,
             reasons: check.reasons.map(Into::into),
             attributes: check.attributes.map(Into::into),
             expires_at: time(check.expires_at),

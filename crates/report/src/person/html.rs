@@ -518,7 +518,13 @@ fn check_reasons(check: &CheckReasonsView) -> impl Iterator<Item = Message> {
             identifier = msg!(notice_identifier, id_type)
         )
     });
-    check.activities.iter().map(activity_reason).chain(shared)
+    let degraded = check.degraded.then(|| msg!(report_check_degraded));
+    check
+        .activities
+        .iter()
+        .map(activity_reason)
+        .chain(shared)
+        .chain(degraded)
 }
 
 fn loan_number(loan: &LoanView) -> Cell {

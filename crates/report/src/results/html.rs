@@ -87,13 +87,17 @@ impl ResultsReport {
 
     fn warnings(&self) -> Vec<Message> {
         let any = |count: u64| (count > 0).then(|| grouped(count));
+        let otherwise_unusable = self
+            .unusable_applications
+            .saturating_sub(self.degraded_applications);
         let warnings = [
             self.period_shortened.then(|| msg!(results_shortened)),
             self.loans(|_| true)
                 .may_be_biased()
                 .then(|| msg!(results_biased)),
             any(self.undated_loans).map(|count| msg!(results_undated, count)),
-            any(self.unusable_applications).map(|count| msg!(results_unusable, count)),
+            any(self.degraded_applications).map(|count| msg!(results_degraded, count)),
+            any(otherwise_unusable).map(|count| msg!(results_unusable, count)),
             any(self.incomplete_applications).map(|count| msg!(results_incomplete, count)),
             self.wrongful_measures
                 .partial

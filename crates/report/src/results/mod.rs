@@ -49,6 +49,8 @@ pub struct ResultsReport {
     pub undated_loans: u64,
     /// The applications without a usable answer, which are in no other figure.
     pub unusable_applications: u64,
+    /// How many of them were checked while the node was degraded.
+    pub degraded_applications: u64,
     /// The counted applications whose answers were incomplete.
     pub incomplete_applications: u64,
 }
@@ -129,6 +131,7 @@ impl ResultsReport {
             unmatched: Performance::read(results.unmatched)?,
             undated_loans: results.undated_loans,
             unusable_applications: results.unusable_applications,
+            degraded_applications: results.degraded_applications,
             incomplete_applications: results.incomplete_applications,
         })
     }

@@ -47,7 +47,7 @@ struct Answer {
     activities: Vec<ActivityView>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     shared_identifiers: Vec<SharedArgument>,
-    /// Whether all arguments could be looked up.
+    /// Whether all arguments could be looked up, at a node that was ready.
     complete: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
@@ -143,13 +143,30 @@ impl fmt::Display for Answer {
             .as_ref()
             .map(|by| format!(", by {by}"))
             .unwrap_or_default();
-        writeln!(f, "apply {}{by}", self.apply)?;
+        let readiness = self.freshness.readiness.as_ref();
+        let is_degraded = readiness.is_some_and(|it| !it.ready);
+        if is_degraded && self.decided_by.is_none() && self.apply != Measure::None {
+            writeln!(
+                f,
+                "apply {}, only because the node is degraded: check again once it is ready",
+                self.apply
+            )?;
+        } else {
+            writeln!(f, "apply {}{by}", self.apply)?;
+        }
         let again = if self.known {
             "; this application was recorded before"
         } else {
             ""
         };
-        writeln!(f, "{}{again}", self.seen.shown())?;
+        if self.counts_unknown && self.not_recorded_reason.is_none() {
+            writeln!(
+                f,
+                "from flags alone: the consortium shares no applications or loans"
+            )?;
+        } else {
+            writeln!(f, "{}{again}", self.seen.shown())?;
+        }
 
         let shared = self
             .shared_identifiers

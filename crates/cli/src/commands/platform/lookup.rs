@@ -24,6 +24,8 @@ const ALLOW_UNKNOWN: &str = "; with a counter, add --allow-unknown-activity";
 
 /// Look up which measure to apply to borrowers now.
 ///
+/// To decide on an application, use `activity check`, which also counts applications and loans.
+///
 /// The APPLY column shows the measure that this member should apply. With --at-least MEASURE, the
 /// exit code is 1 if APPLY is at least that severe for any borrower, and 0 otherwise.
 ///
@@ -33,11 +35,11 @@ const ALLOW_UNKNOWN: &str = "; with a counter, add --allow-unknown-activity";
 #[command(after_help = "\
 Example:
   interlock lookup --person --id-number 11010519491231002X --device dev-7 --at-least FREEZE \\
-      --purpose application --consent K-17 || echo 'no new credit'")]
+      --purpose 'account review' --consent K-17 || echo 'the account is frozen'")]
 pub(crate) struct Lookup {
     #[command(flatten)]
     subjects: BorrowerArgs,
-    /// Treat all identifiers as one person, such as an applicant, and return only the most severe
+    /// Treat all identifiers as one person, and return only the most severe
     /// result.
     #[arg(long)]
     person: bool,

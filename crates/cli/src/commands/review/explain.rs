@@ -6,7 +6,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_client::Borrower;
-use interlock_client::explanation::{Explanation, partial_counts};
+use interlock_client::explanation::{Explanation, check_notes};
 use interlock_client::view::{DecisionView, EndingView, ExplanationView, Notice, group_periods};
 use interlock_i18n::{Language, msg};
 use interlock_wire::{timestamp, v1};
@@ -19,7 +19,7 @@ use crate::exit::{Exit, say};
 use crate::language;
 use crate::output::{Output, printable};
 use crate::screen;
-use crate::times::{self, Moment};
+use crate::times::{self, Moment, TypedTime};
 use crate::view::{ActivityTable, Arithmetic, Render, standing_name, time_or_dash};
 
 /// Explain a decision: points, rules and changes.
@@ -40,7 +40,7 @@ pub(crate) struct Explain {
     /// Explain the decision as of this time, such as 2h (ago), 2026-12-24 (start of day) or
     /// "2026-12-24 18:30". Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    at: Option<Moment>,
+    at: Option<TypedTime>,
     /// Print a notice for the borrower instead of the calculation.
     #[arg(long)]
     borrower: bool,
@@ -66,7 +66,8 @@ impl Explain {
         let language = self.lang.unwrap_or_else(language::of_reader);
         let is_for_people = self.lang.is_some() || screen::is_for_people();
         let (subject, borrower) = Borrower::from(self.subject.required()?).into_fields();
-        let at = self.at.map(Moment::time).map(timestamp);
+        let at = times::at(self.at, &self.node).await?;
+        let at = at.map(Moment::time).map(timestamp);
         let purpose = self.purpose.unwrap_or_default();
         let consent = self.consent.unwrap_or_default();
         let node = self.node.connect().await?;
@@ -194,7 +195,7 @@ impl Render for ExplanationView {
             )?;
         }
 
-        for note in partial_counts(self) {
+        for note in check_notes(self) {
             writeln!(f, "\nhint: {}", note.text(Language::English))?;
         }
         for hint in &self.hints {

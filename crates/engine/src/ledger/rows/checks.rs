@@ -64,7 +64,7 @@ pub struct CheckSummary {
     /// The measure in the answer. Unset if the check was rebuilt from the counter.
     #[prost(uint32, optional, tag = "2")]
     pub measure: Option<u32>,
-    /// The measure that this member's own evidence and manual actions required, if it is known.
+    /// The measure that this member's own evidence and manual actions required, if it is known. Unset at a degraded node.
     #[prost(uint32, optional, tag = "3")]
     pub own_measure: Option<u32>,
     /// Whether the answer was complete. Unset with `measure`.
@@ -82,6 +82,12 @@ pub struct CheckSummary {
     /// Whether the node was in simulated mode, which answers NONE whatever the evidence.
     #[prost(bool, tag = "20")]
     pub is_simulated: bool,
+    /// Why the node was degraded: one bit for each number of the API's `DegradedReason`. 0 if it was ready.
+    #[prost(uint64, tag = "21")]
+    pub degraded_reasons: u64,
+    /// Whether that made `measure` more severe.
+    #[prost(bool, tag = "22")]
+    pub is_raised: bool,
 }
 
 /// Bounds on the number of lenders that an activity rule with this kind and window would have counted.
@@ -111,15 +117,20 @@ pub struct CheckPage {
 }
 
 impl CheckSummary {
+    /// Whether the node was degraded when it answered.
+    pub const fn is_degraded(&self) -> bool {
+        self.degraded_reasons != 0
+    }
+
     /// The measures alone and with sharing, unless one is unknown or the check was simulated.
     pub(crate) fn measures(&self) -> Option<(Measure, Measure)> {
         let pair = (measure(self.own_measure?), measure(self.measure?));
         (!self.is_simulated).then_some(pair)
     }
 
-    /// Orders the checks of an application by their answers. Rebuilt and simulated ones come first.
+    /// Orders the checks of an application by their answers. Rebuilt, simulated and degraded ones come first.
     pub(crate) fn severity(&self) -> Option<(Measure, Measure, bool)> {
-        if self.is_simulated {
+        if self.is_simulated || self.is_degraded() {
             return None;
         }
         let sharing = measure(self.measure?);

@@ -5,18 +5,16 @@
 //! have the rest.
 
 use interlock_engine::ledger::Ledger;
-use interlock_engine::local::{IdentifierTags, Profile};
-use interlock_record::{Activity, ActivityKind, SubjectTag, Time};
+use interlock_engine::local::{IdentifierTags, Mode, Profile};
+use interlock_record::{Activity, ActivityKind, Measure, SubjectTag, Time};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{
-    Applicant, Names, PersonEvidence, Resolver, Timing, Usage, backdated_tag,
-};
+use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
 use super::super::common::cached::{Cached, Source};
 use super::super::common::person::Origin;
 use super::super::common::requests::{Validated, non_empty};
-use super::super::common::responses::Detail;
+use super::super::common::responses::{Detail, measure_number};
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
 use super::keeping::{FeedFindings, feed_findings};
@@ -28,8 +26,6 @@ pub(super) struct Application {
     /// The identifiers to record it under. The first is the subject of `activity`.
     pub recorded: Vec<IdentifierTags>,
     pub applicant: Applicant,
-    /// Whether to answer even if the application cannot be written to the feed.
-    pub allows_unrecorded: bool,
     /// Whether to answer from flags alone if the counter cannot be used.
     pub allows_unknown_counts: bool,
     wants_attributes: bool,
@@ -39,7 +35,6 @@ pub(super) struct Application {
 pub(super) struct ApplicantRows {
     pub profile: Profile,
     pub attributes: Option<v1::Attributes>,
-    pub counts: Option<v1::ActivityCounts>,
     freshness: v1::Freshness,
 }
 
@@ -86,7 +81,6 @@ impl Application {
 
         let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(
-            resolver,
             "observed_at".into(),
             request.observed_at.as_ref(),
             latest,
@@ -137,7 +131,6 @@ impl Application {
             activity,
             recorded,
             applicant,
-            allows_unrecorded: request.allow_unrecorded,
             allows_unknown_counts: request.allow_unknown_counts,
             wants_attributes: request.attributes,
         }))
@@ -207,10 +200,12 @@ impl ActivitiesService {
         // A REVIEW because of a shared phone, card or device concerns this applicant, so the log
         // shows it for all of their identifiers, the document included.
         let reviewed = response.shared_identifiers.iter().filter(|it| it.review);
-        let least = reviewed
+        let shared = reviewed
             .filter_map(|it| response.identifiers.get(it.index as usize))
             .map(|it| it.apply().min(v1::Measure::Review))
             .max();
+        // So does the measure that a degraded node causes, which no identifier has.
+        let least = shared.max(response.decided_by.is_none().then(|| response.apply()));
         logged.answered(
             self.now(),
             response
@@ -222,15 +217,11 @@ impl ActivitiesService {
     }
 }
 
-/// Reads what this node's store has on the applicant. `count` counts their activity in the feeds; with a
-/// counter, it returns `None`.
+/// Reads what this node's store has on the applicant.
 pub(super) async fn read_applicant(
     node: &ReadContext,
     application: &Application,
     at: Time,
-    count: impl Fn(&ReadContext, &PersonEvidence, &Profile) -> Option<v1::ActivityCounts>
-    + Send
-    + 'static,
 ) -> Result<(ApplicantRows, FeedFindings), Status> {
     let borrower = application.applicant.borrower.clone();
     let wants_attributes = application.wants_attributes;
@@ -251,14 +242,12 @@ pub(super) async fn read_applicant(
             None
         };
         let evidence = node.evidence_in(ledger, &profile)?;
-        let counts = count(node, &evidence, &profile);
         let found = feed_findings(node, &evidence, &profile, at)?;
 
         Ok((
             ApplicantRows {
                 profile,
                 attributes,
-                counts,
                 freshness,
             },
             found,
@@ -268,7 +257,8 @@ pub(super) async fn read_applicant(
 }
 
 /// Decides on the applicant from `rows`. The response has no counts or attributes, and says that nothing
-/// was recorded; callers replace the fields that they know better.
+/// was recorded; callers replace the fields that they know better. Every check ends here, so this is where
+/// a degraded node's answer becomes safe to enforce.
 pub(super) fn decide_application(
     node: &ReadContext,
     application: &Application,
@@ -289,14 +279,47 @@ pub(super) fn decide_application(
         at,
     );
 
+    let is_ready = rows.freshness.readiness.as_ref().is_some_and(|it| it.ready);
+    let least = if is_ready {
+        Measure::None
+    } else {
+        least_while_degraded(node, application, &rows.profile, at)
+    };
+    let least = measure_number(least);
+
     v1::CheckApplicationResponse {
-        apply,
-        decided_by,
+        apply: apply.max(least),
+        decided_by: if apply < least { None } else { decided_by },
         identifiers,
-        complete,
+        complete: complete && is_ready,
         freshness: Some(rows.freshness),
         verify_identity,
         recorded: Some(false),
         ..Default::default()
     }
+}
+
+/// The mildest answer of a node that may lack evidence: REVIEW, unless this member's own decisions allow only less.
+/// A manual action on a phone, card or device counts only for an applicant without a document, because it may have
+/// been meant for another user.
+fn least_while_degraded(
+    node: &ReadContext,
+    application: &Application,
+    profile: &Profile,
+    at: Time,
+) -> Measure {
+    if node.settings.mode == Mode::Simulated {
+        return Measure::None;
+    }
+
+    let view = node.own_view();
+    let personal = profile.tags.iter().filter(|rows| {
+        let identifier = &profile.identifiers[rows.identifier];
+        identifier.is_document() || identifier.all.contains(&application.activity.subject)
+    });
+    let allowed = personal.map(|rows| {
+        let local = profile.local(rows, &node.settings);
+        local.adjusted(Measure::Review, &view.policies, at)
+    });
+    allowed.fold(Measure::Review, Measure::min)
 }

@@ -70,7 +70,7 @@ impl ReadContext {
                 .map(responses::measure_account)
                 .collect(),
             activities: rules.map(Into::into).collect(),
-            counts: counter.is_none().then(counts),
+            counts: self.counter_context.counts_in_feeds().then(counts),
             counts_partial: counter.is_none() && self.counter_context.counts_are_partial(),
             last_check: None,
             counter,

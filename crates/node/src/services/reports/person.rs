@@ -114,7 +114,7 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let (search, lost_periods) = scanner
         .rows(audit, (search, Vec::new()), read_actions)
         .await?;
-    let lookup_coverage = send_lookups(&scanner, search.tags).await?;
+    let lookup_coverage = Some(send_lookups(&scanner, search.tags).await?);
     let last = Part {
         lookup_coverage,
         changes_after,
@@ -241,7 +241,7 @@ fn read_actions(
 async fn send_lookups(
     scanner: &Scanner<Part>,
     tags: BTreeSet<SubjectTag>,
-) -> Result<Option<v1::LookupCoverage>, Status> {
+) -> Result<v1::LookupCoverage, Status> {
     let subjects = tags.iter().map(|tag| tag.0.to_vec()).collect();
     let request = ReadLookupsRequest {
         from: None,
@@ -249,9 +249,7 @@ async fn send_lookups(
         subjects,
         with_since: true,
     };
-    let Some(mut logs) = scanner.context.merged_lookups(request).await? else {
-        return Ok(None);
-    };
+    let mut logs = scanner.context.merged_lookups(request).await?;
     while let Some(lookups) = logs.next().await? {
         scanner
             .send([Part {
@@ -260,7 +258,7 @@ async fn send_lookups(
             }])
             .await?;
     }
-    Ok(Some(logs.coverage))
+    Ok(logs.coverage)
 }
 
 impl Search {

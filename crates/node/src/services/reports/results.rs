@@ -113,6 +113,7 @@ pub(super) async fn send(
         unmatched: Some(performance(&results.unmatched)),
         undated_loans: results.undated_loans,
         unusable_applications: results.unusable_applications,
+        degraded_applications: results.degraded_applications,
         incomplete_applications: results.incomplete_applications,
         wrongful_own: wrongful.own,
         wrongful_others: wrongful.others,

@@ -31,15 +31,13 @@ impl CounterSharing<'_> {
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let node = self.node;
         let at = node.now();
-        let (mut rows, mut findings) =
-            read_applicant(node, &application, at, |_, _, _| None).await?;
+        let (mut rows, mut findings) = read_applicant(node, &application, at).await?;
         let cap = self.manual_measure_cap(&rows.profile, at);
 
         let asked = self.ask(origin, &application, &rows.profile, cap).await;
         let (reply, mut answer) = match asked {
             Ok(answered) => answered,
-            // `allows_unrecorded` is not enough here: a client that sets only that would read absent counts
-            // as zero. `NotFound` is no outage, but a drawdown without a running loan.
+            // `NotFound` is no outage, but a drawdown without a running loan.
             Err(error) if application.allows_unknown_counts && error.code() != Code::NotFound => {
                 return self.answer_without_counts(error, &application, rows, &findings, at);
             }
@@ -398,7 +396,6 @@ impl Counter {
             measure: measure_number(measure.unwrap_or(Measure::None)),
             counts: answer.counts,
             counts_partial: answer.is_partial || answer.is_recovering,
-            drawdown: false,
             activities: answer
                 .rules
                 .into_iter()
@@ -409,6 +406,7 @@ impl Counter {
                 .into_iter()
                 .map(|it| v1::SharedIdentifier { index: 0, ..it })
                 .collect(),
+            ..Default::default()
         }
     }
 

@@ -54,7 +54,7 @@ fn answer(
     request: v1::LookupRequest,
     point: &OnceLock<ReadPoint>,
 ) -> v1::LookupResponse {
-    let answer = pin!(Caller::Anonymous.scope(answer_lookup(node, request, point)));
+    let answer = pin!(Caller::Owner.scope(answer_lookup(node, request, point)));
     let Poll::Ready(answer) = answer.poll(&mut Context::from_waker(Waker::noop())) else {
         panic!("nothing waits on a single thread");
     };

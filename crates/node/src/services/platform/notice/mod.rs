@@ -217,6 +217,15 @@ impl Notice<'_> {
     /// Why the last application or drawdown was checked more closely. The other users of an identifier are not counted.
     fn last_check(&self, check: &v1::CheckReasons, now: Time) -> Vec<Message> {
         let date = self.day(&check.at.unwrap_or_default());
+        if check.degraded {
+            let kind = if check.drawdown {
+                "DRAWDOWN"
+            } else {
+                "APPLICATION"
+            };
+            return vec![msg!(notice_check_degraded, date, kind)];
+        }
+
         let opening = if check.drawdown {
             msg!(notice_drawdown_check, date)
         } else {

@@ -234,6 +234,7 @@ fn checked(
             activities: kinds.iter().map(rule).collect(),
             shared_id_types: shared.iter().copied().map(i32::from).collect(),
             drawdown: true,
+            degraded: false,
         }),
         ..Default::default()
     }
@@ -362,4 +363,23 @@ fn the_latest_result_opens_the_letter_until_it_is_old_or_something_new_happens()
         assert!(text.starts_with(start), "{text}");
         assert_eq!(text.matches("was upheld").count(), 1, "{text}");
     }
+}
+
+#[test]
+fn a_degraded_check_is_the_lenders_fault() {
+    let part = v1::BorrowerPart {
+        last_check: Some(v1::CheckReasons {
+            at: Some(at(0)),
+            degraded: true,
+            ..Default::default()
+        }),
+        ..Default::default()
+    };
+
+    let english = told(&part, Language::English, "UTC");
+    assert!(english.contains("your application on"), "{english}");
+    assert!(english.contains("This says nothing about you"), "{english}");
+    assert!(!english.contains("a program found"), "{english}");
+    let chinese = told(&part, Language::Chinese, "UTC");
+    assert!(chinese.contains("与您本人的情况无关"), "{chinese}");
 }

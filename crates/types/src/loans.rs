@@ -81,7 +81,7 @@ impl LoanState {
     /// Sets [`Self::is_trivial`] from a member's `min_overdue_amount`, in the unit of the amounts.
     /// Arrears of an unknown amount are never trivial.
     #[must_use]
-    pub fn with_minimum(self, minimum: Option<u64>) -> Self {
+    pub fn with_minimum(self, minimum: u64) -> Self {
         let owed = match self.status() {
             LoanStatus::Overdue => self.overdue_amount,
             // A write-off makes the whole balance due. Books then zero the amounts, so zero is unknown.
@@ -89,18 +89,18 @@ impl LoanState {
             _ => None,
         };
         Self {
-            is_trivial: owed.is_some() && owed < minimum,
+            is_trivial: owed.is_some_and(|it| it < minimum),
             ..self
         }
     }
 
     /// Whether it is current or settled, but has more overdue than a remainder below the minimum.
-    pub fn has_contradicting_arrears(&self, minimum: Option<u64>) -> bool {
+    pub fn has_contradicting_arrears(&self, minimum: u64) -> bool {
         self.status().is_paid() && is_debt(self.overdue_amount, minimum)
     }
 
     /// Whether it is settled, but has a larger balance than a remainder below the minimum.
-    pub fn has_contradicting_balance(&self, minimum: Option<u64>) -> bool {
+    pub fn has_contradicting_balance(&self, minimum: u64) -> bool {
         self.status() == LoanStatus::Settled && is_debt(self.balance, minimum)
     }
 
@@ -121,8 +121,8 @@ impl LoanState {
 }
 
 /// Whether an amount is above zero, and not below the member's minimum.
-fn is_debt(amount: Option<u64>, minimum: Option<u64>) -> bool {
-    amount > Some(0) && amount >= minimum
+fn is_debt(amount: Option<u64>, minimum: u64) -> bool {
+    amount.is_some_and(|it| it > 0 && it >= minimum)
 }
 
 /// What counts as a bad loan.
@@ -182,14 +182,14 @@ mod tests {
                     "valid"
                 }
             };
-            assert_eq!(judge(Some(100)), expected, "{state:?}");
+            assert_eq!(judge(100), expected, "{state:?}");
 
             let without_minimum = if status.is_paid() {
                 "contradictory"
             } else {
                 "valid"
             };
-            assert_eq!(judge(None), without_minimum, "{state:?}");
+            assert_eq!(judge(0), without_minimum, "{state:?}");
         }
     }
 }

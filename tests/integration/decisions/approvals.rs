@@ -5,7 +5,7 @@ use interlock_client::view::ErrorReason;
 use interlock_wire::v1::{self, Measure};
 
 use crate::support::approvals::{
-    approval, by, customer, overriding, owner, pending, reason, require_two, staff,
+    approval, by, customer, overriding, owner, pending, reason, staff,
 };
 use crate::support::calls::tag;
 use crate::support::consortium::{Consortium, run};
@@ -18,7 +18,6 @@ const PHONE: &str = "13912345670";
 async fn start() -> Consortium {
     let mut consortium = Consortium::found(&["acme"]);
     let acme = &mut consortium.nodes[0];
-    require_two(acme);
     acme.forced = true;
     acme.start();
     acme.answers().await;
@@ -300,7 +299,8 @@ async fn an_action_based_on_an_outdated_view_is_refused_and_names_who_acted() {
 async fn the_command_line_never_reports_a_pending_action_as_done() {
     let consortium = start().await;
     let acme = &consortium.nodes[0];
-    let [li, wang] = ["li", "wang"].map(|name| create(acme, name, &["--role", "review"]));
+    let [li, wang] =
+        ["li", "wang"].map(|name| create(acme, name, &["--role", "review", "--person", name]));
     let cli = |token: &str, line: &str| {
         let mut command = program();
         command
@@ -325,24 +325,13 @@ async fn the_command_line_never_reports_a_pending_action_as_done() {
         );
         let (_, listed) = cli(&wang, "review approvals");
         assert!(
-            listed.contains("EXEMPTION FREEZE") && listed.contains("li: a"),
+            listed.contains("EXEMPTION FREEZE") && listed.contains("  li  "),
             "{listed}"
         );
         let (code, said) = cli(&wang, &format!("review {answer} {id} --by c --why d"));
         assert_eq!(code, Some(0), "{said}");
         assert_eq!(cli(&wang, "review local").1.contains("EXEMPTION"), left);
     }
-}
-
-#[tokio::test]
-async fn four_eyes_need_tokens() {
-    let consortium = Consortium::found(&["acme"]);
-    consortium.nodes[0].edit("node.toml", "[api]", "[local]\nfour_eyes = true\n[api]");
-    let exit = consortium.nodes[0].refused().await;
-    assert!(
-        exit.stderr.contains("local.four_eyes: expected api.tokens"),
-        "{exit:?}"
-    );
 }
 
 #[tokio::test]
@@ -457,7 +446,8 @@ async fn a_request_is_dropped_when_the_persons_documents_change() {
         assert!(
             audited(&li)
                 .await
-                .last()
+                .iter()
+                .rfind(|it| !it.ends_with(" APPROVAL_BYPASSED"))
                 .is_some_and(|it| it.ends_with(" APPROVAL_DROPPED"))
         );
     }

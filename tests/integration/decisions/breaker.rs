@@ -5,7 +5,7 @@ use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, Measure, Severity};
 
 use crate::eventually;
-use crate::support::calls::{flag, subject};
+use crate::support::calls::{flag, lookup_request, subject};
 use crate::support::consortium::Consortium;
 use crate::support::governed::{alike, all_at, said};
 use crate::support::node::Node;
@@ -59,7 +59,7 @@ async fn verdicts(node: &Node) -> Vec<Verdict> {
         .await
         .lookup(v1::LookupRequest {
             subjects,
-            ..Default::default()
+            ..lookup_request()
         })
         .await;
     let decisions = answer.expect("it answers").into_inner().decisions;
@@ -148,7 +148,7 @@ async fn recall(node: &Node, rule: &str) {
 async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() {
     let quota = |member: &str| match member {
         "acme" => format!(",quota={QUOTA}/10m"),
-        _ => String::new(),
+        _ => ",quota=none".to_owned(),
     };
     let consortium = Consortium::found_governed(&["acme", "bolt", "cato", "dune"], quota);
     let consortium = consortium.run(4).await;

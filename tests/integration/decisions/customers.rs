@@ -9,7 +9,7 @@ use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, AppliedBecause, Measure, Severity, subject::By};
 use tonic::{Code, Streaming};
 
-use crate::support::calls::{flag, raising};
+use crate::support::calls::{check_request, flag, lookup_request, raising};
 use crate::support::consortium::{Consortium, POLICY};
 use crate::support::governed::{said, say, word};
 use crate::support::hostile::reason;
@@ -57,7 +57,7 @@ async fn lock(consortium: &Consortium, name: &str) -> Vec<u8> {
 async fn look_up(node: &Node, name: &str) -> v1::SubjectDecision {
     let request = v1::LookupRequest {
         subjects: vec![device(name)],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node
         .platform()
@@ -205,7 +205,7 @@ async fn decisions_come_with_the_references_of_customers_and_of_nobody_else() {
     let imported = import(
         coil,
         "customers.csv",
-        "客户编号,设备号,手机号\nC-1,d-1,13912345678\nC-2,d-2,\n",
+        "reference,device,phone\nC-1,d-1,13912345678\nC-2,d-2,\n",
         &[],
     );
     assert_eq!(
@@ -295,7 +295,7 @@ async fn a_malformed_customer_costs_only_himself_and_is_named_by_line() {
         "no identifier is repeated: {}",
         done.stderr
     );
-    std::fs::write(&path, "客户编号,分组,设备号\n王小明,钻石客户,d-1\n").expect("it is ours");
+    std::fs::write(&path, "reference,group,device\n王小明,钻石客户,d-1\n").expect("it is ours");
     let done = say(&["customers", "import", word(&path), "--node", &acme.api()]);
     let (expected, got) = (
         "customers.csv:2: customer 王小明: group: expected",
@@ -584,7 +584,7 @@ async fn whose_application_is_checked_is_in_the_review_queue() {
             customer: String::new(),
         }),
         case_ref: "A-1".to_owned(),
-        ..Default::default()
+        ..check_request()
     };
     eventually("the applicant is in the queue", async || {
         let checked = coil
@@ -615,14 +615,8 @@ async fn queued(node: &Node) -> usize {
 async fn a_notice_names_who_reported_and_a_flag_keeps_the_reference_of_one() {
     let consortium = Consortium::found(&["acme", "bolt"]);
     for node in &consortium.nodes {
-        node.edit(
-            "node.toml",
-            "charter = ",
-            "time_zone = \"Asia/Shanghai\"\ncharter = ",
-        );
+        node.set("time_zone", "Asia/Shanghai");
     }
-    let required = "[local]\nrequire_notice = true\n[api]\n";
-    consortium.nodes[0].edit("node.toml", "[api]\n", required);
     let consortium = consortium.run(2).await;
     lock(&consortium, "d-1").await;
     let acme = &consortium.nodes[0];

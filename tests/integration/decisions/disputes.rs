@@ -212,6 +212,6 @@ async fn an_answer_in_time_restores_and_further_disputes_rest() {
             .iter()
             .map(|entry| entry.act.as_str())
             .collect::<Vec<_>>(),
-        ["DISPUTE"]
+        ["DISPUTE", "APPROVAL_BYPASSED"]
     );
 }

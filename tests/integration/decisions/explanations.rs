@@ -29,7 +29,8 @@ async fn report_overdue(address: &str) -> Client {
         reason: v1::Reason::Overdue.into(),
         severity: v1::Severity::Critical.into(),
         confidence: 90,
-        applied_measure: v1::Measure::Lock.into(),
+        applied_measure: Some(v1::Measure::Lock.into()),
+        notice_ref: "N-1".to_owned(),
         ..Default::default()
     };
     let request = v1::RaiseFlagsRequest {

@@ -55,7 +55,7 @@ async fn an_answer_says_what_was_announced_and_from_when_it_is_in_force() {
 
     // A flag of a member that did nothing itself supports nothing.
     let idle = v1::FlagDraft {
-        applied_measure: 0,
+        applied_measure: Some(Measure::None.into()),
         ..flag(tag(2), Severity::High)
     };
     let outcome = raise(acme, raising(idle)).await.outcomes.remove(0);
@@ -323,6 +323,8 @@ async fn a_flag_is_withdrawn_by_person() {
             "90",
             "--applied-measure",
             "LOCK",
+            "--notice-ref",
+            "N-1",
         ];
         said(&[&words, more, &person].concat())
     };

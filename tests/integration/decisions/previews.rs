@@ -6,8 +6,8 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity};
 
 use crate::decisions::reviews::REVIEWED;
-use crate::support::approvals::{approval, overriding, owner, pending, reason, require_two, staff};
-use crate::support::calls::{flag, subject, tag};
+use crate::support::approvals::{approval, overriding, owner, pending, reason, staff};
+use crate::support::calls::{flag, lookup_request, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 
@@ -64,7 +64,7 @@ fn summary(decision: Option<&v1::SubjectDecision>) -> (Measure, v1::AppliedBecau
 async fn current(client: &Client) -> (Measure, v1::AppliedBecause, Measure) {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag(1))],
-        ..Default::default()
+        ..lookup_request()
     };
     summary(
         client
@@ -117,7 +117,6 @@ async fn check(client: &Client, action: Action) -> Result<Measure, Error> {
 /// A consortium in which a lock awaits confirmation, and the flags of `acme` and `bolt`.
 async fn locked() -> (Consortium, [Vec<u8>; 2]) {
     let consortium = Consortium::found_with(&["acme", "bolt"], REVIEWED);
-    require_two(&consortium.nodes[0]);
     let consortium = consortium.run(2).await;
     let raise = async |node: &Node| {
         node.raise(flag(tag(1), Severity::Critical))
@@ -190,11 +189,11 @@ async fn previews_of_manual_actions_match_the_real_calls() {
         ErrorReason::ActionConflict
     );
     assert_eq!(
-        check(&bolt, confirm(Some(1))).await.expect("up to date"),
+        check(&bolt, confirm(Some(2))).await.expect("up to date"),
         Measure::Lock
     );
     assert_eq!(
-        reason(check(&bolt, refuse(Some(1))).await),
+        reason(check(&bolt, refuse(Some(2))).await),
         ErrorReason::ActionConflict
     );
 

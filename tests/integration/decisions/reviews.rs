@@ -10,7 +10,7 @@ use interlock_wire::{timestamp, v1::AppliedBecause};
 use tonic::Code;
 
 use crate::eventually;
-use crate::support::calls::{flag, instant, raising, subject, tag};
+use crate::support::calls::{flag, instant, lookup_request, raising, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::node::{Node, program};
@@ -37,7 +37,7 @@ async fn operate(node: &Node, words: &[&str]) -> (Option<i32>, String) {
 async fn apply(node: &Node, tag: SubjectTag) -> v1::SubjectDecision {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag)],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node
         .platform()
@@ -287,9 +287,11 @@ async fn overrides_end_by_themselves_and_writes_by_people_are_in_the_log_with_th
         .await
         .expect("it answers")
         .into_inner();
-    let [entry] = &log.entries[..] else {
+    // The socket's owner needs no second person, and the log says so after each such write.
+    let [.., entry, last] = &log.entries[..] else {
         panic!("{log:?}")
     };
+    assert_eq!(last.act, "APPROVAL_BYPASSED");
     assert_eq!(
         (entry.act.as_str(), entry.why.as_str()),
         ("WITHDRAW", "wrong person")
@@ -297,7 +299,7 @@ async fn overrides_end_by_themselves_and_writes_by_people_are_in_the_log_with_th
     assert_eq!(entry.subject, subject.0);
     let own_uid = run_id();
     assert_eq!(entry.uid, Some(own_uid), "whose call it was");
-    assert_eq!((log.head_number, &log.head_hash), (3, &entry.hash));
+    assert_eq!((log.head_number, &log.head_hash), (last.number, &last.hash));
 }
 
 /// The user id under which these tests run.

@@ -31,7 +31,9 @@ percent = 0
 
 fn report(node: &Node, borrower: u8, state: &str) {
     let subject = tag(borrower);
-    let line = format!("loan report L-{borrower} --tag {subject} --id-type ID_NUMBER {state}");
+    let line = format!(
+        "loan report L-{borrower} --tag {subject} --id-type ID_NUMBER --notice-ref N-1 {state}"
+    );
     node.online(&line.split(' ').collect::<Vec<_>>()).success();
 }
 

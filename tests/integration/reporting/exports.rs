@@ -6,7 +6,8 @@ use interlock_record::SubjectTag;
 use interlock_wire::v1;
 use serde_json::{Value, json};
 
-use super::{ANN, BOB, fields, flag, found, register, text};
+use super::{ANN, fields, flag, found, register, text};
+use crate::counter::fixture::granted;
 use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, program};
@@ -85,10 +86,9 @@ async fn csv_is_safe_in_a_spreadsheet_and_json_is_exact() {
         csv
     );
     let mut audit = rows(acme, "audit --by li --why @check");
-    assert_eq!(
-        audit.as_array_mut().expect("rows").remove(0)["act"],
-        "IMPORT"
-    );
+    let entries = audit.as_array_mut().expect("rows");
+    entries.retain(|it| it["act"] != "APPROVAL_BYPASSED");
+    assert_eq!(entries.remove(0)["act"], "IMPORT");
     assert_eq!(
         fields(&audit, &["detail"]),
         json!([
@@ -108,16 +108,14 @@ async fn csv_is_safe_in_a_spreadsheet_and_json_is_exact() {
 
 #[tokio::test]
 async fn no_export_has_another_lenders_records() {
-    let consortium = found(&["acme", "bolt"]).run(2).await;
+    let mut consortium = found(&["acme", "bolt"]).run(2).await;
+    let loan = granted("999999199001010016", "B-2");
+    consortium.nodes[1].store_activity(&[loan]).await;
     let [acme, bolt] = &consortium.nodes[..] else {
         panic!("two nodes")
     };
     flag(acme, ANN, "HIGH", "A-1");
     flag(bolt, ANN, "HIGH", "B-1");
-    text(
-        bolt,
-        &format!("activity record --kind GRANTED {BOB} --case-ref B-2"),
-    );
     consortium.agreed().await;
     assert_eq!(
         fields(&rows(acme, "flags"), &["case_ref"]),
@@ -134,7 +132,7 @@ async fn no_export_has_another_lenders_records() {
 
 #[tokio::test]
 async fn a_long_export_has_every_row_once() {
-    let consortium = Consortium::start(&["acme"], 1).await;
+    let consortium = Consortium::found(&["acme"]).without_quota().run(1).await;
     let acme = &consortium.nodes[0];
     for batch in 0..2 {
         let flags = (0..600_u16).map(|number| {
@@ -213,8 +211,8 @@ async fn a_degraded_node_is_reported_and_a_failed_export_leaves_no_file() {
     };
     for line in [
         "export decisions --out out",
-        "export exposure --out out",
-        "report exposure --lang en --out out",
+        "export exposure --purpose test --out out",
+        "report exposure --purpose test --lang en --out out",
         "report month 2020-01 --lang en --out out",
     ] {
         assert_eq!(run(&format!("{line} --require-ready")), Some(4));

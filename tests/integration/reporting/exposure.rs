@@ -35,11 +35,14 @@ async fn the_export_and_the_report_have_the_same_loans() {
     );
     assert_eq!(report["book"]["balance"], "7300.5");
 
-    for line in text(acme, "export exposure --format jsonl").lines() {
+    for line in text(acme, "export exposure --purpose test --format jsonl").lines() {
         let row: Value = serde_json::from_str(line).expect("a JSON line");
         assert!(report["loans"].as_array().expect("a list").contains(&row));
     }
-    let csv = text(acme, "export exposure --since 1h --min-measure review");
+    let csv = text(
+        acme,
+        "export exposure --purpose test --since 1h --min-measure review",
+    );
     for row in [
         r#""'=1+1","CURRENT","true","0","","","#,
         r#""L-2","CURRENT","true","0","","300.5","#,
@@ -48,7 +51,10 @@ async fn the_export_and_the_report_have_the_same_loans() {
     }
 
     for filter in ["--since 0s", "--min-measure LOCK"] {
-        let page = text(acme, &format!("report exposure --lang en {filter}"));
+        let page = text(
+            acme,
+            &format!("report exposure --purpose test --lang en {filter}"),
+        );
         let sentence = "No loan at risk was found among our 3 running loans with these filters";
         assert!(page.contains(sentence), "{page}");
     }

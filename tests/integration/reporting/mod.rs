@@ -17,10 +17,26 @@ const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ANN: &str = "--id-number 11010519491231002X";
 const BOB: &str = "--id-number 999999199001010016";
 
-/// A consortium with the sample policy, in China's time zone.
+/// The sample policy without its activity rules, which need a counter.
+fn flags_only() -> String {
+    let mut is_activity = false;
+    let lines = POLICY.split_inclusive('\n').filter(|line| {
+        if line.starts_with('[') {
+            is_activity = line.starts_with("[[activity");
+        }
+        !is_activity
+    });
+    lines.collect()
+}
+
+/// A consortium that shares only flags, in China's time zone.
 fn found(members: &[&str]) -> Consortium {
+    found_with(members, &flags_only())
+}
+
+fn found_with(members: &[&str], policy: &str) -> Consortium {
     let config = "seen_every = \"36500d\"\ntime_zone = \"Asia/Shanghai\"\n";
-    Consortium::found_fully(members, POLICY, config, |_, _| String::new())
+    Consortium::found_fully(members, policy, config, |_, _| String::new())
 }
 
 #[track_caller]
@@ -33,7 +49,7 @@ fn text(node: &Node, line: &str) -> String {
 fn flag(node: &Node, who: &str, severity: &str, case: &str) -> String {
     let line = format!(
         "flag raise {who} --reason OVERDUE --severity {severity} --case-ref={case} \
-         --confidence 100 --applied-measure LOCK"
+         --confidence 100 --applied-measure LOCK --notice-ref N-1"
     );
     json(node, &line)["statements"][0]
         .as_str()

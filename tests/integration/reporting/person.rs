@@ -2,16 +2,23 @@
 
 use serde_json::json;
 
-use super::{ANN, BOB, fields, flag, found, json, register, text};
+use super::{ANN, BOB, POLICY, fields, flag, found, found_with, json, register, text};
+use crate::counter::fixture::{applied, granted};
 use crate::support::commands::audit_log;
 
 const PHONE: &str = "--phone 13912345678";
 
 #[tokio::test]
 async fn it_has_everything_on_the_person_and_nothing_on_others() {
-    let consortium = found(&["acme", "bolt", "coil"]);
-    consortium.nodes[0].edit("node.toml", "[api]", "[lookups]\nlog = \"lookups\"\n[api]");
-    let consortium = consortium.run(3).await;
+    let mut consortium = found_with(&["acme", "bolt", "coil"], POLICY).run(3).await;
+    let ann = "11010519491231002X";
+    // This looks her up, with the purpose `test`.
+    consortium.nodes[0]
+        .store_activity(&[applied(ann, "A-1")])
+        .await;
+    consortium.nodes[2]
+        .store_activity(&[granted(ann, "K-1")])
+        .await;
     let [acme, bolt, coil] = &consortium.nodes[..] else {
         panic!("three nodes")
     };
@@ -19,23 +26,16 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
         acme,
         "C-1,11010519491231002X,13912345678\nC-2,999999199001010016,13912345678\n",
     );
-    let overdue = "--as-of 3h --status OVERDUE --days-overdue 40 --applied-measure FREEZE";
+    let overdue =
+        "--as-of 3h --status OVERDUE --days-overdue 40 --applied-measure FREEZE --notice-ref N-1";
     text(acme, &format!("loan report L-1 {ANN} {PHONE} {overdue}"));
     text(
         acme,
-        &format!("loan report L-2 {ANN} --as-of 2h --status CURRENT"),
+        &format!("loan report L-2 {ANN} --as-of 2h --status CURRENT --keep-private"),
     );
     text(acme, &format!("loan report L-BOB {BOB} {PHONE} {overdue}"));
-    text(
-        acme,
-        &format!("activity record --kind APPLIED {ANN} --case-ref A-1"),
-    );
     let disputed = flag(bolt, ANN, "HIGH", "B-1");
     flag(bolt, PHONE, "LOW", "B-2");
-    text(
-        coil,
-        &format!("activity record --kind GRANTED {ANN} --case-ref K-1"),
-    );
     text(coil, &format!("flag receipt {ANN} --measure REVIEW"));
     consortium.agreed().await;
     text(acme, &format!("dispute open {disputed} --ground REPAID"));
@@ -60,8 +60,14 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
         acme,
         &format!("review override {BOB} --measure FREEZE --until 9d --by li --why about-bob"),
     );
-    text(acme, &format!("lookup {ANN} --purpose 贷款审批"));
-    text(acme, &format!("lookup {BOB} --purpose about-bob"));
+    text(
+        acme,
+        &format!("lookup {ANN} --purpose 贷款审批 --consent K-1"),
+    );
+    text(
+        acme,
+        &format!("lookup {BOB} --purpose about-bob --consent K-2"),
+    );
 
     let report = json(
         acme,
@@ -113,7 +119,7 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
     );
     assert_eq!(
         list("lookups", &["purpose"]),
-        json!([["贷款审批"], ["access-request"]])
+        json!([["test"], ["贷款审批"], ["access-request"]])
     );
     assert_eq!(report["limitations"], json!(["SHARED_IDENTIFIER"]));
 
@@ -166,21 +172,23 @@ async fn it_says_what_it_cannot_contain() {
         fields(&report["flags"], &["simulated", "case_ref"]),
         json!([[true, "L-1"]])
     );
-    assert_eq!(report["limitations"], json!(["LOOKUP_LOG_OFF"]));
+    assert_eq!(report["limitations"], json!([]));
     let by_tag = json(acme, &format!("report person --tag {}", "ab".repeat(32)));
     assert_eq!(
         by_tag["limitations"],
-        json!(["LOOKUP_LOG_OFF", "GIVEN_BY_TAG", "NO_DOCUMENT"])
+        json!(["GIVEN_BY_TAG", "NO_DOCUMENT"])
     );
     let page = text(acme, &format!("report person {PHONE} --lang en"));
-    assert!(page.contains("keeps no look-up log") && page.contains("No identity document"));
+    assert!(page.contains("No identity document"));
 }
 
 #[tokio::test]
 async fn the_page_has_every_state_of_a_loan() {
     let consortium = found(&["acme"]).run(1).await;
     let acme = &consortium.nodes[0];
-    let report = format!("loan report L-1 {ANN} --days-overdue 40 --applied-measure FREEZE");
+    let report = format!(
+        "loan report L-1 {ANN} --days-overdue 40 --applied-measure FREEZE --notice-ref N-1"
+    );
     for state in [
         "--as-of 3d --status OVERDUE --balance 9000.01 --overdue-amount 700.02",
         "--as-of 1d --status SOLD --balance 8000.03 --buyer Collector",

@@ -9,6 +9,7 @@ use prost_types::Timestamp;
 use super::{fields, flag, found, json, register, text};
 use crate::importing::person;
 use crate::support::backups::{back_up, start_from_backup};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
@@ -48,7 +49,10 @@ async fn go_to(consortium: &Consortium, day: &str) {
 fn check(node: &Node, number: usize, case_ref: &str) {
     text(
         node,
-        &format!("activity check {} --case-ref {case_ref}", who(number)),
+        &format!(
+            "activity check {} --case-ref {case_ref} {CONSENT}",
+            who(number)
+        ),
     );
 }
 
@@ -56,7 +60,7 @@ fn report(node: &Node, number: usize, day: &str, state: &str) {
     text(
         node,
         &format!(
-            "loan report L-{number} {} --as-of {} --status {state}",
+            "loan report L-{number} {} --as-of {} --notice-ref N-1 --status {state}",
             who(number),
             at(day)
         ),
@@ -353,16 +357,17 @@ async fn an_import_sends_usable_application_numbers_and_refuses_no_row_for_the_o
     for (borrower, case_ref) in [(2, "A-1"), (3, "A-3"), (4, "A-4"), (5, "A-5")] {
         check(acme, borrower, case_ref);
     }
-    let by_phone = "activity check --phone 13912340071 --case-ref A-1";
-    text(acme, by_phone);
+    let by_phone = format!("activity check --phone 13912340071 --case-ref A-1 {CONSENT}");
+    text(acme, &by_phone);
     text(acme, &format!("{by_phone} {}", who(1)));
     let (now, identifier) = (interlock_node::system::clock::now(), person(3));
+    let too_long = "A".repeat(129);
     // Only the second loan gets a number that was never checked.
     let rows = [
         (1, "A-1"),
         (2, "B-2"),
         (3, identifier.as_str()),
-        (4, "online"),
+        (4, too_long.as_str()),
         (5, "B-5"),
         (5, "C-5"),
     ]

@@ -1,9 +1,11 @@
-//! The warnings about arrears that are no longer reported, and about repeats that use up the quota.
+//! The warnings about arrears that are no longer reported.
 
 use interlock_record::{Span, Time};
 use serde_json::Value;
 
+use super::POLICY;
 use crate::eventually;
+use crate::support::commands::{cli, json};
 use crate::support::consortium::{Consortium, run};
 use crate::support::doctor::{doctor, doctor_output};
 use crate::support::governed::say;
@@ -11,9 +13,9 @@ use crate::support::metrics::metric;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 use crate::support::stepped_clock::step;
+use crate::support::tokens::create;
 
-const POLICY: &str = include_str!("../../../node-config/policy.toml");
-const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK";
+const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK --notice-ref N-1";
 
 fn day(number: u16) -> String {
     let start: Time = "2090-01-01T00:00:00Z".parse().expect("the time is valid");
@@ -99,7 +101,12 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     for loan in ["unpaid", "repaid", "sold", "sold-to-member"] {
         report(acme, loan, 9, OVERDUE);
     }
-    report(acme, "written-off", 9, "WRITTEN_OFF --applied-measure LOCK");
+    report(
+        acme,
+        "written-off",
+        9,
+        "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1",
+    );
     report(acme, "monthly", 2, OVERDUE);
     report(acme, "repaid", 10, "SETTLED");
     report(acme, "sold", 10, "SOLD --buyer collector");
@@ -177,26 +184,6 @@ async fn a_seller_knows_that_it_is_named_and_a_former_member_is_not_named() {
 }
 
 #[tokio::test]
-async fn doctor_suggests_renew_every_the_day_after_repeats_used_up_the_quota() {
-    let consortium = start(&["acme"], 4, "").await;
-    let acme = &consortium.nodes[0];
-    // Neither new flags nor monthly renewals are repeats.
-    for (night, expected) in [
-        (10, &[][..]),
-        (40, &[]),
-        (41, &[r#"renew_every = \"14d\""#]),
-    ] {
-        advance(&consortium, night).await;
-        report(acme, "L-1", night, OVERDUE);
-        report(acme, "L-2", night, OVERDUE);
-        advance(&consortium, night + 1).await;
-        assert_findings(acme, "RENEW_EVERY", expected);
-    }
-    advance(&consortium, 49).await;
-    assert_findings(acme, "RENEW_EVERY", &[]);
-}
-
-#[tokio::test]
 async fn with_renew_every_the_warning_comes_before_the_standing_flag_decays() {
     let consortium = start(&["acme"], 500, "[loans]\nrenew_every = \"30d\"").await;
     let acme = &consortium.nodes[0];
@@ -231,7 +218,7 @@ async fn a_held_flag_does_not_hide_the_decay_of_the_one_that_counts() {
         acme,
         "L-1",
         1,
-        "OVERDUE --days-overdue 85 --applied-measure LOCK",
+        "OVERDUE --days-overdue 85 --applied-measure LOCK --notice-ref N-1",
     );
     let line = format!(
         "loan report L-1 --id-number 11010519491231002X --as-of {} --status {OVERDUE} --node {}",
@@ -252,37 +239,39 @@ fn command(node: &Node, line: &str) -> String {
     run(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>())
 }
 
-/// Opens and answers the dispute of a loan's first record of this kind, such as FLAG.
-async fn lose_dispute(consortium: &Consortium, printed: &str, kind: &str, outcome: &str) {
-    let line = printed.lines().find(|it| it.trim().starts_with(kind));
-    let id = line.and_then(|it| it.split_whitespace().last());
-    let id = id.expect("the report has such a statement");
-    let [acme, bolt] = &consortium.nodes[..] else {
-        panic!("two nodes")
-    };
-
-    consortium.agreed().await;
-    command(bolt, &format!("dispute open {id} --ground WRONG_DETAILS"));
-    consortium.agreed().await;
-    command(acme, &format!("dispute resolve {id} --outcome {outcome}"));
+/// The loan, whether it has dates of decay, and the dispute's state in each row of the export.
+fn exported(node: &Node) -> Vec<String> {
+    let sheet = command(node, "export stale-loans").replace('"', "");
+    let rows: Vec<Vec<_>> = sheet.lines().map(|it| it.split(',').collect()).collect();
+    // The other columns keep their places.
+    let titles = ["decays_at", "expires_at", "time_zone", "dispute_state"];
+    assert_eq!(rows[0][2..6], titles);
+    let summary = |row: &Vec<&str>| format!("{} {} {}", row[0], !row[2].is_empty(), row[5]);
+    rows[1..].iter().map(summary).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
-    let consortium = start(&["acme", "bolt"], 500, "").await;
-    let acme = &consortium.nodes[0];
-    let overdue = |loan: &str, person: &str, as_of: u16| {
-        let at = day(as_of);
-        format!("loan report {loan} --id-number {person} --as-of {at} --status {OVERDUE}")
+async fn a_blocked_loan_is_named_until_it_is_reinstated() {
+    let settings = "[local]\nstrict_four_eyes = false";
+    let consortium = start(&["acme", "bolt"], 500, settings).await;
+    let [acme, bolt] = &consortium.nodes[..] else {
+        panic!("two nodes")
     };
-    let blocked = |as_of| overdue("blocked", "999999199001010147", as_of);
-    let shared = overdue("uncounted", "999999199001010163", 9);
-    let shared = format!("{shared} --record-activity --granted-at {}", day(0));
-    lose_dispute(&consortium, &command(acme, &blocked(9)), "FLAG", "UPHELD").await;
+    let blocked = |as_of| {
+        let at = day(as_of);
+        format!(
+            "loan report blocked --id-number 999999199001010147 --as-of {at} --status {OVERDUE}"
+        )
+    };
+    let printed = command(acme, &blocked(9));
+    let line = printed.lines().find(|it| it.trim().starts_with("FLAG"));
+    let id = line.and_then(|it| it.split_whitespace().last());
+    let id = id.expect("the loan is flagged");
+    consortium.agreed().await;
+    command(bolt, &format!("dispute open {id} --ground WRONG_DETAILS"));
+    consortium.agreed().await;
+    command(acme, &format!("dispute resolve {id} --outcome UPHELD"));
     assert_findings(acme, "DISPUTED_LOANS", &[]);
-    let printed = command(acme, &shared);
-    lose_dispute(&consortium, &printed, "ACTIVITY", "CORRECTED").await;
-    command(acme, &overdue("uncounted", "999999199001010163", 10));
 
     advance(&consortium, 50).await;
     let api = acme.api();
@@ -292,7 +281,7 @@ async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
         .chain(["--node", &api])
         .collect::<Vec<_>>())
     .fails_with("not flagged");
-    assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked, uncounted"]);
+    assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked"]);
     let [config, bundle] =
         ["node.toml", "bundle.tar.gz"].map(|it| acme.path(it).display().to_string());
     say(&[
@@ -312,23 +301,51 @@ async fn loans_that_lost_a_dispute_are_named_until_they_are_reinstated() {
         command(acme, "loan show blocked").contains("standing      BLOCKED. A dispute was upheld")
     );
 
-    // The other columns keep their places, and a stale loan keeps its dates.
-    let sheet = command(acme, "export stale-loans").replace('"', "");
-    let rows: Vec<Vec<_>> = sheet.lines().map(|it| it.split(',').collect()).collect();
-    let titles = ["decays_at", "expires_at", "time_zone", "dispute_state"];
-    assert_eq!(rows[0][2..6], titles);
-    let summary = |row: &Vec<&str>| format!("{} {} {}", row[0], !row[2].is_empty(), row[5]);
-    assert_eq!(
-        rows[1..].iter().map(summary).collect::<Vec<_>>(),
-        ["uncounted true UNCOUNTED", "blocked false BLOCKED"]
-    );
+    assert_eq!(exported(acme), ["blocked false BLOCKED"]);
     assert!(!command(acme, "export stale-loans --without-disputed").contains("blocked"));
 
-    let printed = command(acme, "loan reinstate blocked --why bounced");
+    let token = create(acme, "li", &["--role", "flag", "--person", "li"]);
+    let line = "loan reinstate blocked --why bounced --notice-ref N-2";
+    let printed = cli(acme, &token, line).expect("a person may reinstate it");
     assert!(printed.contains("FLAG") && printed.contains("standing      normal"));
+    assert_findings(acme, "DISPUTED_LOANS", &[]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_uncounted_loan_is_named_and_keeps_its_dates() {
+    let consortium = Consortium::found_with(&["acme", "bolt"], POLICY).with_counter();
+    let consortium = consortium.run(2).await;
+    let [acme, bolt] = &consortium.nodes[..] else {
+        panic!("two nodes")
+    };
+    let who = "--id-number 999999199001010163";
+    let shared = "--record-activity --granted-at 150d";
+    command(
+        acme,
+        &format!("loan report uncounted {who} --as-of 46d --status {OVERDUE} {shared}"),
+    );
+    command(
+        bolt,
+        &format!("activity dispute {who} --ground WRONG_DETAILS"),
+    );
+    let id = eventually("the dispute arrives", async || {
+        let listed = json(acme, "dispute list");
+        let id = listed["disputes"][0]["flag"].as_str();
+        id.map(str::to_owned).ok_or_else(|| listed.to_string())
+    })
+    .await;
+    command(acme, &format!("dispute resolve {id} --outcome CORRECTED"));
+
+    eventually("the loan is named", async || {
+        let rows = exported(acme);
+        let is_named = rows == ["uncounted true UNCOUNTED"];
+        is_named.then_some(()).ok_or_else(|| format!("{rows:?}"))
+    })
+    .await;
     assert_findings(acme, "DISPUTED_LOANS", &["dispute: uncounted"]);
 
     // Only a person restores a count, and the socket is none.
-    let by_socket = ["loan", "reinstate", "uncounted", "--why", "true"];
-    say(&[&by_socket[..], &["--node", &api]].concat()).fails_with("needs a person");
+    let line = "loan reinstate uncounted --why true --notice-ref N-2";
+    let refused = cli(acme, "", line).expect_err("it is no person");
+    assert!(refused.contains("needs a person"), "{refused}");
 }

@@ -72,7 +72,7 @@ impl Node {
         let (home, address) = (consortium.path().join(member), reserve_address());
         let config = format!(
             "charter = '../charter.toml'\nmember = '{member}'\nfeed = 1\nfeed_key = 'feed.key'\n\
-             pepper = '../pepper.key'\ndata = 'data'\n\
+             pepper = '../pepper.key'\ndata = 'data'\ncountry = 'CN'\ntime_zone = 'UTC'\n\
              [api]\nsocket = 'api.sock'\nlisten = '{address}'\ntokens = 'tokens.toml'\n"
         );
         write_secret(&home.join("node.toml"), &config);

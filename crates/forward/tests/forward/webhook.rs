@@ -327,7 +327,7 @@ async fn flags_are_forwarded_and_a_degraded_node_lifts_nothing() {
     forwarder.has_saved().await;
     let subject = format!("--device {}", device("flagged"));
     bolt.run(&format!(
-        "flag raise {subject} --reason FRAUD_SUSPECTED --severity HIGH --confidence 90 --applied-measure LOCK"
+        "flag raise {subject} --reason FRAUD_SUSPECTED --severity HIGH --confidence 90 --applied-measure LOCK --notice-ref N-1"
     ));
     eventually("a measure", async || {
         receiver.history("flagged").get(1).cloned().ok_or(())

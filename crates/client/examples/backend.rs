@@ -1,5 +1,5 @@
 //! A lender's backend in miniature: lends, reports a default and its repayment, and follows the
-//! decision. Run it against `interlock dev --production`, with `INTERLOCK_NODE` and
+//! decision. Run it against `interlock dev`, with `INTERLOCK_NODE` and
 //! `INTERLOCK_TOKEN` set.
 #![expect(
     clippy::disallowed_macros,
@@ -49,7 +49,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         loan: random_key()?,
         borrower: Some(Borrower::from(borrower).into()),
         status: v1::LoanStatus::Current.into(),
-        // Without these two, other lenders' checks do not count the loan.
+        // Other lenders' checks count the loan. Without the borrower's consent, set `keep_private` instead.
         record_activity: true,
         granted_at: Some(SystemTime::now().into()),
         ..Default::default()

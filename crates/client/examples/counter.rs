@@ -1,5 +1,5 @@
 //! Checks two applications at a counter, one of them during an outage. Run it against
-//! `interlock dev --production`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
+//! `interlock dev`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
 #![expect(
     clippy::disallowed_macros,
     clippy::disallowed_methods,

@@ -1,5 +1,6 @@
-//! Looks up four applicants concurrently, and decides what to do with each. Run it against
-//! `interlock dev --production`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
+//! Looks up four people concurrently, and decides what to do with each. To decide on an application,
+//! use a check, as in `counter.rs`. Run it against
+//! `interlock dev`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
 #![expect(
     clippy::disallowed_macros,
     clippy::disallowed_methods,

@@ -348,6 +348,8 @@ async fn loans_are_sealed_in_backups_and_leave_them_when_wrong_or_expired() {
     });
     let clock = "[clock]\nstands_at = \"2026-03-01T00:00:00Z\"\n[api]";
     consortium.nodes[0].edit("node.toml", "[api]", clock);
+    // The audit log would name the borrower of a report that bypasses four eyes on the socket.
+    consortium.nodes[0].set("local.strict_four_eyes", false);
     let mut consortium = consortium.run(1).await;
     let acme = &mut consortium.nodes[0];
     let report = |loan: &str, as_of: &str, status: &str| {

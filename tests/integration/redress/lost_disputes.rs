@@ -4,11 +4,10 @@ use interlock_wire::v1;
 
 use super::{Lender, SAMPLE, WHO, loan, store};
 use crate::eventually;
-use crate::support::approvals::{approval, owner, pending};
+use crate::support::approvals::{approval, owner, pending, staff};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
-use crate::support::tokens::create;
 
 const UNLESS: &str = "no longer counts, unless the lender reports it again";
 /// The result of a lost dispute if no later report is known.
@@ -111,7 +110,6 @@ async fn every_member_dates_the_report_that_follows_a_lapse() {
     expect_letter(bolt, &[STILL_ENDED, similar], &["However"]).await;
     expect_letter(acme, &[STILL_ENDED], &["However", similar]).await;
 
-    let token = create(acme, "li", &["--role=flag", "--person=li"]);
     let request = v1::ReportLoansRequest {
         reinstate: Some(v1::LoanReinstatement {
             loan: "L-1".into(),
@@ -119,9 +117,10 @@ async fn every_member_dates_the_report_that_follows_a_lapse() {
         }),
         ..Default::default()
     };
-    let li = owner(acme).with_token(&token).expect("a valid token");
+    let li = staff(acme, "li", "flag");
     let approve = approval(pending(li.call(&request).await));
-    owner(acme).call(&approve).await.expect("it is approved");
+    let wang = staff(acme, "wang", "review");
+    wang.call(&approve).await.expect("it is approved");
     report(acme, "L-1", "01-24", &overdue(118, "LOCK"));
     on("01-25").await;
     for node in [acme, bolt] {

@@ -125,7 +125,7 @@ impl Layout<'_> {
 impl Staff {
     /// Whether the person works on cases, or can make requests that wait for a second person.
     pub(crate) fn has_work_list(&self) -> bool {
-        self.may(if self.strict_four_eyes {
+        self.may(if self.four_eyes {
             Section::Work.roles()
         } else {
             CASE_ROLES

@@ -49,10 +49,8 @@ pub(crate) struct Staff {
     pub source: Source,
     pub token: v1::Token,
     pub four_eyes: bool,
-    pub strict_four_eyes: bool,
     pub uses_counter: bool,
     pub consent_required: bool,
-    pub lookups_logged: bool,
     /// The country of identity numbers and phones that name none.
     pub country: Country,
     /// If false, everything here is from an earlier request.
@@ -119,7 +117,7 @@ impl Staff {
         if self.uses_counter {
             msg!(ui_sharing_counter)
         } else {
-            msg!(ui_sharing_feeds)
+            msg!(ui_sharing_none)
         }
     }
 
@@ -160,10 +158,8 @@ impl Staff {
             source,
             token: caller.token.unwrap_or_default(),
             four_eyes: caller.four_eyes,
-            strict_four_eyes: caller.strict_four_eyes,
             uses_counter: caller.uses_counter,
             consent_required: caller.consent_required,
-            lookups_logged: caller.lookups_logged,
             country,
             is_node_reachable: true,
             path: path.map(ToString::to_string),
@@ -212,7 +208,7 @@ pub(crate) async fn admit(
     // The next renewal either replaces a refused ID token or ends the session.
     let is_renewable = session.credential == Credential::Sso;
     let failure = match session.client.call(&v1::GetCallerRequest {}).await {
-        Ok(caller) if caller.token.is_some() => {
+        Ok(caller) => {
             *lock(&session.caller) = caller;
             None
         }

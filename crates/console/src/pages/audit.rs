@@ -213,8 +213,8 @@ async fn lookups_page(
         missing_nodes: BTreeSet::new(),
     };
     match conditions {
-        Ok(conditions) if staff.lookups_logged => page.read(staff, conditions.lookups()).await?,
-        conditions => page.notice = conditions.err(),
+        Ok(conditions) => page.read(staff, conditions.lookups()).await?,
+        Err(notice) => page.notice = Some(notice),
     }
     Ok(staff.page(Section::Reports, &msg!(ui_lookups_title), &page))
 }

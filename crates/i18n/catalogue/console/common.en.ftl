@@ -69,7 +69,6 @@ ui_sign_in_ended = Your session has ended. Please sign in again.
 ui_sign_in_refused = This token is not valid. It may be mistyped, expired or revoked.
 ui_sign_in_backend = This token belongs to a backend system. Sign in with your own account or token.
 ui_sign_in_too_many = Too many failed attempts. Try again in { $minutes } minutes.
-ui_sign_in_open_api = This node does not use tokens, so the console cannot tell who you are. Ask your administrator to set api.tokens.
 ui_sso_sign_in = Sign in with your company account
 ui_sso_use_token = Use an access token instead
 ui_sso_signing_in = Signing in…

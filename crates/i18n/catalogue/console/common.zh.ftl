@@ -69,7 +69,6 @@ ui_sign_in_ended = 会话已结束，请重新登录。
 ui_sign_in_refused = 令牌无效：可能输入有误、已过期或已被吊销。
 ui_sign_in_backend = 此令牌属于后台系统。请使用您本人的账号或令牌登录。
 ui_sign_in_too_many = 失败次数过多，请 { $minutes } 分钟后再试。
-ui_sign_in_open_api = 此节点未启用令牌，控制台无法确认您的身份。请联系管理员设置 api.tokens。
 ui_sso_sign_in = 使用公司账号登录
 ui_sso_use_token = 改用访问令牌登录
 ui_sso_signing_in = 正在登录…

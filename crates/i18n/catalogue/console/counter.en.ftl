@@ -49,7 +49,7 @@ ui_done_identifier_refused = Nothing was disputed, because we have reached our l
 
 ui_sharing_title = Who sees applications and loans
 ui_sharing_counter = They go to the counter, and no other lender receives them. A lender checking an applicant gets counts, and the check is logged. The operator sees pseudonyms, including which defaulted or share a phone, card or device, and must not collude with any lender. Flags, and repayments of flagged loans, still go to every member under our name.
-ui_sharing_feeds = Those that we share go to every member’s node. The console shows only counts, but a member can read from its own node who applied or borrowed here. A counter prevents that, and is recommended: ask your administrator.
+ui_sharing_none = They stay at our node, because no counter is in use. Flags, and repayments of flagged loans, go to every member under our name.
 ui_import_effect_counter = No effect on measures is shown, because applications and loans at the counter affect only later application checks.
 ui_counter_title = Counter
 ui_counter_outage = Applications cannot be counted. Flags and look-ups continue, and loan reports reach the counter later.

@@ -14,6 +14,8 @@ ui_entry_field =
         [BUYER] Buyer
         [OVERDUE_AMOUNT] Arrears (optional)
         [BALANCE] Balance (optional)
+        [SHARING] Should other lenders count this loan?
+        [GRANTED_AT] Granted on
         [CORRECTION] Our report for that day was wrong: replace it
         [NEW_FACTS] Reinstate the loan after a lost dispute, or confirm that we bought it back
         [FROM] Raised from
@@ -44,6 +46,13 @@ ui_loan_update = Update
 ui_loan_correct = Correct
 ui_loan_measure_hint = Required if it is overdue or written off.
 ui_loan_buyer_hint = Only if it was sold. Give a member’s full name, or your own if the loan has a new number.
+ui_loan_sharing =
+    { $choice ->
+        [SHARE] Yes, share it through the counter
+       *[KEEP_PRIVATE] No, keep it private
+    }
+ui_loan_sharing_hint = Required for a current loan that we have not reported before. Share it only with the borrower’s consent.
+ui_loan_granted_hint = Only if you share it.
 ui_loan_new = We have not reported this loan number before.
 ui_loan_unchanged = The same report is already stored.
 ui_loan_superseded = A later report remains the loan’s current state. This one is only part of its history.

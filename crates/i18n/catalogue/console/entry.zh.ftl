@@ -14,6 +14,8 @@ ui_entry_field =
         [BUYER] 受让方
         [OVERDUE_AMOUNT] 逾期金额（选填）
         [BALANCE] 余额（选填）
+        [SHARING] 是否供其他机构计数
+        [GRANTED_AT] 放款日期
         [CORRECTION] 该日的原报送有误，以本次报送更正
         [NEW_FACTS] 恢复因异议不再计入的借款，或确认已回购
         [FROM] 报送时间起
@@ -44,6 +46,13 @@ ui_loan_update = 更新
 ui_loan_correct = 更正
 ui_loan_measure_hint = 逾期或已核销时必填。
 ui_loan_buyer_hint = 仅已转让时填写，联盟成员请写全称；借款更换了编号的，请写本机构。
+ui_loan_sharing =
+    { $choice ->
+        [SHARE] 是，通过计数服务共享
+       *[KEEP_PRIVATE] 否，不共享
+    }
+ui_loan_sharing_hint = 首次报送正常还款中的借款时必填。须经借款人授权方可共享。
+ui_loan_granted_hint = 仅在共享时填写。
 ui_loan_new = 本机构此前未报送过该借据号。
 ui_loan_unchanged = 已有相同的报送，内容不变。
 ui_loan_superseded = 该笔借款仍以更晚的报送为准，本次报送仅记入历史。

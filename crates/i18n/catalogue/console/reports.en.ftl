@@ -92,7 +92,6 @@ ui_lookups_title = Look-up log
 ui_lookups_lead = Who looked a borrower up, when, and for what purpose.
 ui_lookups_from = Starting at
 ui_lookups_empty = No look-ups match.
-ui_lookups_off = This node does not log look-ups. Your administrator can turn the log on.
 ui_lookups_damaged = Parts of the log are damaged, so this list may be incomplete.
 ui_lookups_missing = Node { $node } did not answer, so its look-ups are missing from this list.
 ui_lookups_cut = There are more look-ups. Choose a later time to see them.

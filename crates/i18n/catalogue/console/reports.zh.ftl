@@ -92,7 +92,6 @@ ui_lookups_title = 查询日志
 ui_lookups_lead = 谁在何时、出于什么目的查询了借款人。
 ui_lookups_from = 起始时间
 ui_lookups_empty = 没有符合条件的查询记录。
-ui_lookups_off = 本节点未开启查询日志，可请管理员开启。
 ui_lookups_damaged = 部分日志已损坏，以下记录可能不全。
 ui_lookups_missing = 节点 { $node } 未响应，以下记录不含该节点的查询。
 ui_lookups_cut = 还有更多记录，请选择更晚的起始时间查看。

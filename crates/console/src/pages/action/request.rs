@@ -111,6 +111,7 @@ impl Request {
             Task::VerifyIdentity => Action::RaiseCure(v1::RaiseCureRequest {
                 borrower,
                 kind: v1::CureKind::IdentityVerified.into(),
+                all_cases: true,
                 idempotency_key: terms.key.to_owned(),
                 ..Default::default()
             }),

@@ -14,9 +14,9 @@ use crate::staff::Staff;
 pub(crate) struct SubmitLock(Arc<Mutex<()>>);
 
 impl SubmitLock {
-    /// Without strict four eyes no answer waits, and the node itself refuses a second answer.
+    /// Without four eyes no answer waits, and the node itself refuses a second answer.
     pub(crate) async fn acquire(&self, staff: &Staff) -> Option<MutexGuard<'_, ()>> {
-        if staff.strict_four_eyes {
+        if staff.four_eyes {
             Some(self.0.lock().await)
         } else {
             None

@@ -1,7 +1,7 @@
 //! The answer that comes first: which measure, since when, until when and why.
 
 use askama::Template;
-use interlock_client::explanation::{activity_reason, partial_counts};
+use interlock_client::explanation::{activity_reason, check_notes};
 use interlock_client::view::{AppliedBecause, EndedBecause, LastCheckView, Term, member_list};
 use interlock_client::{Measure, Time, diagnostic};
 use interlock_i18n::{Message, msg};
@@ -17,7 +17,6 @@ use crate::words;
 #[derive(Template)]
 #[template(path = "borrower/answer.html")]
 pub(crate) struct Answer<'a> {
-    staff: &'a Staff,
     subject: &'a Subject,
     purpose: String,
     /// The customers whom the search found, if it was not for one.
@@ -36,7 +35,7 @@ pub(crate) struct Answer<'a> {
 }
 
 impl<'a> Answer<'a> {
-    pub(crate) fn new(staff: &'a Staff, subject: &'a Subject, case: &Case) -> Self {
+    pub(crate) fn new(staff: &Staff, subject: &'a Subject, case: &Case) -> Self {
         // The node sets this only if it is more severe than the decision. The letter leads with it too.
         let own = case.account.borrower.reported_measure.as_ref();
         let mut measure = own.map_or(case.account.decision.apply, |it| it.measure);
@@ -81,7 +80,6 @@ impl<'a> Answer<'a> {
         }
 
         Self {
-            staff,
             subject,
             purpose: translated_purpose(subject.purpose.clone(), staff.locale.language),
             customers: customers.filter(|it| {
@@ -94,6 +92,7 @@ impl<'a> Answer<'a> {
             meaning,
             check: case
                 .last_check()
+                .filter(|check| check.seen.is_some())
                 .cloned()
                 .map(|check| LastCheck { check, now }),
             since: if is_restricted && own.is_none() {
@@ -302,8 +301,8 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         case.is_counter_unavailable()
             .then(|| (msg!(ui_check_unavailable), None)),
     );
-    let partial = partial_counts(&case.account).into_iter();
-    warnings.extend(partial.map(|note| (msg!(ui_check_partial, note), None)));
+    let notes = check_notes(&case.account).into_iter();
+    warnings.extend(notes.map(|note| (msg!(ui_check_partial, note), None)));
     warnings.extend(
         decision
             .verify_identity

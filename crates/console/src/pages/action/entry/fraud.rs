@@ -74,7 +74,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         reason: wire(Reason::FraudSuspected),
         severity: wire(values.parse::<Severity>("severity")?),
         confidence: values.parse("confidence")?,
-        applied_measure: wire(values.parse::<Measure>("applied_measure")?),
+        applied_measure: Some(wire(values.parse::<Measure>("applied_measure")?)),
         case_ref: values.parse("case_ref")?,
         notice_ref: values.get("notice_ref").to_owned(),
         ..Default::default()

@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use axum::Form;
 use axum::extract::{Path, Query};
 use interlock_client::term::wire;
-use interlock_client::view::{DerivedKind, LoanOutcomeView, LoanResult, LoanStatus, LoanView};
+use interlock_client::v1::DiagnosticCode;
+use interlock_client::view::{
+    DerivedKind, DiagnosticView, LoanOutcomeView, LoanResult, LoanStatus, LoanView,
+};
 use interlock_client::{Measure, PreviewLoans, Time, timestamp, v1};
 use interlock_i18n::{Message, msg};
 use jiff::civil::Date;
@@ -20,6 +23,9 @@ use crate::staff::Staff;
 use crate::words;
 
 pub(super) const TASK: &str = "LOAN";
+/// The choices of the field `sharing`.
+const SHARE: &str = "SHARE";
+const KEEP_PRIVATE: &str = "KEEP_PRIVATE";
 /// How many of a loan's report dates an error lists.
 const DATES_LISTED: usize = 6;
 
@@ -116,6 +122,14 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
         Field::optional("overdue_amount", TEXT),
         Field::optional("balance", TEXT),
     ];
+    if staff.uses_counter {
+        let choices = [SHARE, KEEP_PRIVATE].map(|choice| (choice, msg!(ui_loan_sharing, choice)));
+        fields.extend([
+            Field::optional("sharing", Input::Select(choices.into()))
+                .hint(msg!(ui_loan_sharing_hint)),
+            Field::optional("granted_at", Input::Typed("date")).hint(msg!(ui_loan_granted_hint)),
+        ]);
+    }
     fields.extend(Field::notice(&person.case));
     fields.push(Field::optional("correction", Input::Checkbox));
     fields.push(Field::optional("new_facts", Input::Checkbox));
@@ -132,12 +146,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     let stored = staff.client.loans(vec![loan.clone()]).await?.pop();
     let status = v1::LoanStatus::from_str_name(&format!("LOAN_STATUS_{}", values.get("status")));
     let as_of = as_of(staff, values, stored.as_ref())?;
+    let granted_at = shared_since(staff, values, stored.as_ref(), as_of)?;
 
-    // A correction replaces the whole report, so it must repeat that the loan is shared.
-    let granted_at = stored
-        .as_ref()
-        .and_then(|it| it.granted_at)
-        .filter(|at| values.has("correction") && *at <= as_of);
     let report = v1::LoanReport {
         borrower: Some(borrower(staff, person, stored.as_ref()).await?),
         loan,
@@ -147,6 +157,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         applied_measure: values.optional::<Measure>("applied_measure")?.map(wire),
         record_activity: granted_at.is_some(),
         granted_at: granted_at.map(timestamp),
+        keep_private: values.get("sharing") == KEEP_PRIVATE,
         correction: values.has("correction"),
         new_facts: values.has("new_facts"),
         notice_ref: values.get("notice_ref").to_owned(),
@@ -170,6 +181,10 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         return Err(msg!(ui_loan_of_another).into());
     }
     if outcome.result == LoanResult::Refused {
+        if let Some(error) = outcome.why_diagnostic.as_ref().and_then(form_error) {
+            return Err(error.into());
+        }
+
         // A violation has no code of its own, but starts with the path of its field.
         let why = outcome.why.as_deref().unwrap_or_default();
         let mut fields = form(staff, person).fields.into_iter();
@@ -198,6 +213,16 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         effect,
         size: 1,
     })
+}
+
+/// The form's wording of a refusal whose own advice is for backends.
+fn form_error(refusal: &DiagnosticView) -> Option<Message> {
+    let change = refusal.args.get("change").map(String::as_str);
+    match (refusal.code, change) {
+        (DiagnosticCode::LoanNotShared, _) => Some(invalid("sharing")),
+        (DiagnosticCode::LoanNeedsConfirmation, Some("BORROWER")) => Some(msg!(ui_loan_of_another)),
+        _ => None,
+    }
 }
 
 /// A known loan keeps its own identifiers: a correction that omitted a document would withdraw its flags.
@@ -229,6 +254,27 @@ async fn borrower(
         borrower.identifiers = vec![typed.ok_or_else(|| msg!(ui_entry_needs_identifier))?];
     }
     Ok(borrower)
+}
+
+/// The grant date, if the report shares the loan.
+fn shared_since(
+    staff: &Staff,
+    values: &Values,
+    stored: Option<&LoanView>,
+    as_of: Time,
+) -> Result<Option<Time>, Message> {
+    let known = stored.and_then(|it| it.granted_at);
+    match values.get("sharing") {
+        SHARE if known.is_some() && !values.has("granted_at") => Ok(known),
+        SHARE => {
+            let day: Date = values.parse("granted_at")?;
+            let start = instant(staff, day.into()).ok_or_else(|| invalid("granted_at"))?;
+            Ok(Some(start))
+        }
+        KEEP_PRIVATE => Ok(None),
+        // A correction replaces the whole report, so it must repeat that the loan is shared.
+        _ => Ok(known.filter(|at| values.has("correction") && *at <= as_of)),
+    }
 }
 
 /// The time of the corrected report, the present for today's state, and otherwise the start of the day.

@@ -8,7 +8,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::calls::{flag, lookup_request, raising, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 
@@ -192,12 +192,12 @@ fn bad_flags() -> Vec<Case> {
         ),
         (
             "a measure too far",
-            raise(|it| it.applied_measure = 8),
+            raise(|it| it.applied_measure = Some(8)),
             Field("flags[0].applied_measure"),
         ),
         (
             "a measure below",
-            raise(|it| it.applied_measure = -1),
+            raise(|it| it.applied_measure = Some(-1)),
             Field("flags[0].applied_measure"),
         ),
         (
@@ -373,7 +373,7 @@ fn bad_questions(cursor: &str) -> Vec<Case> {
     let lookup = |subjects| {
         Ask::Lookup(v1::LookupRequest {
             subjects,
-            ..Default::default()
+            ..lookup_request()
         })
     };
     let watch = |cursor: String| {

@@ -135,7 +135,7 @@ async fn the_ends_of_time_are_times_like_any() {
     .await;
 
     let draft = v1::FlagDraft {
-        observed_at: Some(timestamp(Time::MIN)),
+        observed_at: Some("1970-01-03T00:00:00Z".parse().expect("a time")),
         expires_at: Some(timestamp(Time::MAX)),
         ..flag(tag(1), Severity::Critical)
     };

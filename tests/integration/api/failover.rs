@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, Severity};
 use rustix::process::Signal;
 
 use crate::soon;
-use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::calls::{flag, lookup_request, raising, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::governed::{said, say};
 use crate::support::node::Node;
@@ -17,7 +17,7 @@ fn addresses(nodes: &[Node]) -> String {
 fn lookup(number: u8) -> v1::LookupRequest {
     v1::LookupRequest {
         subjects: vec![subject(tag(number))],
-        ..Default::default()
+        ..lookup_request()
     }
 }
 
@@ -81,6 +81,7 @@ mod ci {
     use super::*;
     use crate::cluster::fixture::Cluster;
     use crate::eventually;
+    use crate::support::calls::check_request;
 
     /// Shorter than an election or a ping's timeout, with room for a busy machine.
     const LOOKUP_LIMIT: Duration = Duration::from_millis(2_500);
@@ -90,7 +91,7 @@ mod ci {
         let device = identifier(IdType::Device, format!("d-{number}"));
         let lookup = v1::LookupRequest {
             subjects: vec![device.clone()],
-            ..Default::default()
+            ..lookup_request()
         };
         reader.lookup(lookup).await.expect("no look-up fails");
         let applicant = v1::Applicant {
@@ -101,7 +102,7 @@ mod ci {
             applicant: Some(applicant),
             case_ref: number.to_string(),
             allow_unrecorded: true,
-            ..Default::default()
+            ..check_request()
         };
         reader
             .check_application(check)
@@ -121,7 +122,7 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn no_call_fails_while_nodes_are_restarted_killed_and_frozen() {
-        let mut consortium = Consortium::found(&["acme"]);
+        let mut consortium = Consortium::found(&["acme"]).without_quota();
         let mut cluster = Cluster::start(&mut consortium).await;
         let address = addresses(&cluster.nodes).parse().expect("a list");
         let connect = |options| Client::connect_lazy(&address, options).expect("valid options");

@@ -41,6 +41,7 @@ async fn a_key_names_one_write_also_after_a_restart() {
 
     let repeated = v1::PublishResponse {
         repeated_request: true,
+        effect: None,
         ..first.clone()
     };
     assert_eq!(

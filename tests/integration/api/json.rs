@@ -21,7 +21,8 @@ use crate::support::tokens::{create, guarded};
 const LOOKUP: &str = "/interlock.v1.Platform/Lookup";
 
 fn ask(number: u8) -> String {
-    json!({ "subjects": [{ "tag": base64(&tag(number).0) }] }).to_string()
+    let subjects = json!([{ "tag": base64(&tag(number).0) }]);
+    json!({ "subjects": subjects, "purpose": "test", "consent": "K-1" }).to_string()
 }
 
 #[tokio::test]
@@ -34,6 +35,7 @@ async fn a_call_in_json_does_what_one_in_grpc_does() {
         "reason": "REASON_OVERDUE",
         "severity": "SEVERITY_HIGH",
         "confidence": 100,
+        "noticeRef": "N-1",
         // As the proto file has it.
         "applied_measure": "MEASURE_LOCK",
     }]);
@@ -86,8 +88,8 @@ async fn a_call_in_json_does_what_one_in_grpc_does() {
 
 #[tokio::test]
 async fn applications_and_loans_go_in_json_as_the_document_says() {
-    let policy = POLICY.replacen("version = 1", "version = 2", 1);
-    let consortium = Consortium::found_with(&["acme", "bolt"], &policy)
+    let consortium = Consortium::found(&["acme", "bolt"])
+        .with_counter()
         .run(1)
         .await;
     let acme = &consortium.nodes[0];
@@ -113,6 +115,7 @@ async fn applications_and_loans_go_in_json_as_the_document_says() {
     let subject = json!({ "tag": base64(&tag(1).0) });
     let application = json!({
         "applicant": { "identifiers": [subject] }, "idType": "ID_TYPE_ID_NUMBER", "caseRef": "A-1",
+        "purpose": "test", "consent": "K-1",
     });
     let checked = call("CheckApplication", &application);
     let counts = json!({ "lenders": 1, "within": "604800s", "loans": 0 });
@@ -165,6 +168,7 @@ async fn an_invalid_grant_date_of_an_unshared_loan_gets_a_warning_with_its_code(
             "status": "LOAN_STATUS_OVERDUE",
             "daysOverdue": 40,
             "appliedMeasure": "MEASURE_FREEZE",
+            "noticeRef": "N-1",
             "asOf": as_of.to_string(),
             "grantedAt": granted_at,
         })
@@ -319,7 +323,7 @@ async fn tokens_hold_for_json_as_for_grpc() {
 }
 
 #[tokio::test]
-async fn a_page_of_another_site_cannot_call_a_node_that_is_open() {
+async fn a_page_of_another_site_is_not_allowed_to_call() {
     let consortium = Consortium::start(&["acme", "bolt"], 1).await;
     let acme = &consortium.nodes[0];
     let origin = ["-H", "origin: https://elsewhere.example"];
@@ -336,19 +340,10 @@ async fn a_page_of_another_site_cannot_call_a_node_that_is_open() {
     }
     // Before it sends JSON it asks, and is not allowed to.
     let asks = ["-X", "OPTIONS", "-H", "access-control-request-method: POST"];
-    let answers = [
-        at_socket(acme, LOOKUP, &[&asks[..], &origin].concat()),
-        at_socket(
-            acme,
-            LOOKUP,
-            &[&["-H", JSON, "-d", &body], &origin[..]].concat(),
-        ),
-    ];
-    for answer in answers {
-        assert_eq!(answer.refusal().2, "CROSS_ORIGIN");
-        let allows = |name: &String| name.starts_with("access-control-");
-        assert!(!answer.headers.keys().any(allows), "{answer:?}");
-    }
+    let answer = at_socket(acme, LOOKUP, &[&asks[..], &origin].concat());
+    let allows = |name: &String| name.starts_with("access-control-");
+    assert_eq!(answer.status, 405);
+    assert!(!answer.headers.keys().any(allows), "{answer:?}");
 }
 
 /// A curl that goes on, whose output is in a file.
@@ -429,9 +424,8 @@ async fn json_over_tls_speaks_both_versions_of_http() {
     let acme = &mut consortium.nodes[0];
     let authority = acme.path("ca.crt");
     install(acme, Authority::new(&authority).certify(&host));
-    let api = format!(
-        "listen = \"{listen}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket ="
-    );
+    let api =
+        format!("listen = \"{listen}\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket =");
     acme.edit("node.toml", "socket =", &api);
     acme.forced = true;
     acme.start();

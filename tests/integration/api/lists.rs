@@ -4,6 +4,7 @@ use std::fs::File;
 
 use serde_json::{Value, json};
 
+use crate::privacy::documented;
 use crate::support::consortium::Consortium;
 use crate::support::governed::CommandOutput;
 use crate::support::node::{Node, program};
@@ -16,7 +17,7 @@ fn call(node: &Node, line: &str, stdin: &str) -> CommandOutput {
     std::fs::write(&path, stdin).expect("the node's directory is writable");
     let mut command = program();
     command
-        .args(line.split(' '))
+        .args(documented(line).split(' '))
         .args(["-o", "json", "--node", &node.api()]);
     command.stdin(File::open(path).expect("it was just written"));
     let ended = command.output().expect("the program starts");

@@ -130,7 +130,7 @@ mod ci {
                 .current_dir(&acme.home));
             answer.expect("nginx answers")
         };
-        let token = create(acme, "li", &["--role", "watch"]);
+        let token = create(acme, "li", &["--role", "watch", "--person", "li"]);
         let signed_in = post("/sign-in", &["-d", &format!("token={token}")]);
         let cookie = signed_in
             .split([' ', ';'])

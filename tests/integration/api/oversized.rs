@@ -190,7 +190,10 @@ fn oversized_files_are_refused_under_a_memory_cap() {
         ),
         ("events delinquency large --lender a --lender b", FILE_LIMIT),
         ("charter show large", FILE_LIMIT),
-        ("proof verify large", "at most 67108864 bytes"),
+        (
+            &format!("proof verify large --consortium {}", "0".repeat(64)),
+            "at most 67108864 bytes",
+        ),
         ("node run --config large", NOT_TOML),
         ("counter run --config large", NOT_TOML),
     ] {

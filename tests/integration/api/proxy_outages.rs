@@ -18,7 +18,7 @@ mod ci {
     use crate::support::process::{Process, reserve_address};
     use crate::support::tokens::{create, guarded};
 
-    const RAISE: &str = "flag raise --device d-1 --reason OVERDUE --severity HIGH --confidence 100 --applied-measure REVIEW";
+    const RAISE: &str = "flag raise --device d-1 --reason OVERDUE --severity HIGH --confidence 100 --applied-measure REVIEW --notice-ref N-1";
 
     /// nginx in front of a node, and a token for it.
     struct Proxy {

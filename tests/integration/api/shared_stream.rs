@@ -10,7 +10,7 @@ use tonic::Code;
 use crate::eventually;
 use crate::released::releases::NEWEST_RELEASE;
 use crate::support::approvals::owner;
-use crate::support::calls::{flag, subject, tag};
+use crate::support::calls::{flag, lookup_request, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::metrics::{http, metric};
 use crate::support::process::reserve_address;
@@ -22,6 +22,7 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_interlock");
 async fn start(program: &Path) -> (Consortium, String) {
     let (mut consortium, metrics) = (Consortium::found(&["acme"]), reserve_address());
     consortium.nodes[0].reconfigure(|config| {
+        // The last release needs this.
         config["api"]["tokens"] = "tokens.toml".into();
         config["metrics"]["listen"] = metrics.clone().into();
     });
@@ -38,7 +39,7 @@ async fn look_up_together(client: &Client) -> Result<Vec<()>, Error> {
     try_join_all((1..=20).map(async |number| {
         let request = v1::LookupRequest {
             subjects: vec![subject(tag(number))],
-            ..Default::default()
+            ..lookup_request()
         };
         let decision = client.call(&request).await?.decisions.remove(0);
         assert_eq!(decision.subject, tag(number).0);

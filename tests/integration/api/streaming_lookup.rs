@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Streaming};
 
-use crate::support::calls::{flag, subject, tag};
+use crate::support::calls::{flag, lookup_request, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
@@ -24,7 +24,7 @@ fn asking(subjects: impl IntoIterator<Item = u8>) -> v1::LookupRequest {
         .collect();
     v1::LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     }
 }
 
@@ -100,7 +100,7 @@ async fn a_stream_answers_as_single_calls_do() {
     };
     let malformed = v1::LookupRequest {
         subjects: vec![bad_tag],
-        ..Default::default()
+        ..lookup_request()
     };
     let applicants = vec![v1::Applicant {
         identifiers: asking([1, 2]).subjects,

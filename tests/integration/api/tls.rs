@@ -10,6 +10,8 @@ use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, 
 use rustix::process::Signal;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
+use crate::support::calls::lookup_request;
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::metrics::metric;
 use crate::support::node::{Node, program};
@@ -58,6 +60,7 @@ fn look_up(address: &str, trusted: Option<&Path>, token: &str) -> Output {
     let mut command = program();
     command
         .args(["lookup", "--device", "d-1", "--node", address])
+        .args(CONSENT.split(' '))
         .env("INTERLOCK_TOKEN", token);
     command
         .env_remove("INTERLOCK_CA")
@@ -74,9 +77,8 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
     let acme = &mut consortium.nodes[0];
     let (first, second) = (acme.path("first.crt"), acme.path("second.crt"));
     install(acme, Authority::new(&first).certify(&host));
-    let api = format!(
-        "listen = \"{listen}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket ="
-    );
+    let api =
+        format!("listen = \"{listen}\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket =");
     acme.edit("node.toml", "socket =", &api);
     acme.edit(
         "node.toml",
@@ -152,7 +154,7 @@ async fn clients_may_need_a_certificate() {
     let authority = Authority::new(&acme.path("ca.crt"));
     install(acme, authority.certify(&host));
     let api = format!(
-        "listen = \"{listen}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nclient_certificates = \"ca.crt\"\nsocket ="
+        "listen = \"{listen}\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nclient_certificates = \"ca.crt\"\nsocket ="
     );
     acme.edit("node.toml", "socket =", &api);
     acme.forced = true;
@@ -188,7 +190,7 @@ async fn clients_may_need_a_certificate() {
     ))];
     let request = LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     };
     client
         .lookup(with_token(request, &token))

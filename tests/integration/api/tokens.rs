@@ -1,4 +1,4 @@
-//! Who may call the API of a node that has tokens, over the network and at its socket.
+//! Who may call the API of a node, over the network and at its socket.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -242,10 +242,6 @@ async fn each_role_may_call_its_own_methods_only() {
     for method in OWN {
         call(&socket, method, None).await.expect(method);
     }
-    assert_eq!(
-        said(&["node", "status", "--node", &acme.api()])["api_is_open"],
-        false
-    );
 }
 
 #[test]
@@ -411,7 +407,7 @@ async fn marks_survive_a_restart_and_keep_the_secret() {
     let acme = &mut consortium.nodes[0];
     create(acme, "a", &["--role", "lookup", "--person", "李娜 Li"]);
     let secret = create(acme, "b", &["--role", "operate", "--person", "wang"]);
-    create(acme, "c", &["--role", "lookup"]);
+    create(acme, "c", &["--role", "lookup", "--person", "zhao"]);
     let mark = |words: &[&str]| {
         let done = program()
             .args(["token", "mark", "--node", &acme.api()])
@@ -431,7 +427,11 @@ async fn marks_survive_a_restart_and_keep_the_secret() {
     let marks = [0, 1, 2].map(|at| &list["tokens"][at]);
     assert_eq!(
         marks.map(|it| (it["backend"] == true, it["person"].as_str())),
-        [(false, Some("李娜 Li")), (true, None), (false, None)]
+        [
+            (false, Some("李娜 Li")),
+            (true, None),
+            (false, Some("zhao"))
+        ]
     );
     let socket = acme.channel().await.expect("it answers");
     call(&socket, "Operator/GetStatus", Some(&secret))

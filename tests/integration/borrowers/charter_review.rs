@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use interlock_test_support::program::complete_policy;
 use serde_json::json;
 
 use super::{CUSTOMER, FLAG, ID, OTHER_ID, PHONE, cli, found, lock, policy, register};
@@ -17,7 +18,8 @@ const OTHER_CUSTOMER: &str = "C-2,,932682198501010017,";
 /// Proposes another rule for LOCK. Returns the draft's file and text.
 fn propose_lock(consortium: &Consortium, rule: &str, from: &str) -> (PathBuf, String) {
     let file = consortium.path("proposed.toml");
-    std::fs::write(&file, policy().replace("points = 100\nissuers = 2", rule)).expect("writable");
+    let proposed = complete_policy(&policy().replace("points = 100\nissuers = 2", rule));
+    std::fs::write(&file, proposed).expect("writable");
     let words = ["--policy", word(&file), "--effective-from", from];
     let (draft, _) = consortium.propose(&consortium.nodes[0], &words);
     let text = std::fs::read_to_string(&draft).expect("the program wrote it");
@@ -36,7 +38,7 @@ fn assert_prints(words: &[&str], parts: &[&str]) {
 #[tokio::test]
 async fn a_raised_threshold_shows_who_keeps_a_lock_and_names_them_only_to_reviewers() {
     let consortium = found(&policy());
-    consortium.nodes[0].edit("node.toml", "[api]\n", "[api]\ntokens = \"tokens.toml\"\n");
+    consortium.nodes[0].set("brake.customers", "none");
     let consortium = consortium.run(2).await;
     let (acme, api) = (&consortium.nodes[0], consortium.nodes[0].api());
     register(acme, CUSTOMER);
@@ -157,9 +159,7 @@ async fn a_review_says_that_the_node_is_degraded() {
 
 #[tokio::test]
 async fn only_a_reviewer_gets_more_than_three_names() {
-    let consortium = found(&policy());
-    consortium.nodes[0].edit("node.toml", "[api]\n", "[api]\ntokens = \"tokens.toml\"\n");
-    let consortium = consortium.run(2).await;
+    let consortium = found(&policy()).run(2).await;
     let acme = &consortium.nodes[0];
     register(
         acme,

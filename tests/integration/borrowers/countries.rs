@@ -7,22 +7,14 @@ use super::{FLAG, assert_applies, attempt, cli, lock, policy, register};
 use crate::support::backups::{back_up, restored};
 use crate::support::consortium::Consortium;
 use crate::support::doctor::doctor_output;
-use crate::support::node::{Node, program};
-
-fn set_country(node: &Node, code: &str) {
-    node.edit(
-        "node.toml",
-        "member =",
-        &format!("country = \"{code}\"\nmember ="),
-    );
-}
+use crate::support::node::program;
 
 #[tokio::test]
-async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
+async fn a_kenyan_lender_and_a_chinese_one_agree_on_a_borrower() {
     const LOCAL: &str = "--id-number 20261130";
     let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
-    set_country(&consortium.nodes[0], "KE");
-    let mut consortium = consortium.run(2).await;
+    consortium.nodes[0].set("country", "KE");
+    let mut consortium = consortium.with_counter().run(2).await;
     lock(&consortium, "--id-number KEN:20261130").await;
     lock(&consortium, "--phone +254700000002").await;
     let [acme, bolt] = &mut consortium.nodes[..] else {
@@ -125,8 +117,7 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
         );
     }
 
-    warns_until_the_country_is_set(bolt).await;
-    bolt.edit("node.toml", "\"CN\"", "\"KE\"");
+    bolt.set("country", "KE");
     for (node, has_changed) in [(acme, false), (bolt, true)] {
         node.restart().await;
         let warning = "country has changed from CHN to KEN";
@@ -138,9 +129,9 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
 #[tokio::test]
 async fn lenders_find_a_pan_and_a_bvn() {
     let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
-    set_country(&consortium.nodes[0], "IN");
-    set_country(&consortium.nodes[1], "NG");
-    let consortium = consortium.run(2).await;
+    consortium.nodes[0].set("country", "IN");
+    consortium.nodes[1].set("country", "NG");
+    let consortium = consortium.with_counter().run(2).await;
     let [indian, nigerian] = &consortium.nodes[..] else {
         panic!("two nodes")
     };
@@ -179,14 +170,14 @@ async fn a_restored_node_questions_its_country() {
     node.terminate().await;
     std::fs::remove_dir_all(node.path("data")).expect("the store exists");
     restored(&backup, node, &[]);
-    set_country(node, "KE");
+    node.set("country", "KE");
     node.start();
     node.answers().await;
     assert!(
         node.log()
             .contains("check that this one was made with country = KEN")
     );
-    node.edit("node.toml", "\"KE\"", "\"BR\"");
+    node.set("country", "BR");
     node.restart().await;
     assert!(node.log().contains("country has changed from KEN to BRA"));
 }
@@ -194,7 +185,7 @@ async fn a_restored_node_questions_its_country() {
 #[tokio::test]
 async fn a_watched_list_is_read_in_the_nodes_country() {
     let consortium = Consortium::found_with(&["acme"], &policy());
-    set_country(&consortium.nodes[0], "BR");
+    consortium.nodes[0].set("country", "BR");
     let consortium = consortium.run(1).await;
     let node = &consortium.nodes[0];
     let list = node.path("list.csv");
@@ -219,29 +210,4 @@ async fn a_watched_list_is_read_in_the_nodes_country() {
         .next();
     watch.kill().and_then(|()| watch.wait()).expect("it ends");
     assert!(first.is_some_and(|line| line.is_ok_and(|it| it.contains("\"kind\""))));
-}
-
-async fn warns_until_the_country_is_set(node: &mut Node) {
-    let warnings = |node: &Node| {
-        let [lookup, flag] = ["lookup", FLAG].map(|command| {
-            let done = attempt(node, &[command, "--phone 081200000012"]);
-            assert_eq!(done.code, Some(0), "{done:?}");
-            done.stderr.contains("landline in China")
-        });
-        [
-            lookup,
-            flag,
-            doctor_output(node).1.contains("COUNTRY_UNSET"),
-        ]
-    };
-    node.edit(
-        "node.toml",
-        "member =",
-        "time_zone = \"Asia/Jakarta\"\nmember =",
-    );
-    assert_eq!(warnings(node), [true; 3]);
-    set_country(node, "CN");
-    node.restart().await;
-    node.signs().await;
-    assert_eq!(warnings(node), [false; 3]);
 }

@@ -13,6 +13,7 @@ use interlock_wire::v1::{self, Measure};
 use serde_json::Value;
 
 use crate::eventually;
+use crate::privacy::documented;
 use crate::support::calls::Watching;
 use crate::support::consortium::{Consortium, POLICY};
 use crate::support::governed::{CommandOutput, said, say, word};
@@ -30,7 +31,6 @@ const CUSTOMER: &str = "C-1,,11010519491231002X,13912345678";
 pub(crate) fn policy() -> String {
     POLICY.replacen("version = 1", "version = 2", 1)
         + "[cure.REPAID]\nreasons = [\"OVERDUE\"]\nscope = \"own\"\npercent = 0\n"
-        + "[[activity]]\nkind = \"APPLIED\"\nwithin = \"1d\"\nlenders = 4\nmeasure = \"REVIEW\"\n"
 }
 
 /// Two lenders, of which the first caps the group `good` at OBSERVE.
@@ -44,10 +44,17 @@ pub(crate) fn found(policy: &str) -> Consortium {
     consortium
 }
 
+/// Turns four eyes off at the first lender, so that an action that eases a measure never gives way.
+fn with_one_reviewer(consortium: Consortium) -> Consortium {
+    consortium.nodes[0].set("local.strict_four_eyes", false);
+    consortium
+}
+
 /// Runs a command whose words are in `parts`, separated by spaces.
 fn attempt(node: &Node, parts: &[&str]) -> CommandOutput {
     let api = node.api();
-    let words = parts.iter().flat_map(|part| part.split_whitespace());
+    let line = documented(&parts.join(" "));
+    let words = line.split_whitespace();
     say(&words.chain(["--node", &api]).collect::<Vec<_>>())
 }
 

@@ -4,6 +4,7 @@ use interlock_wire::v1::{self, Measure};
 
 use super::{
     ID, OTHER_ID, assert_applies, attempt, cli, lift, lock, policy, set_override, streams, watch,
+    with_one_reviewer,
 };
 use crate::support::consortium::Consortium;
 use crate::support::governed::{CommandOutput, word};
@@ -71,7 +72,9 @@ async fn a_lock_follows_a_customer_from_a_phone_through_renewed_documents() {
 
 #[tokio::test]
 async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_ones() {
-    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let consortium = with_one_reviewer(Consortium::found_with(&["acme"], &policy()))
+        .run(1)
+        .await;
     let acme = &consortium.nodes[0];
     import(acme, "C-1,,USA910239248,", "");
     set_override(acme, C1, "LOCK");
@@ -107,7 +110,7 @@ async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_one
 
 #[tokio::test]
 async fn an_easing_action_follows_only_while_a_document_is_kept() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], &policy())
+    let consortium = with_one_reviewer(Consortium::found_with(&["acme", "bolt"], &policy()))
         .run(2)
         .await;
     let acme = &consortium.nodes[0];
@@ -213,9 +216,7 @@ async fn an_added_document_loses_its_lock_only_with_a_warning_and_never_under_fo
     for (four_eyes, warning, measure) in [(false, "now eases", "NONE"), (true, "gives way", "LOCK")]
     {
         let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
-        if four_eyes {
-            crate::support::approvals::require_two(&consortium.nodes[0]);
-        }
+        consortium.nodes[0].set("local.strict_four_eyes", four_eyes);
         let consortium = consortium.run(2).await;
         let acme = &consortium.nodes[0];
         lock(&consortium, ID).await;
@@ -270,7 +271,9 @@ async fn overrides_stay_with_their_customers_when_swapped_documents_are_correcte
         "C-1,,USA910239249,13912345678",
         "C-2,,USA910239248,13912345679",
     ];
-    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
+    let consortium = with_one_reviewer(Consortium::found_with(&["acme"], &policy()))
+        .run(1)
+        .await;
     let acme = &consortium.nodes[0];
     for other in [None, Some("NONE"), Some("FREEZE")] {
         for [first, second] in [ROWS, [ROWS[1], ROWS[0]]] {
@@ -359,9 +362,7 @@ async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
 
 #[tokio::test]
 async fn under_four_eyes_a_swap_warns_until_each_override_is_set_again() {
-    let consortium = Consortium::found_with(&["acme"], &policy());
-    crate::support::approvals::require_two(&consortium.nodes[0]);
-    let consortium = consortium.run(1).await;
+    let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
     let overrides = [(C1, "LOCK"), ("--customer C-2", "FREEZE")];
     import(acme, "C-1,,USA910239248,\nC-2,,USA910239249,", "");

@@ -6,19 +6,20 @@ use interlock_wire::v1;
 use super::{
     CUSTOMER, FLAG, ID, NUMBER, OTHER_ID, PHONE, attempt, by_tag, cli, id_number, policy, register,
 };
+use crate::support::calls::check_request;
 use crate::support::consortium::Consortium;
-use crate::support::governed::CommandOutput;
-use crate::support::node::Node;
+use crate::support::governed::word;
 
-async fn strict() -> Consortium {
+async fn with_counter() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], &policy());
-    consortium.nodes[0].edit("node.toml", "[api]\n", "[api]\nstrict_input = true\n");
-    consortium.run(1).await
+    consortium.with_counter().run(1).await
 }
 
 #[tokio::test]
 async fn the_order_of_documents_does_not_split_an_applicant() {
-    let consortium = Consortium::found_with(&["acme", "bolt", "coil", "dune"], &policy())
+    let rule = "[[activity]]\nkind = 'APPLIED'\nwithin = '1d'\nlenders = 4\nmeasure = 'REVIEW'\n";
+    let consortium = Consortium::found_with(&["acme", "bolt", "coil", "dune"], &(policy() + rule))
+        .with_counter()
         .run(4)
         .await;
     for (node, who) in consortium
@@ -43,7 +44,7 @@ async fn the_order_of_documents_does_not_split_an_applicant() {
         let request = v1::CheckApplicationRequest {
             applicant,
             case_ref: "A-1".into(),
-            ..Default::default()
+            ..check_request()
         };
         last = node
             .activities()
@@ -62,7 +63,7 @@ async fn the_order_of_documents_does_not_split_an_applicant() {
 
 #[tokio::test]
 async fn invalid_input_costs_no_more_than_it_must() {
-    let consortium = strict().await;
+    let consortium = with_counter().await;
     let acme = &consortium.nodes[0];
     let check = "activity check --case-ref A-1 --phone 1391234";
     let partial = attempt(acme, &[check, ID]);
@@ -99,7 +100,7 @@ async fn invalid_input_costs_no_more_than_it_must() {
 async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
     // A loan number that is also a valid ID number.
     const LOAN: &str = "932682198501010017";
-    let consortium = strict().await;
+    let consortium = with_counter().await;
     let acme = &consortium.nodes[0];
     register(acme, &format!("{CUSTOMER}\n{LOAN},,,13900139001"));
     let raised = cli(
@@ -159,12 +160,14 @@ async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
     }
 }
 
-/// Sends each kind of request that is accepted with a warning.
-fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
+#[tokio::test]
+async fn an_identifier_in_a_reference_and_an_unset_time_are_refused() {
+    let consortium = with_counter().await;
+    let node = &consortium.nodes[0];
     let path = node.path("customers.csv");
     std::fs::write(&path, "reference,phone\n13912345678,13912345678\n").expect("writable");
     let commands: [&[&str]; 8] = [
-        &["customers import", crate::support::governed::word(&path)],
+        &["customers import", word(&path)],
         &["activity check", ID, PHONE, "--case-ref A-13912345678"],
         &[
             "activity record --kind GRANTED",
@@ -180,54 +183,15 @@ fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
         ],
         &[FLAG, "--device dev-7 --observed-at 1970-01-01T00:00:00Z"],
     ];
-    commands
-        .iter()
-        .map(|command| attempt(node, command))
-        .collect()
-}
-
-#[tokio::test]
-async fn questionable_input_gets_a_warning_unless_input_is_strict() {
-    let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
-    let acme = &mut consortium.nodes[0];
-    for done in send_questionable_input(acme) {
-        let warns = ["stored as clear text", "unset value"]
+    for command in commands {
+        let done = attempt(node, command);
+        let said = format!("{done:?}");
+        let names_the_cause = ["expected no identifier", "unset value"]
             .iter()
-            .any(|it| done.stderr.contains(it));
+            .any(|it| said.contains(it));
         assert!(
-            done.code == Some(0) && warns && !done.stderr.contains("1391234"),
-            "{done:?}"
+            done.code == Some(5) && names_the_cause,
+            "{command:?}: {said}"
         );
     }
-    for refused in [
-        [ID, "--case-ref L-11010519491231002X"],
-        [PHONE, "--idempotency-key k-13912345678"],
-    ] {
-        assert_eq!(
-            attempt(acme, &[FLAG, refused[0], refused[1]]).code,
-            Some(5),
-            "{refused:?}"
-        );
-    }
-
-    acme.terminate().await;
-    acme.edit("node.toml", "[api]\n", "[api]\nstrict_input = true\n");
-    acme.start();
-    acme.answers().await;
-    acme.signs().await;
-    for done in send_questionable_input(acme) {
-        assert_eq!(done.code, Some(5), "{done:?}");
-    }
-    let cured = cli(
-        acme,
-        &[
-            "flag cure --kind REPAID",
-            ID,
-            "--case-ref L11010519491231002X",
-        ],
-    );
-    assert_ne!(
-        cured["outcomes"][0]["nothing_matched"], true,
-        "an accepted case stays curable"
-    );
 }

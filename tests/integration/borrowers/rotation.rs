@@ -6,17 +6,18 @@ use serde_json::json;
 
 use super::{
     CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
-    lift, lock, policy, register, set_override, watch,
+    lift, lock, policy, register, set_override, watch, with_one_reviewer,
 };
 use crate::eventually;
 use crate::governance::peppers::rotate;
+use crate::support::calls::lookup_request;
 use crate::support::curl::{JSON, at_socket};
 use crate::support::governed::word;
 use crate::support::node::{Node, program};
 
 #[tokio::test]
 async fn reads_retries_counts_and_cures_cover_the_old_pepper() {
-    let mut consortium = found(&policy()).run(2).await;
+    let mut consortium = found(&policy()).with_counter().run(2).await;
     let write = [
         "activity record --kind GRANTED --case-ref L-1 --idempotency-key k",
         ID,
@@ -52,7 +53,7 @@ async fn reads_retries_counts_and_cures_cover_the_old_pepper() {
 
 #[tokio::test]
 async fn an_override_by_tag_covers_a_later_pepper() {
-    let mut consortium = found(&policy()).run(2).await;
+    let mut consortium = with_one_reviewer(found(&policy())).run(2).await;
     let old = by_tag(&consortium.nodes[0], ID);
     set_override(&consortium.nodes[0], &old, "NONE");
     rotate(&mut consortium).await;
@@ -164,12 +165,9 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         false
     );
     assert!(doctor(acme).contains("registered without a required pepper: 1"));
-    let record = ["activity record --kind GRANTED --case-ref L-1 --customer C-1"];
-    assert!(
-        attempt(acme, &record)
-            .stderr
-            .contains("register the customer again")
-    );
+    let record = ["loan report L-1 --customer C-1 --as-of 1d --status CURRENT"];
+    let refused = format!("{:?}", attempt(acme, &record));
+    assert!(refused.contains("register the customer again"), "{refused}");
     register(acme, CUSTOMER);
     assert_eq!(
         cli(acme, &["lookup --customer C-1"])["person"]["complete"],
@@ -183,7 +181,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
 async fn assert_only_warns(node: &Node) {
     let request = LookupRequest {
         subjects: vec![id_number()],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = eventually("every member is heard", async || {
         let answer = node.platform().await.lookup(request.clone()).await;

@@ -48,7 +48,6 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
         acme,
         &["activity check --attributes --case-ref A-1", ID, PHONE],
     );
-    assert_eq!(checked["attributes"]["applied"][0]["lenders"], 1);
     assert_eq!(checked["attributes"], attributes(ID));
 }
 

@@ -1,12 +1,11 @@
 //! `GetCaller`, `FindBorrower` and `GetCase`. The lifecycle test covers peppers and restores.
 
-use interlock_wire::v1::casework_client::CaseworkClient;
 use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, IdType, Measure};
 use tonic::Code;
 
 use super::Lender;
-use crate::support::consortium::Consortium;
+use crate::counter::fixture::{StoredActivity, applied};
 use crate::support::hostile::reason;
 use crate::support::tokens::{create, with_token};
 
@@ -15,7 +14,6 @@ const BOB: &str = "--id-number 999999199001010016";
 const PHONE: &str = "--phone 13912345678";
 const OVERDUE: &str = "--status OVERDUE --days-overdue 100 --applied-measure LOCK";
 const AS_OF: &str = "--as-of 2089-12-31T00:00:00Z";
-const LOG: &str = "[lookups]\nlog = \"lookups\"\nrequire = [\"purpose\", \"consent\"]";
 
 fn ann() -> v1::Borrower {
     let by = Some(v1::identifier::By::Value("11010519491231002X".to_owned()));
@@ -49,7 +47,7 @@ fn decision(case: &v1::GetCaseResponse) -> &v1::SubjectDecision {
 
 #[tokio::test]
 async fn a_token_on_the_socket_is_not_the_owner() {
-    let acme = Lender::start("auto", LOG).await;
+    let acme = Lender::start("auto", "").await;
     let token = create(acme.node(), "feed", &["--role", "watch"]);
     let mut client = acme.casework().await;
     let caller = client
@@ -63,7 +61,9 @@ async fn a_token_on_the_socket_is_not_the_owner() {
     );
     assert_eq!(caller.source.expect("a source").time_zone, "Asia/Shanghai");
     assert!(caller.member_names.contains_key("acme"));
-    assert!(caller.consent_required && caller.lookups_logged && !caller.four_eyes);
+    assert!(caller.consent_required && caller.four_eyes);
+    // The console of 0.6.0 reads these.
+    assert!(caller.lookups_logged && caller.strict_four_eyes);
 
     let wrong = client
         .get_caller(with_token(v1::GetCallerRequest {}, "ilk_1"))
@@ -74,20 +74,6 @@ async fn a_token_on_the_socket_is_not_the_owner() {
         .await
         .expect("the owner");
     assert_eq!(owner.into_inner().token, None);
-}
-
-#[tokio::test]
-async fn an_open_api_knows_no_token() {
-    let consortium = Consortium::start(&["acme"], 1).await;
-    let mut client = CaseworkClient::new(consortium.nodes[0].channel().await.expect("it answers"));
-    let caller = client
-        .get_caller(with_token(v1::GetCallerRequest {}, "anything"))
-        .await;
-    let caller = caller.expect("the API is open").into_inner();
-    assert_eq!(
-        (caller.token, caller.consent_required, caller.lookups_logged),
-        (None, false, false)
-    );
 }
 
 #[tokio::test]
@@ -141,14 +127,17 @@ async fn a_reference_leads_to_the_whole_person() {
 
 #[tokio::test]
 async fn a_case_agrees_with_the_report_and_is_logged_once() {
-    let acme = Lender::start("manual", LOG).await;
+    let mut acme = Lender::start("manual", "").await;
+    let application = StoredActivity {
+        observed_at: "2089-12-31T00:00:00Z".parse().expect("a time"),
+        ..applied("11010519491231002X", "A-1")
+    };
+    let at = "2089-12-31T12:00:00Z".parse().expect("a time");
+    acme.0.nodes[0].store_activity_at(at, &[application]).await;
     acme.register("reference,id_number,phone\nC-1,11010519491231002X,13912345678\n");
     acme.run(&format!("loan report L-1 {ANN} {PHONE} {AS_OF} {OVERDUE}"));
     acme.run(&format!(
         "loan report L-BOB {BOB} {PHONE} {AS_OF} {OVERDUE}"
-    ));
-    acme.run(&format!(
-        "activity record --kind APPLIED {ANN} --case-ref A-1"
     ));
     let disputed = acme.flag(PHONE, "ABNORMAL_OPERATION");
     acme.on("01-02").await;

@@ -18,7 +18,7 @@ pub(super) const WHO: &str = "--id-number 11010519491231002X --travel-permit H76
 /// Reports a loan as overdue on each date, and returns the first flag.
 pub(super) fn report(node: &Node, loan: &str, dates: &[&str]) -> String {
     for date in dates {
-        let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
+        let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK --notice-ref N-1";
         json(
             node,
             &format!("loan report {loan} {WHO} --as-of {date} {state}"),

@@ -12,7 +12,6 @@ use crate::support::consortium::Consortium;
 use crate::support::hostile::reason;
 use crate::support::tokens::{create, with_token};
 
-const LOG: &str = "[lookups]\nlog = \"lookups\"";
 const CUSTOMERS: &str = "reference,device\nC-1,device-1\nC-2,device-2\nC-3,device-3\n";
 
 fn customer(reference: &str) -> v1::Borrower {
@@ -62,7 +61,7 @@ impl Lender {
 
 #[tokio::test]
 async fn a_preview_is_logged_unless_the_same_view_just_was() {
-    let acme = Lender::start("auto", LOG).await;
+    let acme = Lender::start("auto", "").await;
     acme.register(CUSTOMERS);
     let [li, wang] =
         ["li", "wang"].map(|name| create(acme.node(), name, &["--role", "lookup,flag"]));
@@ -76,6 +75,7 @@ async fn a_preview_is_logged_unless_the_same_view_just_was() {
         let request = v1::PreviewActionRequest {
             action: Some(Action::RaiseCure(cure)),
             purpose: purpose.to_owned(),
+            consent: "K-1".to_owned(),
             ..Default::default()
         };
         acme.casework()
@@ -86,6 +86,8 @@ async fn a_preview_is_logged_unless_the_same_view_just_was() {
     };
     let case = v1::GetCaseRequest {
         borrower: Some(customer("C-1")),
+        purpose: "enquiry".to_owned(),
+        consent: "K-1".to_owned(),
         ..Default::default()
     };
     acme.casework()
@@ -93,18 +95,18 @@ async fn a_preview_is_logged_unless_the_same_view_just_was() {
         .get_case(with_token(case, &li))
         .await
         .expect("a case");
-    preview(&li, "C-1", "").await;
+    preview(&li, "C-1", "enquiry").await;
     assert_eq!(acme.looked_up_by("LI").await, ["C-1"]);
 
-    preview(&wang, "C-1", "").await;
-    preview(&li, "C-2", "").await;
+    preview(&wang, "C-1", "enquiry").await;
+    preview(&li, "C-2", "enquiry").await;
     preview(&li, "C-1", "complaint").await;
     acme.run(
         "review override --customer C-1 --measure REVIEW --until 2090-02-01T00:00:00Z --by li --why x",
     );
-    preview(&li, "C-1", "").await;
+    preview(&li, "C-1", "enquiry").await;
     acme.on("01-02").await;
-    preview(&li, "C-2", "").await;
+    preview(&li, "C-2", "enquiry").await;
     assert_eq!(
         acme.looked_up_by("li").await,
         ["C-1", "C-2", "C-1", "C-1", "C-2"]
@@ -182,7 +184,7 @@ async fn only_the_two_lenders_find_a_disputed_record() {
 
 #[tokio::test]
 async fn restricted_customers_are_paged_and_logged() {
-    let acme = Lender::start("auto", LOG).await;
+    let acme = Lender::start("auto", "").await;
     acme.register(CUSTOMERS);
     for number in [1, 3, 4] {
         acme.flag(&format!("--device device-{number}"), "OVERDUE");

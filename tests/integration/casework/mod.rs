@@ -12,6 +12,7 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::Value;
 use tonic::transport::Channel;
 
+use crate::privacy::documented;
 use crate::support::commands::{cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
@@ -27,15 +28,16 @@ impl Lender {
     async fn start(confirm: &str, config: &str) -> Self {
         let mut policy: toml::Table = SAMPLE.parse().expect("TOML");
         policy.remove("id_type");
+        policy.remove("activity");
         for (measure, points) in [("FREEZE", 75), ("LOCK", 80)] {
             let rules = format!("confirm = {confirm:?}\nrule = [{{ points = {points} }}]");
             policy["measure"][measure] = rules.parse::<toml::Table>().expect("TOML").into();
         }
         let top = "seen_every = \"36500d\"\ntime_zone = \"Asia/Shanghai\"\n";
-        let consortium =
-            Consortium::found_fully(&["acme"], &policy.to_string(), top, |_, _| String::new());
+        let no_quota = |_: &_, _: &str| ",quota=none".to_owned();
+        let consortium = Consortium::found_fully(&["acme"], &policy.to_string(), top, no_quota);
         let clock = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"";
-        let config = format!("{clock}\n{config}\n[api]\ntokens = \"tokens.toml\"");
+        let config = format!("{clock}\n{config}\n[api]");
         consortium.nodes[0].edit("node.toml", "[api]", &config);
         Self(consortium.run(1).await)
     }
@@ -69,7 +71,7 @@ impl Lender {
 
     #[track_caller]
     fn run(&self, line: &str) -> Value {
-        json(self.node(), line)
+        json(self.node(), &documented(line))
     }
 
     /// Raises a CRITICAL flag, and returns its id.

@@ -9,15 +9,11 @@ use serde_json::json;
 use super::Lender;
 use crate::eventually;
 use crate::sso::issuer::Issuer;
-use crate::support::approvals::{
-    approval, by, overriding, owner, pending, reason, require_two, staff,
-};
+use crate::support::approvals::{approval, by, overriding, owner, pending, reason, staff};
 use crate::support::calls::{flag, raising, tag};
 use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
 use crate::support::tokens::create;
-
-const STRICT: &str = "[local]\nstrict_four_eyes = true";
 
 impl Lender {
     fn staff(&self, token: &str, mark: &str, roles: &str) -> Client {
@@ -137,7 +133,7 @@ async fn a_dispute_passes_between_people_but_never_unknowingly() {
 
 #[tokio::test]
 async fn owning_a_request_neither_waits_nor_approves_nor_blocks() {
-    let acme = Lender::start("auto", STRICT).await;
+    let acme = Lender::start("auto", "").await;
     let li = acme.staff("li", "--person=Li", "dispute");
     let wang = acme.staff("wang", "--person=Wang", "review");
     let sun = acme.staff("sun", "--person=Sun", "review");
@@ -170,7 +166,6 @@ async fn owning_a_request_neither_waits_nor_approves_nor_blocks() {
 async fn a_user_of_single_sign_on_stays_an_owner_after_a_restart() {
     let issuer = Issuer::new("a");
     let consortium = Consortium::found(&["acme"]);
-    require_two(&consortium.nodes[0]);
     issuer.configure(&consortium.nodes[0]);
     let mut consortium = consortium.run(1).await;
     let acme = &mut consortium.nodes[0];
@@ -193,7 +188,7 @@ async fn a_user_of_single_sign_on_stays_an_owner_after_a_restart() {
 
 #[tokio::test]
 async fn after_a_restore_owners_are_right_or_marked_as_incomplete() {
-    let mut acme = Lender::start("auto", "").await;
+    let mut acme = Lender::start("auto", "[local]\nstrict_four_eyes = false").await;
     let li = acme.staff("li", "--person=Li", "dispute,flag");
     acme.staff("wang", "--person=Wang", "dispute");
     let disputed = acme.disputed("device-1");

@@ -13,7 +13,8 @@ use interlock_wire::v1::{self, DecisionChange::Effective, Measure, Severity, sub
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
-use crate::support::calls::{flag, raising};
+use crate::support::calls::{check_request, flag, lookup_request, raising};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::{Consortium, run};
 use crate::support::needles::{base64, contains, files, forms};
 use crate::support::node::{Node, program};
@@ -164,7 +165,7 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
                 customer: String::new(),
             }),
             case_ref: format!("A-{number}"),
-            ..Default::default()
+            ..check_request()
         };
         let checked = acme.activities().await.check_application(request).await;
         told.answer("an application", &checked.expect("it is right"));
@@ -174,7 +175,7 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
         let found = platform
             .lookup(v1::LookupRequest {
                 subjects: subjects.clone(),
-                ..Default::default()
+                ..lookup_request()
             })
             .await;
         let found = found.expect("it is right").into_inner();
@@ -224,7 +225,7 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             kind: v1::CureKind::Repaid.into(),
             idempotency_key: format!("cure-{number}"),
             case_ref: format!("C-{number}"),
-            borrower: None,
+            ..Default::default()
         };
         told.answer(
             "cure",
@@ -321,7 +322,7 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
             platform
                 .lookup(v1::LookupRequest {
                     subjects,
-                    ..Default::default()
+                    ..lookup_request()
                 })
                 .await,
         );
@@ -331,7 +332,7 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
             platform
                 .lookup(v1::LookupRequest {
                     subjects,
-                    ..Default::default()
+                    ..lookup_request()
                 })
                 .await,
         );
@@ -364,7 +365,7 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
         };
         let request = v1::LookupRequest {
             subjects: vec![wrong.subject()],
-            ..Default::default()
+            ..lookup_request()
         };
         told.refused("a wrong check digit", platform.lookup(request).await);
         told.refused(
@@ -406,6 +407,7 @@ fn by_command_line(node: &Node, told: &mut Responses) {
     ] {
         let mut command = program();
         command.args(&words).args(["--node", &node.api()]);
+        command.args(CONSENT.split(' '));
         command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

@@ -15,24 +15,7 @@ use crate::support::consortium::{Consortium, run};
 use crate::support::governed::say;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
-use crate::support::process::reserve_address;
-use crate::support::tokens::{create, with_token};
-
-/// A node that logs look-ups, and its address for holders of tokens.
-async fn logging(settings: &str) -> (Consortium, String) {
-    let mut consortium = Consortium::found(&["acme"]);
-    let listen = reserve_address();
-    let acme = &mut consortium.nodes[0];
-    let socket = "socket = \"interlock.sock\"\n";
-    let more = format!(
-        "{socket}listen = \"{listen}\"\ntokens = \"tokens.toml\"\n[lookups]\nlog = \"lookups\"\n{settings}"
-    );
-    acme.edit("node.toml", socket, &more);
-    acme.forced = true;
-    acme.start();
-    acme.answers().await;
-    (consortium, format!("http://{listen}"))
-}
+use crate::support::tokens::{create, guarded, with_token};
 
 fn asking(numbers: &[u8], purpose: &str, consent: &str) -> v1::LookupRequest {
     v1::LookupRequest {
@@ -63,7 +46,7 @@ async fn platform(address: &str) -> PlatformClient<Channel> {
 
 #[tokio::test]
 async fn who_was_looked_up_by_whom_and_why() {
-    let (mut consortium, address) = logging("require = [\"purpose\", \"consent\"]\n").await;
+    let (mut consortium, address) = guarded().await;
     let acme = &consortium.nodes[0];
     let token = create(acme, "loans", &["--role", "lookup"]);
     acme.raise(flag(tag(1), Severity::High)).await;
@@ -195,31 +178,19 @@ async fn who_was_looked_up_by_whom_and_why() {
 }
 
 #[tokio::test]
-async fn a_node_without_a_log_says_so() {
-    let consortium = Consortium::start(&["acme"], 1).await;
+async fn a_node_that_requires_no_texts_still_logs() {
+    let consortium = Consortium::found(&["acme"]);
+    consortium.nodes[0].set("lookups.require", toml_edit::Array::new());
+    let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
-    let request = v1::ListLookupsRequest::default();
-    let refused = acme
-        .review()
-        .await
-        .list_lookups(request)
-        .await
-        .expect_err("there is none");
-    assert_eq!(
-        (refused.code(), reason(&refused).as_str()),
-        (Code::FailedPrecondition, "NO_LOOKUP_LOG")
-    );
-    let anything = asking(&[1], &"p".repeat(1_000), "13800138001");
-    acme.platform()
-        .await
-        .lookup(anything)
-        .await
-        .expect("nobody reads it");
+    let answer = acme.platform().await.lookup(asking(&[1], "", "")).await;
+    answer.expect("it needs no purpose");
+    assert_eq!(exported(acme, &[])[0]["subject"], hex(tag(1).as_bytes()));
 }
 
 #[tokio::test]
 async fn explanations_and_notices_log_an_optional_purpose_and_consent() {
-    let (consortium, _) = logging("require = [\"purpose\", \"consent\"]\n").await;
+    let (consortium, _) = guarded().await;
     let acme = &consortium.nodes[0];
     let api = acme.api();
     for kind in ["--all-flags", "--borrower"] {

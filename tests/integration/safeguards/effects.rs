@@ -1,18 +1,20 @@
 //! What a dry run shows and an approver approves is what happens, and an auditor can trace it.
 
+use interlock_client::view::ErrorReason;
 use interlock_import::loans::{LoanList, Options};
-use interlock_import::{Error, Map, Source};
+use interlock_import::{Error, Map, NodeContext, Source};
 use interlock_node::system::clock::now;
 use interlock_wire::v1::{self, Measure};
 use serde_json::{Value, json};
 
 use super::imports::LIST;
 use super::methods::customer;
-use super::{ANN, BOB, Office, PENDING, STRICT};
+use super::{ALONE, ANN, BOB, Office, PENDING, STRICT};
+use crate::counter::fixture::granted;
 use crate::importing::person;
 use crate::program::terminal::{terminal, typing};
 use crate::sso::issuer::Issuer;
-use crate::support::approvals::{by, owner};
+use crate::support::approvals::{approval, by, owner, reason};
 use crate::support::doctor::doctor;
 
 /// One such flag freezes, and those of two lenders lock.
@@ -122,6 +124,24 @@ async fn an_approver_is_asked_again_when_a_request_has_become_more_severe() {
         &office.at_terminal(&approve(id), "y\n"),
         &["effect: FREEZE -> LOCK for 1 person"],
     );
+    assert_eq!(office.announced(ANN).await, Measure::Lock);
+}
+
+#[tokio::test]
+async fn an_approval_that_names_no_effect_covers_only_the_requested_one() {
+    let office = Office::open(STRICT).await;
+    let wang = office.client("wang");
+    let unchanged = approval(office.request(&format!("{RAISE} BOB")));
+    wang.call(&unchanged).await.expect("its effect is the same");
+
+    let mut grown = approval(office.request(&format!("{RAISE} ANN")));
+    office.bolt_flags_ann().await;
+    assert_eq!(reason(wang.call(&grown).await), ErrorReason::ActionConflict);
+    assert_eq!(office.announced(ANN).await, Measure::Freeze);
+
+    let current = wang.find_approval(grown.id).await.expect("it answers");
+    grown.approved_effect = current.expect("it is still pending").effect;
+    wang.call(&grown).await.expect("its effect was reviewed");
     assert_eq!(office.announced(ANN).await, Measure::Lock);
 }
 
@@ -241,10 +261,7 @@ async fn the_brake_shows_its_effect_before_it_is_answered() {
 #[tokio::test]
 async fn an_import_whose_plan_has_grown_is_approved_again_and_audited_with_its_undo() {
     let office = Office::open(STRICT).await;
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},65\n"));
     let id = office.request(LIST);
     office.bolt_flags_ann().await;
     office.done("wang", &approve(id));
@@ -294,26 +311,25 @@ async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_res
     let current: Vec<_> = (0..1_000)
         .map(|it| format!("C-{it},{},0", person(it)))
         .collect();
-    let list = format!(
-        "loan,id_number,days_overdue\nL-1,{ANN},65\n{}\n",
-        current.join("\n")
-    );
-    office.write("list.csv", &list);
+    let list = format!("L-1,{ANN},65\n{}\n", current.join("\n"));
+    office.write_list(&list);
     let command = LIST.replace("DAY", "DAYT00:00:00Z");
     office.done("wang", &approve(office.request(&command)));
 
     let options = Options {
         as_of: format!("{}T00:00:00Z", office.day).parse().expect("a time"),
         applied_measure: Some(interlock_record::Measure::Lock),
-        record_activity: false,
+        sharing: None,
         correction: false,
         backfill: false,
         trust_as_of: false,
         rule_version: String::new(),
     };
-    let source = Source::bytes("list.csv", list.into_bytes());
-    let list = LoanList::read(source, &Map::default(), options, &|_| ()).expect("a valid list");
+    let list = std::fs::read(office.acme().path("list.csv")).expect("it was written");
     let li = office.client("li").with_reason("monthly");
+    let node = NodeContext::of(&li).await.expect("it answers");
+    let source = Source::bytes("list.csv", list, node);
+    let list = LoanList::read(source, &Map::default(), options, &|_| ()).expect("a valid list");
     let mut plan = list.plan(&li, now(), &|_| ()).await.expect("it answers");
     office.bolt_flags_ann().await;
     let stopped = plan.apply(&li, now(), &|_| ()).await;
@@ -339,7 +355,7 @@ async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_res
 
 #[tokio::test]
 async fn a_preview_of_customers_counts_and_warns_as_the_write_does() {
-    let office = Office::open("").await;
+    let office = Office::open(ALONE).await;
     let backend = office.client("backend");
     let mut twice = customer("C-1", ANN, "");
     twice.customers.extend_from_within(..);
@@ -395,11 +411,10 @@ async fn an_operator_is_warned_that_a_token_and_an_account_can_count_as_two_peop
 
 #[tokio::test]
 async fn a_preview_closes_activity_for_the_given_cause() {
-    let office = Office::open("").await;
-    office.done(
-        "backend",
-        "activity record --kind GRANTED ANN --case-ref L-1",
-    );
+    let mut office = Office::open("").await;
+    let acme = &mut office.consortium.nodes[0];
+    acme.store_activity(&[granted(ANN, "L-1")]).await;
+    acme.signs().await;
     let (borrower, case_ref) = (Some(by(v1::IdType::IdNumber, ANN)), "L-1".to_owned());
     let close = vec![v1::ActivityCase {
         borrower,

@@ -285,10 +285,7 @@ impl Tour {
     }
 
     async fn imports(&mut self) {
-        self.office.write(
-            "list.csv",
-            &format!("loan,id_number,days_overdue\nL-9,{ANN},95\n"),
-        );
+        self.office.write_list(&format!("L-9,{ANN},95\n"));
         assert_eq!(self.office.run("li", super::imports::LIST).code, PENDING);
         self.office.approve();
         self.audited(
@@ -315,7 +312,7 @@ impl Tour {
 
 #[tokio::test]
 async fn every_write_by_a_person_is_audited_and_waits_if_it_bears_on_a_freeze() {
-    let office = Office::open(&format!("{STRICT}brake.customers = 1\n")).await;
+    let office = Office::with_counter(&format!("{STRICT}brake.customers = 1\n")).await;
     let mut tour = Tour {
         office,
         seen: 0,

@@ -1,4 +1,4 @@
-//! The audit log and `strict_four_eyes`, for every write of the method table and for imports.
+//! The audit log and four eyes, for every write of the method table and for imports.
 
 mod effects;
 mod imports;
@@ -13,7 +13,10 @@ use interlock_client::Client;
 use interlock_wire::v1;
 use serde_json::Value;
 
-use crate::support::approvals::owner;
+use crate::privacy::documented;
+use crate::released::releases::NEWEST_RELEASE;
+use crate::support::approvals::{approval, by, overriding, owner, pending, staff};
+use crate::support::commands::json;
 use crate::support::consortium::Consortium;
 use crate::support::governed::{CommandOutput, outcome};
 use crate::support::node::{Node, program};
@@ -21,7 +24,10 @@ use crate::support::tokens::create;
 
 const ANN: &str = "11010519491231002X";
 const BOB: &str = "999999199001010016";
-const STRICT: &str = "local.strict_four_eyes = true\nlocal.groups.good = 'OBSERVE'\n";
+/// Four eyes, which is the default, and a group with a limit.
+const STRICT: &str = "local.groups.good = 'OBSERVE'\n";
+/// Nobody needs a second person.
+const ALONE: &str = "local.strict_four_eyes = false\n";
 /// The exit code of a write that waits for approval.
 const PENDING: Option<i32> = Some(9);
 
@@ -62,6 +68,14 @@ impl Office {
     }
 
     async fn with_quota(settings: &str, acme: &str) -> Self {
+        Self::start(Self::found(settings, acme)).await
+    }
+
+    async fn with_counter(settings: &str) -> Self {
+        Self::start(Self::found(settings, "").with_counter()).await
+    }
+
+    fn found(settings: &str, acme: &str) -> Consortium {
         let quota = |_: &_, member: &str| {
             if member == "bolt" {
                 ",quota=1/1h"
@@ -71,11 +85,11 @@ impl Office {
             .to_owned()
         };
         let consortium = Consortium::found_fully(&["acme", "bolt"], POLICY, "", quota);
-        consortium.nodes[0].edit(
-            "node.toml",
-            "[api]",
-            &format!("{settings}[api]\ntokens = 'tokens.toml'"),
-        );
+        consortium.nodes[0].edit("node.toml", "[api]", &format!("{settings}[api]"));
+        consortium
+    }
+
+    async fn start(consortium: Consortium) -> Self {
         let consortium = consortium.run(2).await;
         let holders = [
             ("li", "--person=李娜"),
@@ -106,7 +120,7 @@ impl Office {
 
     /// Runs a command in Acme's directory, with a token or else as the socket's owner.
     fn run(&self, token: &str, command: &str) -> CommandOutput {
-        let command = command
+        let command = documented(command)
             .replace("ANN", &format!("--id-number {ANN}"))
             .replace("BOB", &format!("--id-number {BOB}"))
             .replace("DAY", &self.day);
@@ -130,6 +144,13 @@ impl Office {
 
     fn write(&self, file: &str, text: &str) {
         std::fs::write(self.acme().path(file), text).expect("the directory is writable");
+    }
+
+    /// Writes `list.csv`. Each row has a loan, an ID number and the days overdue.
+    fn write_list(&self, rows: &str) {
+        let rows: Vec<_> = rows.lines().map(|row| format!("{row},N-1\n")).collect();
+        let titles = "loan,id_number,days_overdue,notice_ref\n";
+        self.write("list.csv", &format!("{titles}{}", rows.concat()));
     }
 
     /// Approves the only pending request as Wang, after checking that Li and the backend cannot.
@@ -167,10 +188,7 @@ impl Office {
     }
 
     async fn decision(&self, id_number: &str) -> v1::SubjectDecision {
-        let borrower = Some(crate::support::approvals::by(
-            v1::IdType::IdNumber,
-            id_number,
-        ));
+        let borrower = Some(by(v1::IdType::IdNumber, id_number));
         let explained = owner(self.acme())
             .call(&v1::ExplainRequest {
                 borrower,
@@ -191,7 +209,7 @@ impl Office {
 
 #[tokio::test]
 async fn a_backend_is_audited_only_for_corrections_and_changes_of_group() {
-    let office = Office::open(STRICT).await;
+    let office = Office::with_counter(STRICT).await;
     let report =
         "loan report L-1 ANN --as-of DAY --status OVERDUE --applied-measure LOCK --days-overdue";
     let register = async |group: &str| {
@@ -237,8 +255,8 @@ async fn a_backend_is_audited_only_for_corrections_and_changes_of_group() {
 }
 
 #[tokio::test]
-async fn the_setting_needs_every_token_marked_and_without_it_a_person_is_only_audited() {
-    let mut office = Office::open("local.four_eyes = true\n").await;
+async fn without_four_eyes_a_person_is_only_audited() {
+    let office = Office::open(ALONE).await;
     office.done("li", "flag raise ANN --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK --why 欺诈");
     let entry = office.audit().await.remove(0);
     assert_eq!(
@@ -246,13 +264,50 @@ async fn the_setting_needs_every_token_marked_and_without_it_a_person_is_only_au
         ["FLAG_RAISED", "李娜", "欺诈"]
     );
     assert_eq!(entry.statement.len(), 32);
+}
 
-    office.done("", "token create --name old --role flag");
+#[tokio::test]
+async fn an_unmarked_token_reads_but_writes_only_once_it_is_marked() {
+    let mut office = Office::open(ALONE).await;
+    let created = office.done("", "token create --name old --role flag,lookup");
+    let token = created["text"].as_str().expect("a token");
+    office.tokens.insert("old", token.to_owned());
     let acme = &mut office.consortium.nodes[0];
-    acme.kill();
-    acme.edit("node.toml", "local.four_eyes", "local.strict_four_eyes");
-    let exit = acme.refused().await;
-    assert!(exit.stderr.contains("nor as a person's: old."), "{exit:?}");
+    acme.edit("node.toml", ALONE, "");
+    acme.restart().await;
+    acme.signs().await;
+
+    office.done("old", "lookup ANN");
+    let raise = format!("{} ANN", effects::RAISE);
+    let refused = office.run("old", &raise).stderr;
+    effects::assert_has(&refused, &["UNMARKED_TOKEN", "interlock token mark old"]);
+    let refused = office.run("", "token create --name new --role flag").stderr;
+    effects::assert_has(&refused, &["--backend or --person"]);
+
+    office.done("", "token mark old --backend");
+    office.done("old", &raise);
+}
+
+#[tokio::test]
+async fn a_request_from_the_weak_four_eyes_of_the_last_release_can_be_approved() {
+    let Some(release) = NEWEST_RELEASE.program() else {
+        return;
+    };
+    let mut consortium = Consortium::found(&["acme"]);
+    let acme = &mut consortium.nodes[0];
+    acme.set("api.tokens", "tokens.toml");
+    acme.set("local.four_eyes", true);
+    acme.start_program(&release);
+    acme.answers().await;
+    let created = json(acme, "token create --name old --role review");
+    let unmarked = owner(acme).with_token(created["text"].as_str().expect("a token"));
+    let lock = overriding(by(v1::IdType::IdNumber, ANN), v1::Measure::Lock);
+    let id = pending(unmarked.expect("a valid token").call(&lock).await);
+
+    acme.restart().await;
+    let approved = staff(acme, "wang", "review").call(&approval(id)).await;
+    let decision = approved.expect("it is pending").decision;
+    assert_eq!(decision.expect("a decision").apply(), v1::Measure::Lock);
 }
 
 #[tokio::test]
@@ -267,7 +322,7 @@ async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction()
     request.customers[0]
         .identifiers
         .append(&mut methods::customer("", BOB, "").customers[0].identifiers);
-    let id = crate::support::approvals::pending(office.client("li").call(&request).await);
+    let id = pending(office.client("li").call(&request).await);
     let item = &office.done("wang", &format!("review approvals {id}"))["approvals"][0]["change"]["items"]
         [0];
     assert_eq!(item["added_identifiers"], serde_json::json!(["ID_NUMBER"]));
@@ -285,7 +340,7 @@ async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction()
 
 #[tokio::test]
 async fn the_look_up_log_names_the_person_and_nobody_is_asked_to_announce_a_flag() {
-    let office = Office::open(&format!("{STRICT}lookups.log = 'lookups'\n")).await;
+    let office = Office::open(STRICT).await;
     office.done("li", "lookup ANN");
     let mut log = owner(office.acme())
         .call(&v1::ListLookupsRequest::default())

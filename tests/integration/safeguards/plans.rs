@@ -40,16 +40,14 @@ async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited
 {
     let office = Office::open(STRICT).await;
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"),
-    );
-    office.request(LIST);
+    office.write_list(&format!("L-1,{BOB},68\n"));
+    let correction = format!("{LIST} --correction");
+    office.request(&correction);
     assert_has(
         &office.approve()["requested_effect"].to_string(),
-        &["LOAN_BORROWER_CHANGED"],
+        &["IMPORT_MOVES_LOAN"],
     );
-    office.done("li", LIST);
+    office.done("li", &correction);
     let trail = office.trail(BOB).await;
     assert!(
         trail
@@ -65,10 +63,7 @@ async fn a_plan_that_was_hidden_from_the_importer_is_not_shown_as_harmless() {
     let token =
         crate::support::tokens::create(office.acme(), "clerk", &["--role=flag", "--person=李娜"]);
     office.tokens.insert("li", token);
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},65\n"));
     office.request(LIST);
     assert_has(
         &office.at_terminal("review approvals", ""),
@@ -91,11 +86,8 @@ async fn a_repayment_and_new_arrears_of_one_borrower_do_not_stop_a_long_list() {
     let current: Vec<_> = (0..1_000)
         .map(|it| format!("C-{it},{},0", person(it)))
         .collect();
-    let list = format!(
-        "loan,id_number,days_overdue\nL-1,{ANN},0\nL-2,{ANN},65\n{}\n",
-        current.join("\n")
-    );
-    office.write("list.csv", &list);
+    let list = format!("L-1,{ANN},0\nL-2,{ANN},65\n{}\n", current.join("\n"));
+    office.write_list(&list);
     office.done(
         "wang",
         &format!("{} --effect none", approve(office.request(LIST))),
@@ -110,10 +102,7 @@ async fn an_undo_of_several_pages_has_one_effect_everywhere() {
     let rows: Vec<_> = (0..300)
         .map(|it| format!("L-{it},{},95", person(it / 2)))
         .collect();
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\n{}\n", rows.join("\n")),
-    );
+    office.write_list(&rows.join("\n"));
     let undo = format!(
         "imports undo {} --why wrong",
         office.done("backend", LIST)["import"]
@@ -137,10 +126,7 @@ async fn an_undo_of_several_pages_has_one_effect_everywhere() {
 #[tokio::test]
 async fn the_dry_run_of_an_undo_has_the_warnings_of_its_request() {
     let office = Office::open(STRICT).await;
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},95\n"));
     let undo = format!(
         "imports undo {} --why wrong",
         office.done("backend", LIST)["import"]
@@ -164,10 +150,7 @@ async fn the_dry_run_of_an_undo_has_the_warnings_of_its_request() {
 #[tokio::test]
 async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_preview() {
     let mut office = Office::open(STRICT).await;
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},65\n"));
     office.request(&format!(
         "imports undo {} --why wrong",
         office.done("backend", LIST)["import"]
@@ -197,10 +180,7 @@ async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_prev
 async fn an_undo_that_has_to_wait_for_the_quota_is_approved_only_as_a_partial_count() {
     let office = Office::with_quota(STRICT, ",quota=5/1h").await;
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"),
-    );
+    office.write_list(&format!("L-1,{ANN},95\n"));
     let id = office.request(&format!(
         "imports undo {} --why wrong",
         office.done("backend", LIST)["import"]
@@ -228,7 +208,7 @@ async fn the_warnings_of_a_plan_are_limited_and_may_not_name_a_borrower() {
                 ..Default::default()
             }),
             items_root: vec![2; 32],
-            map_confirmed: false,
+            map_confirmed: true,
             warnings: vec![
                 v1::EffectWarning {
                     why,
@@ -253,10 +233,7 @@ async fn an_approved_list_sends_its_repayments_before_an_easing_that_must_wait()
     for loan in ["L-1 BOB", "L-2 ANN"] {
         office.done("backend", &format!("loan report {loan} --as-of {} --status OVERDUE --days-overdue 95 --applied-measure LOCK", day(5)));
     }
-    office.write(
-        "list.csv",
-        &format!("loan,id_number,days_overdue\nL-1,{BOB},65\nL-2,{ANN},0\n"),
-    );
+    office.write_list(&format!("L-1,{BOB},65\nL-2,{ANN},0\n"));
     office.done("wang", &approve(office.request(LIST)));
     // Without room for his milder flag, Bob would lose his measure, which exceeds the approval.
     let stopped = office.run("li", LIST);

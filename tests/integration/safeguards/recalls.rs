@@ -7,10 +7,11 @@ use interlock_record::SubjectTag;
 use interlock_wire::v1::{self, Measure, Severity};
 
 use super::effects::{RAISE, approve, assert_has, moves};
-use super::{ANN, BOB, Office, STRICT};
+use super::{ALONE, ANN, BOB, Office, STRICT};
 
 const RECALL: &str = "flag recall --rule-version bad --cause ERROR";
 const RESTORE: &str = "flag recall --rule-version bad --cause ERROR --restore";
+const NO_NOTICES: &str = "local.require_notice = false\n";
 
 /// A faulty rule has replaced Ann's flag with a more severe one.
 async fn faulty(quota: &str) -> Office {
@@ -26,9 +27,9 @@ async fn faulty(quota: &str) -> Office {
     office
 }
 
-async fn reconfigure(office: &mut Office, setting: &str) {
+async fn reconfigure(office: &mut Office, from: &str, to: &str) {
     let acme = &mut office.consortium.nodes[0];
-    acme.edit("node.toml", "[api]", &format!("{setting}\n[api]"));
+    acme.edit("node.toml", from, to);
     acme.restart().await;
 }
 
@@ -160,7 +161,7 @@ async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
 
 #[tokio::test]
 async fn a_dry_run_with_too_many_flags_to_restore_shows_the_recall_alone() {
-    let office = Office::with_quota("", ",quota=10000/1h").await;
+    let office = Office::with_quota(ALONE, ",quota=10000/1h").await;
     for version in ["good", "bad"] {
         flag_strangers(&office, 1_001, version).await;
     }
@@ -188,11 +189,11 @@ async fn flags_that_no_longer_count_are_still_recalled_before_a_restore() {
 #[tokio::test]
 async fn a_harmless_recall_waits_with_a_restore_that_is_not_harmless() {
     let office = Office::open(STRICT).await;
-    office.done("backend", &format!("{RAISE} ANN"));
+    office.done("backend", &format!("{RAISE} ANN --case-ref A"));
     office.done(
         "backend",
         &format!(
-            "{} ANN --rule-version bad",
+            "{} ANN --case-ref A --rule-version bad",
             RAISE.replace("LOCK", "OBSERVE")
         ),
     );
@@ -206,9 +207,9 @@ async fn a_harmless_recall_waits_with_a_restore_that_is_not_harmless() {
 
 #[tokio::test]
 async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
-    let mut office = Office::open("").await;
+    let mut office = Office::open(&format!("{ALONE}{NO_NOTICES}")).await;
     office.done("backend", &format!("{RAISE} ANN --notice-ref N-17"));
-    office.done("backend", &format!("{RAISE} BOB"));
+    office.done("backend", &format!("{RAISE} BOB --notice-ref="));
     office.done(
         "backend",
         &format!(
@@ -216,7 +217,7 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
             RAISE.replace("HIGH", "CRITICAL")
         ),
     );
-    reconfigure(&mut office, "local.require_notice = true").await;
+    reconfigure(&mut office, NO_NOTICES, "").await;
     assert_has(
         &office.at_terminal(RESTORE, "y\n"),
         &["LOCK -> FREEZE for 2 people"],
@@ -235,13 +236,13 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
     let flags = explained.expect("it answers").flags;
     assert_eq!(
         flags.iter().map(|it| &it.notice_ref).collect::<Vec<_>>(),
-        ["N-17", "", "N-17"]
+        ["N-17", "N-1", "N-17"]
     );
 }
 
 #[tokio::test]
 async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
-    let mut office = Office::with_quota("", ",quota=10000/1h").await;
+    let mut office = Office::with_quota(ALONE, ",quota=10000/1h").await;
     for version in ["good", "bad"] {
         flag_strangers(&office, 300, version).await;
     }
@@ -262,7 +263,7 @@ async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
 
 #[tokio::test]
 async fn a_restore_without_approval_leaves_no_gap_in_a_measure() {
-    let office = Office::open("").await;
+    let office = Office::open(ALONE).await;
     for version in ["good", "bad"] {
         office.done("backend", &format!("{RAISE} ANN --rule-version {version}"));
     }
@@ -288,8 +289,8 @@ async fn a_restore_without_approval_leaves_no_gap_in_a_measure() {
 #[tokio::test]
 async fn a_flag_whose_reason_is_now_simulated_does_not_hold_up_the_recall() {
     let mut office = faulty("").await;
-    office.acme().edit("node.toml", STRICT, "");
-    reconfigure(&mut office, "local.simulated_reasons = ['OVERDUE']").await;
+    let simulating = format!("{ALONE}local.simulated_reasons = ['OVERDUE']\n");
+    reconfigure(&mut office, STRICT, &simulating).await;
     assert_has(
         &office.at_terminal(RESTORE, "y\n"),
         &["follow separately: LOCK -> NONE", "raised again"],
@@ -299,12 +300,15 @@ async fn a_flag_whose_reason_is_now_simulated_does_not_hold_up_the_recall() {
 #[tokio::test]
 async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_meanwhile() {
     let office = Office::open(STRICT).await;
-    office.done("backend", &format!("{RAISE} ANN --rule-version doubtful"));
-    office.done("backend", &format!("{RAISE} BOB"));
+    office.done(
+        "backend",
+        &format!("{RAISE} ANN --case-ref A --rule-version doubtful"),
+    );
+    office.done("backend", &format!("{RAISE} BOB --case-ref A"));
     office.done(
         "backend",
         &format!(
-            "{} ANN BOB --rule-version bad",
+            "{} ANN BOB --case-ref A --rule-version bad",
             RAISE.replace("HIGH", "CRITICAL")
         ),
     );
@@ -313,7 +317,10 @@ async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_mea
         "backend",
         "flag recall --rule-version doubtful --cause ERROR",
     );
-    office.done("backend", &format!("{} BOB", RAISE.replace("HIGH", "LOW")));
+    office.done(
+        "backend",
+        &format!("{} BOB --case-ref A", RAISE.replace("HIGH", "LOW")),
+    );
     assert_eq!(
         office.shown(id)["effect"]["measures"],
         moves("LOCK", "NONE", 1)
@@ -350,9 +357,11 @@ async fn a_recall_that_has_grown_during_its_prompt_is_confirmed_again() {
 
 #[tokio::test]
 async fn a_separate_restore_needs_no_notice_for_an_older_flag() {
-    let mut office = faulty("").await;
+    let mut office = Office::open(NO_NOTICES).await;
+    office.done("backend", &format!("{RAISE} ANN --notice-ref="));
+    office.done("backend", &format!("{RAISE} ANN --rule-version bad"));
     office.done("backend", RECALL);
-    reconfigure(&mut office, "local.require_notice = true").await;
+    reconfigure(&mut office, NO_NOTICES, "").await;
     let request = v1::RecallRequest {
         rule_version: "bad".to_owned(),
         cause: v1::WithdrawCause::Error.into(),
@@ -371,7 +380,7 @@ async fn a_separate_restore_needs_no_notice_for_an_older_flag() {
 
 #[tokio::test]
 async fn a_retry_and_the_audit_log_show_which_flags_were_restored() {
-    let office = Office::with_quota("", ",quota=5/1h").await;
+    let office = Office::with_quota(ALONE, ",quota=5/1h").await;
     for version in ["good", "bad"] {
         flag_strangers(&office, 2, version).await;
     }

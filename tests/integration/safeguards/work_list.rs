@@ -9,7 +9,7 @@ const FLAG: &str =
 
 #[tokio::test]
 async fn a_request_is_listed_for_its_requester_and_previewed_without_a_look_up() {
-    let office = Office::open(&format!("{STRICT}lookups.log = 'lookups'\n")).await;
+    let office = Office::open(STRICT).await;
     let own = async |token: &str| {
         office
             .client(token)

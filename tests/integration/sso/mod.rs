@@ -19,11 +19,12 @@ use issuer::{ISSUER, Issuer, now};
 
 pub(crate) const OVERRIDE: &str =
     "review override --device d-1 --measure LOCK --until 1d --by desk --why theft";
-const TOKENS: &str = "tokens = \"tokens.toml\"\n";
+/// An override that needs no second person.
+const MILD_OVERRIDE: &str =
+    "review override --device d-1 --measure REVIEW --until 1d --by desk --why theft";
 
 fn configured(issuer: &Issuer) -> Consortium {
     let consortium = Consortium::found(&["acme"]);
-    consortium.nodes[0].edit("node.toml", "socket =", &format!("{TOKENS}socket ="));
     issuer.configure(&consortium.nodes[0]);
     consortium
 }
@@ -64,9 +65,13 @@ async fn groups_give_roles_and_the_audit_log_names_the_person() {
         ("sso/李娜", "李娜", false)
     );
     assert!(shown.roles().eq([Role::Watch, Role::Review]));
-    cli(acme, &token, OVERRIDE).expect("a reviewer may override");
+    cli(acme, &token, MILD_OVERRIDE).expect("a reviewer may override");
     assert_eq!(audit_log(acme).await[0].by, "sso/李娜: desk");
-    let refused = cli(acme, &issuer.token(&json!({"groups": "desk"})), OVERRIDE);
+    let refused = cli(
+        acme,
+        &issuer.token(&json!({"groups": "desk"})),
+        MILD_OVERRIDE,
+    );
     assert!(
         refused
             .expect_err("a clerk may not")
@@ -210,7 +215,7 @@ async fn a_provider_that_never_answers_does_not_affect_backends() {
     consortium.nodes[0].edit("node.toml", "keys_file = \"keys.json\"", &url);
     let acme = start(&mut consortium).await;
     let backend = create(acme, "loans", &["--role", "review", "--backend"]);
-    cli(acme, &backend, OVERRIDE).expect("stored tokens need no provider");
+    cli(acme, &backend, MILD_OVERRIDE).expect("stored tokens need no provider");
     assert!(consortium.nodes[0].terminate().await.success());
 }
 
@@ -224,7 +229,6 @@ fn unusable_settings_are_refused() {
             "backdating_allowance = \"11m\"\nname_claim",
             "at most 10m",
         ),
-        (TOKENS, "#open\n", "expected api.tokens"),
         (ISSUER, "http://login.example", "sso.issuer"),
         (
             "[sso]",

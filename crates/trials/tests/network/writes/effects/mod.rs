@@ -241,7 +241,7 @@ fn the_withdrawal_of_a_flag_that_was_renewed_says_that_it_does_nothing() {
         .waits(lender.by_li(withdraw(flag)))
         .expect("it waits");
     assert!(!lender.effect_of(approval(id)).people.no_effect);
-    lender.report(overdue(74, 19));
+    lender.report(overdue(95, 40));
     let effect = lender.effect_of(approval(id));
     assert!(
         effect.people.no_effect && effect.warnings.len() == 1,

@@ -1,4 +1,4 @@
-// The Borrower page: searching, what it reveals, and the actions on it.
+// The Borrower page: searching, what it reveals, and the actions of a lender with one reviewer.
 
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import {
+  ONE_REVIEWER,
   checkAccessibility,
   chooseLanguage,
   follow,
@@ -26,7 +27,7 @@ const PHONE = "13912345678";
 
 const [acme, bolt] = await startConsortium({
   members: [
-    { id: "acme", name: "Acme Credit", config: '[lookups]\nlog = "lookups"' },
+    { id: "acme", name: "Acme Credit", config: `${ONE_REVIEWER}\n[loans]\nrenew_every = "12h"` },
     { id: "bolt", name: "Bolt <b>Finance</b>" },
   ],
 });
@@ -199,6 +200,8 @@ test("a look-up needs only the keyboard", async (t) => {
   await page.keyboard.type("C-1");
   await tabTo("#purpose");
   await page.keyboard.press("ArrowDown");
+  await tabTo("#consent");
+  await page.keyboard.type("K-1");
   await tabTo("form[role=search] button");
   await navigating(page, () => page.keyboard.press("Enter"));
   assert.equal(await measure(page), "Locked");
@@ -359,7 +362,7 @@ test("a loan with two documents and past arrears is shown once", async (t) => {
   assert.equal(text.match(/Past arrears reported/g).length, 1);
 });
 
-test("daily reports are shown as periods, and every repayment ends one", async (t) => {
+test("daily renewals are shown as periods, and every repayment ends one", async (t) => {
   const daysOverdue = [1, 2, 3, 0, 1, 2, 3, 4, 0, 1, 2, 3, 4];
   for (const [day, days] of daysOverdue.entries()) {
     const report = {

@@ -1,13 +1,16 @@
 // Finishing a case: flags, loans and recalls with their previews, disputes between lenders, and telling the borrower.
+// Each lender has one reviewer. four-eyes.test.mjs has the same forms with a second person.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import {
+  ONE_REVIEWER,
   checkAllWidths,
   eventually,
   follow,
   idNumber,
+  lastRelease,
   search,
   signIn,
   startConsortium,
@@ -21,6 +24,7 @@ const [acme, bolt] = await startConsortium({
     { id: "acme", name: "Acme Credit" },
     { id: "bolt", name: "Bolt Finance" },
   ],
+  config: ONE_REVIEWER,
 });
 const [site, boltSite] = await Promise.all([acme.startConsole(), bolt.startConsole()]);
 const [li, zhao] = [await acme.createToken("li"), await bolt.createToken("zhao")];
@@ -59,7 +63,7 @@ test("a fraud flag is raised only as it was previewed", async (t) => {
   const page = await signIn(t, site, li);
   await search(page, "C-1");
   await open(page, "Report a suspicious application");
-  const flag = { severity: "LOW", confidence: "101", applied_measure: "LOCK", case_ref: '"><b>A-1' };
+  const flag = { severity: "LOW", confidence: "101", applied_measure: "LOCK", case_ref: '"><b>A-1', notice_ref: "N-1" };
   assert.match(await preview(page, flag), /Check “Our certainty/);
   assert.match(await preview(page, { confidence: "100" }), /flagged: ID number/);
   await page.locator("[name=severity]").selectOption("CRITICAL");
@@ -87,7 +91,7 @@ test("a loan is reported and repaid on one day, and never moves to another perso
   const page = await signIn(t, site, li);
   await search(page, "C-2");
   await open(page, "Report or correct a loan");
-  assert.match(await preview(page, { loan: "L-2", status: "OVERDUE", days_overdue: "95" }), /Check “Our own measure/);
+  assert.match(await preview(page, { loan: "L-2", status: "OVERDUE", days_overdue: "95", notice_ref: "N-1" }), /Check “Our own measure/);
   assert.match(await preview(page, { applied_measure: "LOCK" }), /No restriction\s*→\s*Reduced limit.*not reported/s);
   await checkAllWidths(page);
   await send(page);
@@ -107,7 +111,7 @@ test("a loan is reported and repaid on one day, and never moves to another perso
   }
 });
 
-test("a correction replaces one report, and keeps the loan's documents, amounts and activity", async (t) => {
+test("a correction replaces one report, and keeps the loan's documents, amounts and grant date", async (t) => {
   const more = { balance: "900", recordActivity: true, grantedAt: new Date(Date.now() - 200 * 86_400_000).toISOString() };
   await report(acme, "L-11", [subject(idNumber(11)).identifier, permit("H76543211")], more);
   const page = await signIn(t, site, li);
@@ -115,10 +119,10 @@ test("a correction replaces one report, and keeps the loan's documents, amounts 
   await open(page, /^Correct$/);
   const day = await page.locator("[name=as_of]").inputValue();
   assert.match(await preview(page, { as_of: "2020-01-01" }), /no report for that day/);
-  assert.match(await preview(page, { as_of: day, days_overdue: "35" }), /is withdrawn/);
+  assert.match(await preview(page, { as_of: day, days_overdue: "35", notice_ref: "N-2" }), /is withdrawn/);
   await send(page);
-  const [{ history, running }] = (await acme.call("Loans/GetLoans", { loans: ["L-11"] })).loans;
-  assert.deepEqual([history.map((it) => [it.daysOverdue, Number(it.balance)]), running], [[[35, 900]], true]);
+  const [{ history, grantedAt }] = (await acme.call("Loans/GetLoans", { loans: ["L-11"] })).loans;
+  assert.deepEqual([history.map((it) => [it.daysOverdue, Number(it.balance)]), Date.parse(grantedAt)], [[[35, 900]], Date.parse(more.grantedAt)]);
   assert.equal((await acme.call("Platform/GetFlags", { caseRef: "L-11", liveOnly: true })).flags.length, 2);
 });
 
@@ -195,11 +199,19 @@ test("both lenders find a dispute by its reference, and its answer waits until t
   assert.equal(await opener.locator("[data-kind=tell]").count(), 0);
 });
 
-test("a dispute of activity shows what it covers without naming lenders, and can be narrowed", async (t) => {
+test("a dispute of activity in the feeds shows what it covers without naming lenders, and can be narrowed", { skip: !lastRelease }, async (t) => {
+  async function restart(program) {
+    await Promise.all([acme, bolt].map((member) => member.stop()));
+    await Promise.all([acme, bolt].map((member) => member.start([], program)));
+    await Promise.all([acme, bolt].map((member) => member.ready()));
+  }
+
+  await restart(lastRelease);
   for (const [member, kind] of [[acme, "APPLIED"], [bolt, "APPLIED"], [bolt, "GRANTED"]]) {
     const activity = { subject: subject(idNumber(4)), kind: `ACTIVITY_KIND_${kind}`, caseRef: `${kind}-4` };
     await member.call("Activities/RecordActivity", { activities: [activity] });
   }
+  await restart();
   const page = await signIn(t, site, clerk);
   await search(page, "C-4");
   await open(page, "Dispute applications and loans");

@@ -71,8 +71,7 @@ test("a lock appears and is lifted without reloading", async (t) => {
 });
 
 test("a new session sees the last steps, but not where somebody applied", async (t) => {
-  const activity = { subject: subject(idNumber(2)), kind: "ACTIVITY_KIND_APPLIED", caseRef: "A-1" };
-  await acme.call("Activities/RecordActivity", { activities: [activity] });
+  await acme.call("Activities/CheckApplication", { applicant: { identifiers: [subject(idNumber(2))] }, caseRef: "A-1" });
   const page = await openConsortium(t, token, { language: "zh", javaScriptEnabled: false });
   assert.equal(await step(page, "解除锁定").count(), 1);
   assert.match(await page.locator(".map figcaption").innerText(), /适用于全体成员.*尚未确认执行/s);

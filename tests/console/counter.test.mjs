@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 
 import {
+  CONSENT,
   Server,
   checkAllWidths,
   chooseLanguage,
@@ -30,7 +31,7 @@ const { sign_in: accounts, examples } = await demo.report();
 const ring = examples.find(({ about }) => about.includes("fraud ring"));
 const device = ring.about.split(" ").at(-1);
 
-// Nothing listens at the address of acme's counter. bolt shares through the feeds.
+// Nothing listens at the address of acme's counter. bolt's consortium has none.
 const keys = temporaryDirectory();
 await interlock(["key", "generate", "--out", keys]);
 await interlock(["key", "generate", "--pepper", join(keys, "counter.key")]);
@@ -38,7 +39,8 @@ const config = `[counter]
 addresses = ["${reserveAddress()}"]
 public_key = "${readFileSync(join(keys, "feed.pub"), "utf8").trim()}"
 key = "${join(keys, "counter.key")}"`;
-const [acme, bolt] = await startConsortium({ members: [{ id: "acme", config }, { id: "bolt" }] });
+const [acme] = await startConsortium({ members: [{ id: "acme", config }], counterKey: join(keys, "feed.pub") });
+const [bolt] = await startConsortium({ members: [{ id: "bolt" }] });
 
 const text = (page, selector = "main") => page.locator(selector).innerText();
 const open = (page, name) => follow(page.getByRole("link", { name }).first());
@@ -88,7 +90,7 @@ test("a check never replaces the account's measure, and a missing one is not an 
 });
 
 test("a drawdown check is named as one, in both languages", async (t) => {
-  const sandbox = new Server(["dev", "--counter", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
+  const sandbox = new Server(["dev", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
   const { socket, console: link, identifiers } = await sandbox.report();
   const page = await openPage(t, { url: link });
   t.after(() => sandbox.stop());
@@ -103,7 +105,7 @@ test("a drawdown check is named as one, in both languages", async (t) => {
   }
 
   await run("activity record --kind GRANTED --case-ref L-1");
-  await run("loan check L-1");
+  await run(`loan check L-1 ${CONSENT.join(" ")}`);
   await page.goto(link);
   await shows("en", /Last drawdown check/, /Our last drawdown check, on .*, called for this/);
   await shows("zh", /最近一次提款核查/, /核查提款的结果。账户本身没有措施/);
@@ -230,24 +232,23 @@ test("a policy preview says what the stored checks cover, and whom they cannot j
   assert.match(notes.join(), /only for your own applicants.*only their flags count: [1-9]/s);
 });
 
-test("the Consortium page shows the counter, or who can read activity without one", async (t) => {
+test("the Consortium page shows the counter, or that only flags are shared", async (t) => {
   const page = await enter(t, "li.na");
   await page.goto("/consortium");
   assert.match(await text(page, "#counter"), /Connected.*since midnight UTC: \d.*30 days: 5/s);
   const other = await signIn(t, await bolt.startConsole(), await bolt.createToken("zhao"));
   await other.goto("/consortium");
   assert.equal(await other.locator("#counter").count(), 0);
-  assert.match(await text(other, "#sharing"), /a member can read from its own node/);
+  assert.match(await text(other, "#sharing"), /They stay at our node/);
   await search(other, idNumber(1));
-  assert.doesNotMatch(await text(other), /The counter|Unknown|Dispute a phone/);
+  assert.doesNotMatch(await text(other), /The counter|Dispute a phone/);
 });
 
-test("without a counter, the case shows the last check and warns of partial counts", async (t) => {
-  await bolt.cli(["activity", "check", "--id-number", idNumber(3), "--case-ref", "A-3"]);
+test("without a counter, the case shows no counts", async (t) => {
+  await bolt.cli(["activity", "check", "--id-number", idNumber(3), "--case-ref", "A-3", ...CONSENT]);
   const page = await signIn(t, await bolt.startConsole(), await bolt.createToken("wang"));
   await search(page, idNumber(3));
-  assert.match(await text(page, "#check"), /Last application check/);
-  assert.match(await text(page, "#answer"), /loans may be too low.*last check may be too low/s);
+  assert.doesNotMatch(await page.locator("main").textContent(), /Lenders applied to|Running loans|counts|counter/i);
   await checkAllWidths(page);
 });
 
@@ -285,8 +286,28 @@ test("Today says what is at risk, in both languages", async (t) => {
   assert.equal(await codes.count(), 1);
 });
 
+test("a new, current loan is reported only once the clerk says whether to share it", async (t) => {
+  const page = await enter(t, "li.na");
+  await search(page, idNumber(5));
+  await open(page, "Report or correct a loan");
+  await page.locator("[name=loan]").fill("N-5");
+  await page.locator("[name=status]").selectOption("CURRENT");
+  async function preview(sharing) {
+    await page.locator("[name=sharing]").selectOption(sharing);
+    await follow(page.locator("#show-preview"));
+    return text(page, "#preview, #error");
+  }
+
+  assert.match(await preview(""), /Check “Should other lenders count/);
+  assert.match(await preview("KEEP_PRIVATE"), /If you submit this/);
+  assert.match(await preview("SHARE"), /Check “Granted on/);
+  await page.locator("[name=granted_at]").fill(new Date(Date.now() - 9 * 86_400_000).toISOString().slice(0, 10));
+  assert.match(await preview("SHARE"), /If you submit this/);
+  await checkAllWidths(page);
+});
+
 test("a complaint is answered in part, and its answers are approved, by selecting rows", async (t) => {
-  const sandbox = new Server(["dev", "--production", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
+  const sandbox = new Server(["dev", "--listen", "127.0.0.1:0", "-o", "json"], { TMPDIR: temporaryDirectory() });
   const { socket, people } = await sandbox.report();
   const [clerk, approver] = await Promise.all(people.map((it) => openPage(t, { url: it.console })));
   t.after(() => sandbox.stop());

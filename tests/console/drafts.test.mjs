@@ -20,7 +20,7 @@ for (const n of [1, 2, 3]) await bolt.flag(idNumber(n), { severity: "CRITICAL" }
 for (const n of [1, 4]) await cedar.flag(idNumber(n));
 await acme.waitForMeasure(idNumber(4), "REVIEW");
 
-const higherLock = (await interlock(["policy", "show", "automatic"])).replace("points = 120", "points = 150");
+const higherLock = (await interlock(["policy", "show", "automatic", "--flags-only"])).replace("points = 120", "points = 150");
 const policy = higherLock.replace("points = 40", "points = 65").replace("issuers = 2", "issuers = 1");
 const file = join(bolt.directory, "proposed.toml");
 writeFileSync(file, policy.replace("LOW = 5,", "LOW = 30,").replace("a paper has expired", HOSTILE));

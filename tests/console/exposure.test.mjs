@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { checkAllWidths, follow, idNumber, signIn, startConsortium, startSession, subject } from "./harness/index.mjs";
+import { ONE_REVIEWER, checkAllWidths, follow, idNumber, signIn, startConsortium, startSession, subject } from "./harness/index.mjs";
 
-const [acme, bolt] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }], config: '[lookups]\nlog = "lookups"' });
+const [acme, bolt] = await startConsortium({ members: [{ id: "acme", config: ONE_REVIEWER }, { id: "bolt" }] });
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
 await bolt.flag(idNumber(1));
@@ -35,7 +35,7 @@ test("one uploaded list is enough to find, open and download the loans at risk",
   assert.match(await text(page), /No running loan has been reported yet/);
 
   await press(page, "Import a list of loans");
-  const list = `loan,id_number,days_overdue,balance\nL-1,${idNumber(1)},0,1200\nL-2,${idNumber(2)},0,800\nL-3,${idNumber(1)},5,9000\n`;
+  const list = `loan,id_number,days_overdue,balance,notice_ref\nL-1,${idNumber(1)},0,1200,\nL-2,${idNumber(2)},0,800,\nL-3,${idNumber(1)},5,9000,N-1\n`;
   await page.locator("input[value=LOANS]").check();
   await page.locator("#file").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(list) });
   await press(page, "Upload");

@@ -5,9 +5,8 @@ import { test } from "node:test";
 
 import { ALL_ROLES, checkAllWidths, follow, idNumber, navigating, openPage, search, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
 
-const config = "[local]\nstrict_four_eyes = true";
 const [acme, bolt, cove] = await startConsortium({
-  members: [{ id: "acme", config }, { id: "bolt", name: "Bolt Finance" }, { id: "cove", config, quota: "2/1h" }],
+  members: [{ id: "acme" }, { id: "bolt", name: "Bolt Finance" }, { id: "cove", quota: "2/1h" }],
 });
 const site = await acme.startConsole();
 const li = await acme.createToken("li", ALL_ROLES, ["--person", "李娜"]);
@@ -30,7 +29,7 @@ async function openRequest(page) {
 async function requestImport(clerk, n) {
   await clerk.goto("/import");
   await clerk.locator("input[value=LOANS]").check();
-  const buffer = Buffer.from(`loan,id_number,dpd,overdue_amount\nL-${n},${idNumber(n)},95,8400\n`);
+  const buffer = Buffer.from(`loan,id_number,dpd,overdue_amount,notice_ref\nL-${n},${idNumber(n)},95,8400,N-1\n`);
   await clerk.locator("#file").setInputFiles({ name: "<b>list.csv", mimeType: "text/csv", buffer });
   await press(clerk, "Upload and check");
   await clerk.locator("#as_of").fill(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
@@ -110,6 +109,7 @@ test("the previews of a loan report and a recall say whether they need a second 
   await search(page, idNumber(3));
   await follow(page.getByRole("link", { name: "Report or correct a loan" }));
   await page.locator("[name=loan]").fill("L-3");
+  await page.locator("[name=notice_ref]").fill("N-1");
   await page.locator("[name=status]").selectOption("WRITTEN_OFF");
   await page.locator("[name=applied_measure]").selectOption("LOCK");
   assert.equal(await needsApproval(), true);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { ALL_ROLES, checkAllWidths, chooseLanguage, follow, idNumber, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
 import { startProxy } from "./harness/proxy.mjs";
 
-const [acme] = await startConsortium({ members: [{ id: "acme", config: "[local]\nstrict_four_eyes = true" }] });
+const [acme] = await startConsortium({ members: [{ id: "acme" }] });
 const site = await acme.startConsole();
 const person = (token, name, roles = ALL_ROLES) => acme.createToken(token, roles, ["--person", name]);
 const [li, wang, zhou] = [await person("li", "李娜"), await person("wang", "Wang <b>"), await person("zhou", "Zhou", ["dispute"])];

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import {
+  ONE_REVIEWER,
   checkAccessibility,
   eventually,
   follow,
@@ -15,10 +16,12 @@ import {
   submitAction,
 } from "./harness/index.mjs";
 
-const [acme, bolt] = await startConsortium({
+// Only Cedar needs a second person.
+const [acme, bolt, cedar] = await startConsortium({
   members: [
-    { id: "acme", name: "Acme Credit", config: "[local]\nfour_eyes = true" },
-    { id: "bolt", name: "Bolt Finance" },
+    { id: "acme", name: "Acme Credit", config: ONE_REVIEWER },
+    { id: "bolt", name: "Bolt Finance", config: ONE_REVIEWER },
+    { id: "cedar", name: "Cedar Loans" },
   ],
   policy: "reviewed",
 });
@@ -113,7 +116,9 @@ test("a form is refused if a colleague has acted on the borrower since it was op
 });
 
 test("a second person approves an override, and the first cannot", async (t) => {
-  const [requester, approver] = [await signIn(t, site, li), await signIn(t, site, wang)];
+  const cedarSite = await cedar.startConsole();
+  const requester = await signIn(t, cedarSite, await cedar.createToken("li"));
+  const approver = await signIn(t, cedarSite, await cedar.createToken("wang"));
   await search(requester, idNumber(100));
   await follow(action(requester, "override"));
   assert.match(await requester.locator("#decision").innerText(), /Needs a second person/);
@@ -123,15 +128,15 @@ test("a second person approves an override, and the first cannot", async (t) => 
   await follow(action(requester, "approval"));
   assert.equal(await requester.locator("#decision input[value=YES]:enabled").count(), 0);
   const form = { choice: "YES", why: "It is urgent", key: "own" };
-  assert.equal((await requester.request.post(requester.url(), { form, headers: { origin: site.url } })).status(), 409);
-  assert.equal(await acme.measure(idNumber(100)), "NONE");
+  assert.equal((await requester.request.post(requester.url(), { form, headers: { origin: cedarSite.url } })).status(), 409);
+  assert.equal(await cedar.measure(idNumber(100)), "NONE");
 
   await approver.reload();
   await follow(approver.locator("[data-kind=approvals] th a"));
   assert.match(await approver.locator("#decision").innerText(), /li.*Court order/s);
   await submitAction(approver, "YES");
-  assert.equal(await acme.measure(idNumber(100)), "LOCK");
-  assert.match(await acme.cli(["audit"]), /li +- +APPROVAL_REQUESTED.*wang +- +APPROVAL_GRANTED/s);
+  assert.equal(await cedar.measure(idNumber(100)), "LOCK");
+  assert.match(await cedar.cli(["audit"]), /li +- +APPROVAL_REQUESTED.*wang +- +APPROVAL_GRANTED/s);
 
   await requester.goto("/work?page=1");
   assert.equal(await requester.getByText("Request approved").count(), 1);

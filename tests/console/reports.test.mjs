@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { checkAllWidths, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
 
-const [acme] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }], config: '[lookups]\nlog = "lookups"' });
+const [acme] = await startConsortium({ members: [{ id: "acme" }, { id: "bolt" }] });
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
 await acme.flag(idNumber(1), { caseRef: "L-1" });
@@ -61,6 +61,7 @@ test("the report on one person opens from the Borrower page", async (t) => {
   await page.goto("/borrower");
   await page.locator("#q").fill(idNumber(1));
   await page.locator("#purpose").selectOption({ index: 1 });
+  await page.locator("#consent").fill("K-1");
   await navigating(page, () => page.locator("#q").press("Enter"));
   await page.locator("details:has(#report-why) summary").click();
   await page.locator("#report-why").fill("access request");

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { ALL_ROLES, checkAllWidths, eventually, follow, idNumber, search, signIn, startConsortium, subject, submitAction, unfold } from "./harness/index.mjs";
 
-const members = [{ id: "acme", config: '[local]\nstrict_four_eyes = true\n[brake]\ncustomers = 1\nwithin = "1h"' }, { id: "bolt" }];
+const members = [{ id: "acme", config: '[brake]\ncustomers = 1\nwithin = "1h"' }, { id: "bolt" }];
 const [acme, bolt] = await startConsortium({ members });
 const site = await acme.startConsole();
 const person = (name, roles) => acme.createToken(name, roles, ["--person", name]);
@@ -126,9 +126,7 @@ test("a measure cannot be confirmed while its refusal waits", async (t) => {
   assert.match(await (await post(page, "/work/brake", { choice: "YES", key: "brake", count: 1 })).text(), /already awaits a second person/);
 });
 
-test("an old loan, a flag without points and past arrears can be disputed", async (t) => {
-  const loan = { subject: subject(idNumber(4)), kind: "ACTIVITY_KIND_GRANTED", caseRef: "L-40", observedAt: daysAgo(40) };
-  await acme.call("Activities/RecordActivity", { activities: [loan] });
+test("a flag without points and past arrears can be disputed", async (t) => {
   await acme.flag(idNumber(4), { caseRef: "L-41", severity: "LOW", confidence: 1 });
   for (const cause of ["REPAID", "ERROR"]) {
     const statement = await acme.flag(idNumber(4), { caseRef: cause });
@@ -136,7 +134,6 @@ test("an old loan, a flag without points and past arrears can be disputed", asyn
   }
   const page = await signIn(t, site, li);
   await search(page, idNumber(4));
-  assert.equal(await link(page, "dispute-activity").count(), 1);
   assert.equal(await link(page, "dispute").count(), 2);
   await follow(page.locator("#past-arrears a"));
   await submitAction(page, "NOT_MINE");

@@ -120,7 +120,7 @@ test("only the same account returns to a case, and not after signing out", async
     [await acme.createToken("colleague"), false, false],
   ]) {
     const session = await startSession(site, token);
-    const path = (await session("/borrower", { form: { q: idNumber(1), purpose: "ENQUIRY" } })).headers.location;
+    const path = (await session("/borrower", { form: { q: idNumber(1), purpose: "ENQUIRY", consent: "K-1" } })).headers.location;
     if (signsOut) await session("/sign-out", { form: {} });
     const ended = await session(path, { localAddress: "127.0.0.2" });
     const { headers } = await session(ended.headers.location, { form: { token: next } });

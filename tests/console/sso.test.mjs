@@ -22,8 +22,6 @@ import { startTunnel } from "./harness/tunnel.mjs";
 
 const provider = await startProvider();
 const config = `
-[lookups]
-log = "lookups"
 [sso]
 issuer = "${provider.url}"
 ca_file = "${provider.certificate}"

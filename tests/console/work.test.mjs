@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { ALL_ROLES, checkAllWidths, eventually, follow, idNumber, interlock, signIn, startConsortium, subject, submitAction } from "./harness/index.mjs";
 
 const [acme, bolt] = await startConsortium({
-  members: [{ id: "acme", config: "[local]\nstrict_four_eyes = true" }, { id: "bolt" }],
+  members: [{ id: "acme" }, { id: "bolt" }],
   policy: (await interlock(["policy", "show", "reviewed"])).replace(/^dispute_deadline = .*/m, 'dispute_deadline = "6d"'),
 });
 const site = await acme.startConsole();

@@ -69,6 +69,7 @@ export async function search(page, text) {
   await page.goto("/borrower");
   await page.locator("#q").fill(text);
   await page.locator("#purpose").selectOption("ENQUIRY");
+  await page.locator("#consent").fill("K-1");
   await navigating(page, () => page.locator("#q").press("Enter"));
 }
 

@@ -10,6 +10,12 @@ import { Server, eventually, found, interlock, reserveAddress, temporaryDirector
 /** Every role that a token can have. */
 export const ALL_ROLES = ["lookup", "watch", "flag", "dispute", "review", "govern", "operate", "apply", "disclose"];
 
+/** The options that a look-up or a check needs. */
+export const CONSENT = ["--purpose", "test", "--consent", "K-1"];
+
+/** The configuration of a lender at which nobody needs a second person. */
+export const ONE_REVIEWER = "[local]\nstrict_four_eyes = false";
+
 const MEMBERS = [
   { id: "acme", name: "Acme Credit" },
   { id: "bolt", name: "Bolt Finance" },
@@ -22,17 +28,19 @@ const MEMBERS = [
  *
  * @param {object} [options]
  * @param {object[]} [options.members] Each `{ id, name, quota, config }`; the last two override the options below.
- * @param {string} [options.policy] The name of a sample policy, or a policy's text.
- * @param {string} [options.quota] Such as "5/1h".
+ * @param {string} [options.policy] The name of a sample policy, or a policy's text. Without a counter, it loses its rules on activity.
+ * @param {string} [options.quota] Such as "5/1h" or "none".
  * @param {string} [options.config] TOML for node.toml: top-level keys first, then any tables but `[api]`.
+ * @param {string} [options.counterKey] The public key file of a counter that the charter names. Each `config` needs its table.
  * @param {boolean} [options.governed] Whether members get keys, in `../governance/ID` beside their directories.
  * @param {number} [options.running] Starts only the first members, which then sign without waiting for the others.
  * @returns {Promise<Member[]>}
  */
-export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "", governed, running } = {}) {
+export async function startConsortium({ members = MEMBERS, policy = "automatic", quota, config = "", counterKey, governed, running } = {}) {
   const directory = temporaryDirectory();
   const path = (name) => join(directory, name);
-  writeFileSync(path("policy.toml"), policy.includes("\n") ? policy : await interlock(["policy", "show", policy]));
+  const rules = policy.includes("\n") ? policy : await interlock(["policy", "show", policy]);
+  writeFileSync(path("policy.toml"), counterKey ? rules : withoutActivityRules(rules));
   const describe = (member) => {
     const limit = member.quota ?? quota;
     const terms = [`name=${member.name ?? member.id}`, `borrower_contact=service@${member.id}.example`];
@@ -40,12 +48,25 @@ export async function startConsortium({ members = MEMBERS, policy = "automatic",
     if (limit) terms.push(`quota=${limit}`);
     return `--member=${member.id}=${reserveAddress()},${terms.join(",")}`;
   };
-  await found(directory, ["--name", "north", "--policy", path("policy.toml"), ...members.map(describe)]);
+  const counter = counterKey ? ["--counter-key", counterKey] : [];
+  await found(directory, ["--name", "north", "--policy", path("policy.toml"), ...counter, ...members.map(describe)]);
   const started = members.slice(0, running).map((member) => new Member(path(member.id), { config, ...member }));
   after(() => Promise.all(started.map((member) => member.close())));
   await Promise.all(started.map((member) => member.start(running ? ["--force-sign", "a test"] : [])));
   await Promise.all(started.map((member) => member.ready()));
   return started;
+}
+
+function withoutActivityRules(policy) {
+  const tables = policy.split(/^(?=\[)/m);
+  return tables.filter((table) => !table.startsWith("[[activity")).join("");
+}
+
+function documented(method, request) {
+  const withNotices = (items) => items.map((item) => ({ noticeRef: "N-1", ...item }));
+  if (method === "Platform/RaiseFlags") return { ...request, flags: withNotices(request.flags) };
+  if (method === "Loans/ReportLoans") return { ...request, loans: withNotices(request.loans) };
+  return /Lookup$|GetCase|CheckApplication/.test(method) ? { purpose: "test", consent: "K-1", ...request } : request;
 }
 
 /** A member and its node. */
@@ -62,16 +83,17 @@ class Member {
     const lines = [
       `member = "${id}"`,
       'charter = "../charter.toml"\npepper = "../pepper.key"\nfeed_key = "feed.key"\ndata = "data"',
+      /^country/m.test(config) ? "" : 'country = "CN"',
       /^time_zone/m.test(config) ? "" : 'time_zone = "Asia/Shanghai"',
       config,
-      `[api]\nsocket = "api.sock"\ntokens = "tokens.toml"\nlisten = "${new URL(this.address).host}"`,
+      `[api]\nsocket = "api.sock"\nlisten = "${new URL(this.address).host}"`,
     ];
     writeFileSync(join(directory, "node.toml"), lines.join("\n"));
   }
 
-  /** Starts the node, also after `stop`. */
-  async start(options = []) {
-    this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml"), ...options]);
+  /** Starts the node, also after `stop`. `program` may be that of the last release. */
+  async start(options = [], program = undefined) {
+    this.node = new Server(["node", "run", "--config", join(this.directory, "node.toml"), ...options], {}, program);
     await this.node.waitFor(`${this.id} listens`, () => this.node.log.includes(": ready member="));
     this.#backendToken ??= await this.createToken("backend", ALL_ROLES, ["--backend"]);
   }
@@ -99,18 +121,21 @@ class Member {
     return interlock([...args, "--node", `unix:${join(this.directory, "api.sock")}`], options);
   }
 
-  /** Creates a token, and returns its text. */
-  async createToken(name, roles = ALL_ROLES, options = []) {
+  /** Creates a token, by default for the person with that name, and returns its text. */
+  async createToken(name, roles = ALL_ROLES, options = ["--person", name]) {
     const created = await this.cli(["token", "create", "--name", name, "--role", roles.join(","), ...options, "-o", "json"]);
     return created.match(/ilk_\w+/)[0];
   }
 
-  /** Calls the JSON API, as in `call("Platform/Lookup", { ... })`. The default token has every role. */
+  /**
+   * Calls the JSON API, as in `call("Platform/Lookup", { ... })`. The default token has every role.
+   * It adds the consent or the notices that the method needs.
+   */
   async call(method, request = {}, token = this.#backendToken) {
     const response = await fetch(`${this.address}/interlock.v1.${method}`, {
       method: "POST",
       headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
-      body: JSON.stringify(request),
+      body: JSON.stringify(documented(method, request)),
     });
     const text = await response.text();
     assert.ok(response.ok, `${method} at ${this.id}: ${text}`);
@@ -132,7 +157,7 @@ class Member {
 
   /** The measure that this member enforces on an ID number, such as "LOCK". */
   async measure(idNumber) {
-    const { decisions } = await this.call("Platform/Lookup", { subjects: [subject(idNumber)], purpose: "test" });
+    const { decisions } = await this.call("Platform/Lookup", { subjects: [subject(idNumber)] });
     return (decisions[0].apply ?? "MEASURE_NONE").replace("MEASURE_", "");
   }
 

@@ -1,7 +1,7 @@
 // Everything that a browser test needs.
 
 export { LANGUAGES, WIDTHS, chooseLanguage, follow, navigating, navigationPaths, search } from "./chromium.mjs";
-export { ALL_ROLES, idNumber, startConsortium, subject } from "./consortium.mjs";
+export { ALL_ROLES, CONSENT, ONE_REVIEWER, idNumber, startConsortium, subject } from "./consortium.mjs";
 export { request, startSession } from "./http.mjs";
 export { checkAccessibility, checkAllWidths, openPage, signIn, submitAction, unfold } from "./pages.mjs";
-export { Server, eventually, interlock, reserveAddress, temporaryDirectory, tryInterlock } from "./process.mjs";
+export { Server, eventually, interlock, lastRelease, reserveAddress, temporaryDirectory, tryInterlock } from "./process.mjs";

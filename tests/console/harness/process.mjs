@@ -15,6 +15,9 @@ const POLL_MS = 25;
 const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
 const target = process.env.CARGO_TARGET_DIR ?? join(cache, "interlock/target");
 const program = process.env.INTERLOCK ?? join(target, "debug/interlock");
+const releases = process.env.INTERLOCK_RELEASED;
+/** The program of the last release, if it has been built: see tests/released/README.md. */
+export const lastRelease = releases && join(releases, "interlock-bec0c64f");
 // The developer's own node and token must not leak into a test.
 const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("INTERLOCK")));
 
@@ -90,8 +93,8 @@ export class Server {
   #child;
   #closed;
 
-  constructor(args, env) {
-    this.#child = spawn(program, args, { env: { ...inherited, ...env }, stdio: ["ignore", "pipe", "pipe"] });
+  constructor(args, env, path = program) {
+    this.#child = spawn(path, args, { env: { ...inherited, ...env }, stdio: ["ignore", "pipe", "pipe"] });
     running.add(this.#child);
     this.#child.stdout.setEncoding("utf8").on("data", (text) => (this.stdout += text));
     this.#child.stderr.setEncoding("utf8").on("data", (text) => (this.log += text));

@@ -8,7 +8,7 @@ mod country;
 mod database;
 mod environment;
 mod files;
-mod imports;
+mod inspection;
 mod keyholder;
 mod loans;
 mod local;
@@ -17,17 +17,19 @@ mod problems;
 mod retention;
 mod retired;
 pub(crate) mod sandbox;
+mod settings;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{bail, ensure};
 use interlock_record::{Country, MemberId, Span};
 use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
-use serde::Deserialize;
+use serde::de::{DeserializeOwned, Error as _};
+use serde::{Deserialize, Deserializer};
 
 pub use crate::access::sso_config::{RoleName, SsoConfig};
 use crate::custody::passphrase::{PassphraseConfig, PassphraseSource};
@@ -38,11 +40,11 @@ pub use address::required_host_and_port;
 pub use api::ApiConfig;
 pub use cluster::{ClusterConfig, Reads};
 pub(crate) use counter::create_counter_marker;
-pub use counter::{CounterConfig, MISSING_COUNTER};
+pub use counter::{CounterConfig, LACKS_COUNTER, MISSING_COUNTER};
 pub use database::DatabaseConfig;
 pub use environment::{DEFAULT_COUNTER_PATH, DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
-pub use imports::ImportsConfig;
+pub use inspection::Inspection;
 pub use keyholder::SignerConfig;
 pub use loans::{Amount, LoansConfig};
 pub use local::{BrakeConfig, LocalConfig};
@@ -107,33 +109,34 @@ pub struct Config {
     #[serde(default, deserialize_with = "address::host_and_port")]
     pub listen: Option<String>,
     /// Where the platform's backend reaches it.
+    #[serde(default)]
     pub api: ApiConfig,
     /// Single sign-on for staff; none: the API accepts only its own tokens.
     pub sso: Option<SsoConfig>,
     /// What is this member's own.
     #[serde(default)]
     pub local: LocalConfig,
-    /// What is required of imported files.
-    #[serde(default)]
-    pub imports: ImportsConfig,
     /// How loan reports are read.
     #[serde(default)]
     pub loans: LoansConfig,
-    /// The time zone of the dates that borrowers are told, such as `Asia/Shanghai`. Default: the machine's.
-    pub time_zone: Option<String>,
-    /// The country of identity numbers and phones that name none. Default: China.
-    pub country: Option<Country>,
+    /// The time zone of dates, and of times without an offset, such as `Asia/Shanghai`.
+    #[serde(deserialize_with = "time_zone")]
+    pub time_zone: TimeZone,
+    /// The country of identity numbers and phones that name none.
+    pub country: Country,
     /// How borrowers reach this member, as its notices say. Default: `borrower_contact` in the charter.
     pub borrower_contact: Option<String>,
-    /// The brake on measures that come to many customers at once; none: there is none.
-    pub brake: Option<BrakeConfig>,
-    /// Who is looked up, by whom and why: how that is logged; none: not at all.
-    pub lookups: Option<LookupsConfig>,
+    /// The brake on measures that come to many customers at once.
+    #[serde(default)]
+    pub brake: BrakeConfig,
+    /// Who is looked up, by whom and why: how that is logged.
+    #[serde(default)]
+    pub lookups: LookupsConfig,
     /// Where Prometheus reaches it; none: nowhere.
     pub metrics: Option<MetricsConfig>,
     /// The member's other nodes and their database; none: this is its only node.
     pub cluster: Option<ClusterConfig>,
-    /// The consortium's counter; none: applications and loans are shared through the feeds.
+    /// The consortium's counter; none: applications and loans are not shared.
     pub counter: Option<CounterConfig>,
     /// A clock that stands still until it is stepped from outside: for simulations and tests only,
     /// and refused if other members are on other machines. Default: the system's clock.
@@ -178,6 +181,35 @@ const fn first_feed() -> u32 {
     1
 }
 
+fn time_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<TimeZone, D::Error> {
+    let name = String::deserialize(deserializer)?;
+    TimeZone::get(&name).map_err(|_| {
+        D::Error::custom(format!(
+            "expected the name of a time zone such as Asia/Shanghai, got {name:?}"
+        ))
+    })
+}
+
+/// Reads a setting that `"none"` turns off.
+fn or_none<'de, D: Deserializer<'de>, T: DeserializeOwned>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
+    let value = toml::Value::deserialize(deserializer)?;
+    if value.as_str() == Some("none") {
+        return Ok(None);
+    }
+    T::deserialize(value)
+        .map(Some)
+        .map_err(|error| D::Error::custom(format!("{}; \"none\" turns it off", error.message())))
+}
+
+/// Gives a path that the configuration does not state its default.
+fn default_path(path: &mut PathBuf, beside: &Path, name: &str) {
+    if path.as_os_str().is_empty() {
+        *path = beside.with_file_name(name);
+    }
+}
+
 /// The node's files do not fit its configuration. The message names the command that fixes it.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
@@ -187,7 +219,7 @@ impl Config {
     /// Reads a configuration file and applies the `INTERLOCK__*` variables over it.
     ///
     /// # Errors
-    /// When the file cannot be read, or a setting or variable is invalid; says which.
+    /// When the file cannot be read, or settings or variables are invalid; names them all.
     pub fn load(path: &Path) -> anyhow::Result<Self> {
         Self::load_with(path, &Environment::of_process())
     }
@@ -201,32 +233,34 @@ impl Config {
     }
 
     fn load_with(path: &Path, environment: &Environment) -> anyhow::Result<Self> {
-        let source = || environment.describe(path);
-        let (mut config, retired_keys) = environment.load::<Self>(ConfigFile::Node, path)?;
-        config.retired_keys = retired_keys;
-        config.variables = environment.names().collect();
-        config.resolve(path.parent().unwrap_or(Path::new(".")));
-        config.check().with_context(source)?;
-        Ok(config)
+        let (config, settings) = inspection::read(path, environment)?;
+        settings::accept(config, &settings.faults)
     }
 
-    /// Makes paths whole, and fills in the one whose default depends on others.
+    /// Makes paths whole, and fills in those whose defaults depend on others.
     fn resolve(&mut self, base: &Path) {
-        if self.last_signed.as_os_str().is_empty() {
-            // Each feed has its own: a member that comes back in a new one starts with nothing.
-            let name = match self.feed {
-                1 => LAST_SIGNED.to_owned(),
-                feed => format!("{LAST_SIGNED}.{feed}"),
-            };
-            self.last_signed = self
-                .feed_key
-                .as_deref()
-                .unwrap_or(Path::new(""))
-                .with_file_name(name);
+        // Each feed has its own: a member that comes back in a new one starts with nothing.
+        let name = match self.feed {
+            1 => LAST_SIGNED.to_owned(),
+            feed => format!("{LAST_SIGNED}.{feed}"),
+        };
+        let feed_key = self.feed_key.as_deref().unwrap_or(Path::new(""));
+        default_path(&mut self.last_signed, feed_key, &name);
+        default_path(&mut self.api.socket, &self.last_signed, "interlock.sock");
+        default_path(&mut self.api.tokens, &self.last_signed, "tokens.toml");
+        default_path(&mut self.lookups.log, &self.data, "lookups");
+        if let Some(cluster) = &mut self.cluster {
+            default_path(&mut cluster.keys, &self.last_signed, "cluster.keys");
         }
 
-        let default_keys = self.last_signed.with_file_name("cluster.keys");
-        let mut required = vec![&mut self.charter, &mut self.data, &mut self.last_signed];
+        let mut required = vec![
+            &mut self.charter,
+            &mut self.data,
+            &mut self.last_signed,
+            &mut self.api.socket,
+            &mut self.api.tokens,
+            &mut self.lookups.log,
+        ];
         if let Some(ClusterConfig {
             keys,
             password_file,
@@ -234,9 +268,6 @@ impl Config {
             ..
         }) = &mut self.cluster
         {
-            if keys.as_os_str().is_empty() {
-                *keys = default_keys;
-            }
             required.extend(
                 [Some(keys), password_file.as_mut(), ca_file.as_mut()]
                     .into_iter()
@@ -260,8 +291,6 @@ impl Config {
             self.signer
                 .as_mut()
                 .and_then(|signer| signer.socket.as_mut()),
-            self.api.socket.as_mut(),
-            self.api.tokens.as_mut(),
             self.api.certificate.as_mut(),
             self.api.key.as_mut(),
             self.api.client_certificates.as_mut(),
@@ -269,26 +298,10 @@ impl Config {
             self.content_keys.as_mut(),
             self.placeholders.as_mut(),
             self.counter.as_mut().map(|counter| &mut counter.key),
-            self.lookups.as_mut().map(|lookups| &mut lookups.log),
         ];
         for path in required.into_iter().chain(optional.into_iter().flatten()) {
             *path = base.join(&*path);
         }
-    }
-
-    /// The time zone of the dates that borrowers are told.
-    ///
-    /// # Errors
-    /// When there is none of that name.
-    pub(crate) fn time_zone(&self) -> anyhow::Result<TimeZone> {
-        let Some(name) = &self.time_zone else {
-            return Ok(TimeZone::system());
-        };
-        TimeZone::get(name).with_context(|| {
-            format!(
-                "time_zone: expected the name of a time zone such as Asia/Shanghai, got {name:?}"
-            )
-        })
     }
 
     /// Opens the store, or creates it.
@@ -315,24 +328,32 @@ impl Config {
         name.into()
     }
 
-    fn check(&self) -> anyhow::Result<()> {
-        self.keyholder()?;
-        PassphraseSource::try_from(self.passphrase.clone())?;
-        self.api.check()?;
-        self.sso
-            .as_ref()
-            .map_or(Ok(()), |sso| sso.check(self.api.tokens.as_deref()))?;
-        self.retention.check()?;
-        self.counter.as_ref().map_or(Ok(()), CounterConfig::check)?;
-        self.cluster
-            .as_ref()
-            .map_or(Ok(()), |cluster| cluster.check(self))?;
+    /// Whether the node has a store.
+    pub fn has_store(&self) -> bool {
+        std::fs::read_dir(&self.data).is_ok_and(|mut entries| entries.next().is_some())
+    }
 
-        ensure!(
-            !self.local.four_eyes || self.api.tokens.is_some(),
-            "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"
-        );
-        self.time_zone()?;
+    /// The settings that are out of range, or do not fit together.
+    fn faults(&self) -> impl Iterator<Item = anyhow::Error> {
+        let checks = [
+            self.keyholder().map(drop),
+            PassphraseSource::try_from(self.passphrase.clone()).map(drop),
+            self.api.check(),
+            self.sso.as_ref().map_or(Ok(()), SsoConfig::check),
+            self.retention.check(),
+            self.loans.check(),
+            self.counter.as_ref().map_or(Ok(()), CounterConfig::check),
+            self.cluster.as_ref().map_or(Ok(()), |it| it.check(self)),
+            self.check_cache(),
+            self.check_contact(),
+            self.check_content_keys(),
+            self.lookups.check(&self.data),
+            self.metrics.as_ref().map_or(Ok(()), MetricsConfig::check),
+        ];
+        checks.into_iter().filter_map(Result::err)
+    }
+
+    fn check_cache(&self) -> anyhow::Result<()> {
         if let Some(mib) = self.cache_mib.filter(|mib| !CACHE_MIB.contains(mib)) {
             bail!(
                 "cache_mib: expected {} to {}, got {mib}",
@@ -340,26 +361,27 @@ impl Config {
                 CACHE_MIB.end()
             );
         }
+        Ok(())
+    }
 
+    fn check_contact(&self) -> anyhow::Result<()> {
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
         ensure!(
             self.borrower_contact.as_deref().is_none_or(is_line),
             "borrower_contact: expected 1 to 256 bytes without control characters"
         );
+        Ok(())
+    }
 
+    fn check_content_keys(&self) -> anyhow::Result<()> {
         let keys = self.content_keys();
-        let data = &self.data;
         ensure!(
-            !keys.starts_with(data) && !data.starts_with(&keys),
+            !keys.starts_with(&self.data) && !self.data.starts_with(&keys),
             "content_keys: expected a directory outside of data, got {}: copies of data would hold the keys",
             keys.display()
         );
-
-        self.lookups
-            .as_ref()
-            .map_or(Ok(()), |lookups| lookups.check(data))?;
-        self.metrics.as_ref().map_or(Ok(()), MetricsConfig::check)
+        Ok(())
     }
 }
 
@@ -384,13 +406,13 @@ impl MetricsConfig {
 }
 
 /// Names the file, line and setting of an error.
-fn locate(error: &toml::de::Error, path: &Path, text: &str) -> anyhow::Error {
+fn locate(error: &toml::de::Error, path: &Path, text: &str) -> String {
     let offset = error.span().map_or(0, |span| span.start);
     let line = text[..offset].matches('\n').count() + 1;
     let setting = setting_before(&text[..offset]);
     let setting = setting.map_or_else(String::new, |setting| format!("{setting}: "));
     let message = error.message().replace('\n', ", ");
-    anyhow::anyhow!("{}:{line}: {setting}{message}", path.display())
+    format!("{}:{line}: {setting}{message}", path.display())
 }
 
 /// The setting whose value begins behind this text, such as `api.listen`; none: no value begins there.
@@ -419,36 +441,125 @@ pub fn content_keys_beside(data: &Path) -> PathBuf {
 mod tests {
     use super::*;
 
+    const REQUIRED: &str = "charter = 'c'\nmember = 'acme'\nfeed_key = 'keys/f'\npepper = 'p'\ndata = 'state/d'\n\
+        country = 'CN'\ntime_zone = 'UTC'\n";
+
+    impl Config {
+        /// Loads a file with the required keys and `more`.
+        pub(crate) fn with_keys(more: &str) -> anyhow::Result<Self> {
+            load(&format!("{REQUIRED}{more}"))
+        }
+    }
+
+    fn load(text: &str) -> anyhow::Result<Config> {
+        let directory = tempfile::tempdir()?;
+        let file = directory.path().join("node.toml");
+        std::fs::write(&file, text)?;
+        Config::load_file(&file)
+    }
+
+    #[test]
+    fn the_required_keys_alone_turn_every_safeguard_on() {
+        let config = Config::with_keys("").expect("valid");
+        assert!(config.api.socket.ends_with("keys/interlock.sock"));
+        assert!(config.api.tokens.ends_with("keys/tokens.toml"));
+        assert!(config.lookups.log.ends_with("state/lookups"));
+        assert!(config.local.four_eyes() && config.local.require_notice);
+        assert_eq!(config.brake.customers, Some(200));
+        assert_eq!(
+            config.lookups.require,
+            [RequiredField::Purpose, RequiredField::Consent]
+        );
+        assert_eq!(config.loans.renew_every, Span::from_days(14));
+        assert_eq!(config.loans.report_interval, Some(Span::from_days(35)));
+        assert_eq!(config.loans.minimum().to_string(), "1.00");
+
+        // Nothing is deleted unless the lender says so.
+        assert_eq!(config.lookups.keep, None);
+        assert_eq!(config.retention.journal, None);
+        assert_eq!(config.retention.idempotency_keys, None);
+    }
+
+    #[test]
+    fn each_opt_out_turns_its_safeguard_off() {
+        let config = Config::with_keys(
+            "local = { strict_four_eyes = false, require_notice = false }\nbrake.customers = 'none'\n\
+             lookups.require = []\nloans = { report_interval = 'none', min_overdue_amount = 0 }",
+        )
+        .expect("valid");
+        assert!(!config.local.four_eyes() && !config.local.require_notice);
+        assert!(config.brake.settings().expect("valid").is_none());
+        assert!(config.lookups.require.is_empty());
+        assert_eq!(config.loans.report_interval, None);
+        assert_eq!(config.loans.minimum(), Amount(0));
+    }
+
+    #[test]
+    fn four_eyes_is_on_if_either_name_says_so() {
+        for (keys, expected) in [
+            ("four_eyes = true", true),
+            ("four_eyes = false", false),
+            ("four_eyes = true\nstrict_four_eyes = false", true),
+            ("four_eyes = false\nstrict_four_eyes = true", true),
+        ] {
+            let config = Config::with_keys(&format!("[local]\n{keys}")).expect(keys);
+            assert_eq!(config.local.four_eyes(), expected, "{keys}");
+        }
+    }
+
+    #[test]
+    fn every_fault_is_named_once() {
+        let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\n\
+            time_zone = 'Mars/Olympus'\ncache_mib = 1\n\
+            [api]\nlistn = 1\nstrict_input = false\n\
+            [loans]\nstrict = false\nrenew_every = 'none'\n\
+            [imports]\n[unknown]\na = 1\nb = 2\n";
+        let error = load(text).expect_err("invalid").to_string();
+        let expected = [
+            "node.toml:6: time_zone: expected the name of a time zone",
+            "node.toml:9: unknown field `listn`",
+            "node.toml:13: loans.renew_every: ",
+            "node.toml:15: unknown field `unknown`",
+            "api.strict_input: cannot be turned off",
+            "loans.strict: cannot be turned off",
+            "missing field `country`",
+            "cache_mib: expected 16",
+        ];
+        assert_eq!(error.lines().count(), expected.len(), "{error}");
+        for (line, expected) in error.lines().zip(expected) {
+            assert!(line.contains(expected), "{expected}: {error}");
+        }
+
+        let error = load("").expect_err("empty").to_string();
+        assert_eq!(error.matches("missing field").count(), 6, "{error}");
+    }
+
     #[test]
     fn a_wrong_value_is_named_by_file_line_and_setting() {
-        let directory = tempfile::tempdir().expect("a directory");
-        let file = directory.path().join("node.toml");
-        let start =
-            "charter = \"c\"\nmember = \"acme\"\nfeed_key = \"f\"\npepper = \"p\"\ndata = \"d\"\n";
         for (rest, expected) in [
             (
                 "listen = \"0.0.0.0\"\n[api]\nsocket = \"s\"\n",
-                "node.toml:6: listen: expected host:port",
+                "node.toml:8: listen: expected host:port",
             ),
             (
                 "listen = \":7100\"\n[api]\nsocket = \"s\"\n",
-                "node.toml:6: listen: expected host:port",
+                "node.toml:8: listen: expected host:port",
             ),
             (
                 "listen = \"a:70000\"\n[api]\nsocket = \"s\"\n",
-                "node.toml:6: listen: expected host:port",
+                "node.toml:8: listen: expected host:port",
             ),
             (
                 "[api]\nlisten = \"127.0.0.1\"\n",
-                "node.toml:7: api.listen: expected an IP address",
+                "node.toml:9: api.listen: expected an IP address",
             ),
             (
                 "[api]\nsocket = \"s\"\n[metrics]\nlisten = \"localhost:9100\"\n",
-                "node.toml:9: metrics.listen: expected an IP",
+                "node.toml:11: metrics.listen: expected an IP",
             ),
             (
                 "seen_every = 60\n[api]\nsocket = \"s\"\n",
-                "node.toml:6: seen_every: ",
+                "node.toml:8: seen_every: ",
             ),
             (
                 "[api]\nsocket = \"s\"\n[retention]\njournal = \"179d\"\n",
@@ -458,16 +569,19 @@ mod tests {
                 "[api]\nsocket = \"s\"\n[retention]\nidempotency_keys = \"1h\"\n",
                 "retention.idempotency_keys: expected at least 1d, got 1h",
             ),
+            ("brake.customers = 'off'", "\"none\" turns it off"),
+            ("loans.renew_every = '0s'", "loans.renew_every: expected"),
         ] {
-            std::fs::write(&file, format!("{start}{rest}")).expect("it is ours");
-            let error = format!("{:#}", Config::load(&file).expect_err(rest));
+            let error = format!("{:#}", Config::with_keys(rest).expect_err(rest));
             assert!(error.contains(expected), "{rest}: {error}");
         }
         for listen in ["0.0.0.0:7100", "[::]:7100", "node.acme.example:7100"] {
-            let text = format!("{start}listen = \"{listen}\"\n[api]\nlisten = \"[::1]:7200\"\n");
-            std::fs::write(&file, text).expect("it is ours");
+            let text = format!("listen = \"{listen}\"\n[api]\nlisten = \"[::1]:7200\"\n");
             assert_eq!(
-                Config::load(&file).expect("it is right").listen.as_deref(),
+                Config::with_keys(&text)
+                    .expect("it is right")
+                    .listen
+                    .as_deref(),
                 Some(listen)
             );
         }

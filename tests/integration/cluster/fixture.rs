@@ -48,6 +48,25 @@ impl Node {
         std::fs::write(path, config.to_string()).expect("the file is writable");
     }
 
+    /// States the settings that the released program must have to share a cluster with this one.
+    pub(crate) fn state_safe_settings(&self) {
+        self.reconfigure(|config| {
+            config["api"]["tokens"] = toml_edit::value("tokens.toml");
+            config["loans"]["renew_every"] = toml_edit::value("14d");
+            config["brake"]["customers"] = toml_edit::value(200);
+            for (table, key) in [
+                ("api", "restrict_lender_names"),
+                ("imports", "require_map"),
+                ("loans", "confirm_reinstatement"),
+                ("loans", "strict"),
+                ("local", "require_notice"),
+                ("local", "strict_four_eyes"),
+            ] {
+                config[table][key] = toml_edit::value(true);
+            }
+        });
+    }
+
     /// Runs a command with its configuration file.
     pub(crate) fn offline(&self, words: &[&str]) -> CommandOutput {
         say(&[words, &["--config", word(&self.path("node.toml"))]].concat())
@@ -172,7 +191,6 @@ impl Cluster {
             node.reconfigure(|config| {
                 config["listen"] = node.address.as_str().into();
                 config["api"]["listen"] = api.as_str().into();
-                config["api"]["tokens"] = "tokens.toml".into();
                 config["metrics"]["listen"] = metrics.as_str().into();
                 config["cluster"]["name"] = name.into();
                 config["cluster"]["database"] = postgres.url(DATABASE).into();

@@ -275,7 +275,7 @@ async fn a_standby_that_cannot_reach_the_leader_leaves_the_balancer() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
-async fn retired_keys_do_not_set_a_node_apart_from_a_released_sibling() {
+async fn the_defaults_equal_the_safe_settings_of_a_released_sibling() {
     let Some(released) = NEWEST_RELEASE.program() else {
         return;
     };
@@ -288,6 +288,7 @@ async fn retired_keys_do_not_set_a_node_apart_from_a_released_sibling() {
             config["batched_rows"] = toml_edit::value(is_set);
         });
     }
+    cluster.nodes[1].state_safe_settings();
     cluster.nodes[1].start_program(&released);
     cluster.nodes[2].start();
     cluster.roles().await;

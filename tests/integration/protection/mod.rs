@@ -113,6 +113,7 @@ struct Lender {
     backend: Client,
     metrics: String,
     console: ConsoleSession,
+    has_counter: bool,
 }
 
 impl Lender {
@@ -124,6 +125,7 @@ impl Lender {
         database: Option<CounterDatabase>,
         adjust: impl Fn(&mut DocumentMut),
     ) -> Self {
+        let has_counter = database.is_some();
         let plan = Plan {
             lenders: &["acme", "bolt", "coin"],
             database,
@@ -153,6 +155,7 @@ impl Lender {
                 .to_owned(),
             console: ConsoleSession::start_in(&node.home, &node.api(), &clerk).await,
             setup,
+            has_counter,
         };
         this.expect(&[]).await;
         this
@@ -164,6 +167,11 @@ impl Lender {
 
     /// Today must be green exactly if nothing is listed, and no condition may degrade the node.
     async fn expect(&self, conditions: &[(&str, u64)]) -> String {
+        let mut conditions = conditions.to_vec();
+        // A consortium that shares only flags does not notice stacking.
+        if !self.has_counter {
+            conditions.push(("STACKING", 1));
+        }
         let badge = if conditions.is_empty() {
             "The node is ready"
         } else {
@@ -171,7 +179,7 @@ impl Lender {
         };
         eventually(badge, async || {
             let page =
-                expect_everywhere(self.node(), &self.metrics, &self.console, conditions).await;
+                expect_everywhere(self.node(), &self.metrics, &self.console, &conditions).await;
             if page.contains(badge) {
                 Ok(page)
             } else {

@@ -16,7 +16,7 @@ use crate::support::needles::{contains, files};
 use crate::support::tokens::create;
 
 impl Lender {
-    /// Reports arrears without the notice that production settings require.
+    /// Reports arrears without the notice that they need.
     fn without_notice(&self, borrowers: Range<usize>) -> v1::ReportLoansRequest {
         let mut request = self.current(borrowers);
         for report in &mut request.loans {
@@ -244,22 +244,19 @@ async fn a_dead_nightly_job_is_noticed_with_or_without_a_counter() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_missing_interval_is_a_note_and_a_missing_backup_a_warning() {
+async fn a_missing_backup_is_listed_and_reports_are_missed_after_35_days_by_default() {
     let forget = |config: &mut toml_edit::DocumentMut| {
         config["loans"]["report_interval"] = toml_edit::Item::None;
     };
     let lender = Lender::start_with(None, forget).await;
     assert_eq!(lender.send(&lender.current(0..5)).await, 0);
-    let note = lender.finding("REPORT_INTERVAL");
-    assert_eq!(note["state"], "GOOD");
-    assert!(
-        note["fix"].to_string().contains("report_interval"),
-        "{note}"
-    );
 
     let later = lender.setup.now().plus(Span::from_days(3));
     lender.setup.advance(later).await;
     lender.expect(&[("BACKUP", 1)]).await;
     back_up(lender.node()).await;
     lender.expect(&[]).await;
+
+    lender.wait(32 * 24 + 1).await;
+    lender.expect(&[("MISSING_REPORTS", 5)]).await;
 }

@@ -122,13 +122,7 @@ mod ci {
     #[tokio::test]
     #[ignore = "needs rsync: runs in `scripts/test ci`"]
     async fn its_copies_restore_a_node_and_survive_the_loss() {
-        let consortium = Consortium::found(&["acme"]);
-        consortium.nodes[0].edit(
-            "node.toml",
-            "[api]",
-            "[lookups]\nlog = 'lookups'\n[api]\ntokens = 'tokens.toml'",
-        );
-        let mut consortium = consortium.run(1).await;
+        let mut consortium = Consortium::start(&["acme"], 1).await;
         let acme = &mut consortium.nodes[0];
         let logs = off_site(acme, "logs");
         let keys = off_site(acme, "keys");

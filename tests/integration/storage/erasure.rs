@@ -4,7 +4,9 @@
 use std::path::{Path, PathBuf};
 
 use interlock_engine::ledger::rows::{DestroyingRow, LogRow, StoredRow};
-use interlock_engine::ledger::{Column, Draft, Ledger as _, MetaKey, number_key, target_key};
+use interlock_engine::ledger::{
+    Changes, Column, Draft, Ledger as _, MetaKey, number_key, target_key,
+};
 use interlock_engine::replica::{
     Input, Replica, SaltedDraft, SigningPrecondition, subject_evidence,
 };
@@ -14,6 +16,7 @@ use interlock_record::{
 };
 use interlock_store::{ContentKeys, Store, restore};
 use interlock_trials::consortium::{Consortium as MadeUp, POLICY, Shape, feed};
+use interlock_trials::feed_activity;
 use interlock_trials::random_statements::hard_flag;
 use interlock_wire::v1::Severity;
 
@@ -186,10 +189,8 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
     let dir = tempfile::tempdir().expect("a directory of our own");
     let data = dir.path().join("data");
     let keys = ContentKeys::open(&dir.path().join("content-keys")).expect("opens");
-    let salt = |number: u64| -> [u8; 16] {
-        let mut dice = interlock_trials::dice::Dice::new(number);
-        std::array::from_fn(|_| dice.next().to_be_bytes()[0])
-    };
+    // Two full records, at the seconds 1 and 2.
+    let salt = |number: u32| feed_activity::salt(at((1 + number / 256).into()), number % 256);
     let step = |member: &mut Member, second, input| {
         let step = member
             .replica
@@ -198,9 +199,13 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
         member.store.commit(&step.changes).expect("it writes");
     };
     let mut member = Member::open(&data);
-    member.replica = member.replica.without_clock_check();
-    let application = |number: u64| {
-        let subject = SubjectTag([salt(!number); 2].concat().try_into().expect("32 bytes"));
+    let application = |number: u32| {
+        let subject = SubjectTag(
+            [feed_activity::salt(at(9), number); 2]
+                .concat()
+                .try_into()
+                .expect("32 bytes"),
+        );
         let (id_type, kind, observed_at) = (IdType::IdNumber, ActivityKind::Applied, at(0));
         let activity = Activity {
             subject,
@@ -210,11 +215,19 @@ fn aged_applications_leave_the_disk_although_the_node_crashed_in_the_middle_of_a
             case_ref: None,
             journey: None,
         };
-        SaltedDraft::new(salt(number), Statement::Activity(activity))
+        Statement::Activity(activity)
     };
-    let statements = (0..512).map(application).collect();
-    step(&mut member, 1, Input::publish(1, statements, None));
-    member.flag(2, SALT, CASE);
+    let statements: Vec<_> = (0..512).map(application).collect();
+    let commit = |store: &mut Store, changes: &Changes| store.commit(changes).expect("it writes");
+    for (second, record) in (1..).zip(statements.chunks(256)) {
+        let opening = member.consortium.opening(member.feed, forced());
+        feed_activity::append(&mut member.store, commit, opening, at(second), record);
+    }
+    drop(member);
+
+    let mut member = Member::open(&data);
+    member.replica = member.replica.without_clock_check();
+    member.flag(3, SALT, CASE);
     member.store.compact().expect("it writes");
     step(&mut member, 92 * DAY, Input::Tick);
     assert!(member.replica.is_erasing(), "half of them are left");

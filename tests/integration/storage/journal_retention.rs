@@ -13,7 +13,7 @@ use tonic_types::StatusExt as _;
 use crate::eventually;
 use crate::released::fixture::Released;
 use crate::released::releases::EXPIRED_C1959F6;
-use crate::support::commands::{cli, json};
+use crate::support::commands::{CONSENT, cli, json};
 use crate::support::consortium::Consortium;
 use crate::support::needles::{contains, files};
 use crate::support::node::Node;
@@ -24,11 +24,12 @@ const CLOCK: &str = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n";
 const RETENTION: &str = "[retention]\njournal = \"400d\"\nidempotency_keys = \"400d\"\n[api]";
 const ANN: &str = "--id-number 11010519491231002X";
 const BOB: &str = "--id-number 999999199001010016";
-const OVERDUE: &str = "--reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK";
+const OVERDUE: &str =
+    "--reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK --notice-ref N-1";
 
 /// A lone member whose clock stands at the start of 2090, and whose evidence is kept for 30 days.
 fn found() -> Consortium {
-    let config = &format!("time_zone = \"UTC\"\nretention_every = \"1s\"\n{CLOCK}");
+    let config = &format!("retention_every = \"1s\"\n{CLOCK}");
     let limits = "min_keep = \"1d\"\nretention = \"30d\"\nmax_clock_skew = ";
     Consortium::found_fully(&["acme"], POLICY, config, |_, _| String::new())
         .rewrite_charter(|text| text.replace("max_clock_skew = ", limits))
@@ -229,10 +230,7 @@ fn holders(node: &Node, tag: &[u8]) -> Vec<PathBuf> {
 
 /// Gives a borrower a history of which nothing is left by 2092, and returns the borrower's tag.
 fn make_history(node: &Node) -> Vec<u8> {
-    let wrong = raise(
-        node,
-        &format!("{ANN} --case-ref L-1 --notice-ref N-1 --idempotency-key k-1"),
-    );
+    let wrong = raise(node, &format!("{ANN} --case-ref L-1 --idempotency-key k-1"));
     let disputed = raise(node, &format!("{ANN} --case-ref L-2"));
     json(node, &format!("flag withdraw {wrong} --cause ERROR"));
     json(node, &format!("dispute open {disputed}"));
@@ -241,7 +239,7 @@ fn make_history(node: &Node) -> Vec<u8> {
         &format!("dispute resolve {disputed} --outcome UPHELD"),
     );
     exempt(node, ANN, "2090-01-02");
-    let found = json(node, &format!("lookup {ANN}"));
+    let found = json(node, &format!("lookup {ANN} {CONSENT}"));
     unhex(
         found["decisions"][0]["subject"]
             .as_str()

@@ -12,6 +12,7 @@ use tonic::Code;
 
 use crate::eventually;
 use crate::support::calls::{flag, raising, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::{Consortium, run};
 use crate::support::hostile::reason;
 use crate::support::node::{Node, program};
@@ -274,10 +275,8 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
         (Code::ResourceExhausted, "DISK_FULL")
     );
     let person = format!("--id-number {}", crate::importing::person(1));
-    acme.ask(&format!(
-        "activity check {person} --case-ref A-1 --allow-unrecorded"
-    ))
-    .success();
+    acme.ask(&format!("activity check {person} --case-ref A-1 {CONSENT}"))
+        .success();
     bolt.raise(flag(tag(3), Severity::High)).await;
     assert_eq!(
         acme.decision(tag(1)).await.announced(),

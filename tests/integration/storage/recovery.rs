@@ -2,21 +2,34 @@
 
 use std::path::Path;
 
+use interlock_node::system::clock::now;
+use interlock_record::{Activity, ActivityKind, IdType, Statement};
+use interlock_trials::random_statements::hard_flag;
+use interlock_wire::v1;
 use interlock_wire::v1::DegradedReason::{self, Behind, DataLoss, MissingContent};
-use interlock_wire::v1::{self, Severity};
 
+use crate::counter::fixture::{StoredActivity, applied};
 use crate::eventually;
-use crate::loans::applications::{check, heard, policy};
+use crate::loans::applications::{heard, policy};
 use crate::support::backups::{back_up, restored};
-use crate::support::calls::{flag, tag};
+use crate::support::calls::{subject, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::curl::at_socket;
 use crate::support::node::Node;
 
 async fn start(members: &[&str]) -> Consortium {
     Consortium::found_with(members, &policy())
+        .without_quota()
         .run(members.len())
         .await
+}
+
+async fn store_application(node: &mut Node) {
+    let application = StoredActivity {
+        subject: subject(tag(1)),
+        ..applied("", "A-1")
+    };
+    node.store_activity(&[application]).await;
 }
 
 /// Replaces a running node's store with a backup of it, and leaves the node stopped.
@@ -58,7 +71,7 @@ async fn raises_the_alarm(node: &Node) {
 async fn a_lone_member_is_degraded_until_its_loss_is_acknowledged() {
     let mut consortium = start(&["acme"]).await;
     let acme = &mut consortium.nodes[0];
-    check(acme, "A-1").await;
+    store_application(acme).await;
     restore(acme);
     acme.start();
     raises_the_alarm(acme).await;
@@ -84,7 +97,9 @@ async fn content_that_only_a_dead_member_has_raises_an_alarm_and_arrives_when_it
         unreachable!("three members")
     };
     bolt.kill();
-    check(acme, "A-1").await;
+    // It restarts, and need not wait for bolt.
+    acme.forced = true;
+    store_application(acme).await;
     heard(coin, 1).await;
     acme.kill();
     restore(coin);
@@ -105,12 +120,23 @@ async fn content_that_only_a_dead_member_has_raises_an_alarm_and_arrives_when_it
 /// More applications than a pull has ranges: the flags between them keep each a range of its own.
 async fn restore_many_applications(program_of_peer: Option<&Path>) {
     let mut consortium = start(&["acme", "bolt"]).await;
-    for number in 0..1_100u32 {
-        check(&consortium.nodes[0], &format!("A-{number}")).await;
-        consortium.nodes[0]
-            .raise(flag(tag(2 + (number % 250) as u8), Severity::Low))
-            .await;
-    }
+    let records = (0..1_100u32).flat_map(|number| {
+        let application = Activity {
+            subject: tag(1),
+            id_type: IdType::IdNumber,
+            kind: ActivityKind::Applied,
+            observed_at: now(),
+            case_ref: Some(format!("A-{number}")),
+            journey: None,
+        };
+        let flag = hard_flag(tag(2 + (number % 250) as u8), now());
+        [
+            vec![Statement::Activity(application)],
+            vec![Statement::Flag(flag)],
+        ]
+    });
+    let records: Vec<_> = records.collect();
+    consortium.nodes[0].store_records(&records).await;
     consortium.agreed().await;
     let [acme, bolt] = &mut consortium.nodes[..] else {
         unreachable!("two members")
@@ -165,7 +191,7 @@ async fn a_node_whose_only_peer_is_dead_is_degraded_for_a_bounded_time() {
     let [acme, bolt] = &mut consortium.nodes[..] else {
         unreachable!("two members")
     };
-    check(acme, "A-1").await;
+    store_application(acme).await;
     heard(bolt, 1).await;
     acme.kill();
     restore(bolt);

@@ -6,7 +6,7 @@ use interlock_wire::v1::{self, DecisionChange::*, Measure, Severity};
 use rustix::process::Signal;
 
 use crate::eventually;
-use crate::support::calls::{flag, raising, tag};
+use crate::support::calls::{flag, lookup_request, raising, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 
@@ -55,7 +55,7 @@ async fn decisions(node: &Node) -> Vec<v1::SubjectDecision> {
         .collect();
     let request = v1::LookupRequest {
         subjects,
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node
         .platform()

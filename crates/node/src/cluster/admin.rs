@@ -22,7 +22,6 @@ use super::siblings::{self, Siblings};
 use super::snapshot;
 use super::step::{Applied, ungroup};
 use super::view::MAX_IDLE;
-use crate::access::Access;
 use crate::config::{ClusterConfig, Config, LoadedConfig, NeedsOperator};
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
@@ -200,16 +199,15 @@ pub(super) fn adopt(
     last_commit: &mut LastCommitFile,
     applied: Applied,
 ) -> anyhow::Result<()> {
-    let access = Access::open(node.config.tokens_file())?;
-    let tokens = access.tokens().map(|tokens| tokens.export()).transpose()?;
+    let (_, own_tokens) = node.config.open_access()?.tokens().export()?;
     let tokens = store
         .meta(MetaKey::Tokens)?
-        .or(tokens.map(|(_, text)| text.into_bytes()));
+        .unwrap_or_else(|| own_tokens.into_bytes());
     let applied = applied.encode();
     let salts = last_commit.salts();
     let rows = [
         (MetaKey::Position, Some(applied.as_slice())),
-        (MetaKey::Tokens, tokens.as_deref()),
+        (MetaKey::Tokens, Some(tokens.as_slice())),
         (MetaKey::SaltSecret, Some(salts.secret().as_slice())),
     ];
     store.set_replicated(true, &rows)?;
@@ -323,10 +321,9 @@ pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Deta
     }
 
     destroy(&store, &content_keys, Scope::of(applied.needs_purge))?;
-    if let Some(tokens) = Access::open(node.config.tokens_file())?.tokens()
-        && let Some(row) = store.meta(MetaKey::Tokens)?
-    {
-        tokens.replace(str::from_utf8(&row)?)??;
+    if let Some(row) = store.meta(MetaKey::Tokens)? {
+        let access = node.config.open_access()?;
+        access.tokens().replace(str::from_utf8(&row)?)??;
     }
 
     let rows = [MetaKey::Position, MetaKey::Tokens, MetaKey::SaltSecret].map(|key| (key, None));

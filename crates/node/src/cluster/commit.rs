@@ -134,7 +134,7 @@ pub(super) struct LogDisk {
     pub lease: Arc<TermLease>,
     pub copy: SharedCopy,
     pub states: States,
-    pub tokens: Option<Arc<TokenStore>>,
+    pub tokens: Arc<TokenStore>,
     /// The version of the tokens that the log has; `None` if it has none.
     pub logged_tokens: Option<u64>,
     /// Whether the term has no step yet. Its first is logged even if it is empty, which shows every
@@ -198,11 +198,8 @@ impl LogDisk {
     /// The step for the log; `None` if it changes nothing. `at` is its time in µs.
     fn step(&mut self, changes: &Changes, at: i64) -> anyhow::Result<Option<Step>> {
         // A change of tokens is followed by its audit entry, so it is logged before it is acknowledged.
-        let tokens = self
-            .tokens
-            .as_ref()
-            .filter(|it| Some(it.version()) != self.logged_tokens);
-        let tokens = tokens.map(|tokens| tokens.export()).transpose()?;
+        let have_changed = Some(self.tokens.version()) != self.logged_tokens;
+        let tokens = have_changed.then(|| self.tokens.export()).transpose()?;
         let row = tokens.as_ref().map(|(version, text)| {
             self.logged_tokens = Some(*version);
             (Column::Meta, MetaKey::Tokens.bytes(), Some(text.as_bytes()))

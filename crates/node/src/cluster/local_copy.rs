@@ -100,13 +100,10 @@ impl LocalCopy {
 
     /// Makes the API accept the tokens that the store has, if it has any.
     pub(super) fn load_tokens(&self) -> anyhow::Result<()> {
-        let Some(tokens) = self.access.tokens() else {
-            return Ok(());
-        };
         let Some(row) = self.store.meta(MetaKey::Tokens)? else {
             return Ok(());
         };
-        if let Err(error) = tokens.replace(str::from_utf8(&row)?)? {
+        if let Err(error) = self.access.tokens().replace(str::from_utf8(&row)?)? {
             tracing::warn!("the cluster's tokens are in use, but not in their file: {error:#}");
         }
         Ok(())

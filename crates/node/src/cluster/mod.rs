@@ -17,6 +17,7 @@ mod membership;
 pub(crate) mod router;
 mod run;
 mod service;
+mod settings;
 mod siblings;
 mod snapshot;
 mod standing;
@@ -155,7 +156,7 @@ impl Cluster {
         Ok(Arc::new(Self {
             name: config.name.clone(),
             registration,
-            labels: fitness::labels(node.feed, &node.peppers, &node.config.time_zone()?),
+            labels: fitness::labels(node.feed, &node.peppers, &node.config.time_zone),
             keys,
             database,
             store,

@@ -9,7 +9,6 @@ use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
 use interlock_engine::replica::with_stored_charters;
 use interlock_rules::charter::Charters;
 use interlock_wire::sibling::LeaderState;
-use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -23,7 +22,7 @@ use super::siblings::{self, Siblings};
 use super::state::{self, ClockOffset};
 use super::step::Applied;
 use super::view::MAX_LAG;
-use super::{Cluster, Leader, delegate, snapshot};
+use super::{Cluster, Leader, delegate, settings, snapshot};
 use crate::charter_watch::CharterWatch;
 use crate::config::NeedsOperator;
 use crate::custody::last_signed::LastSigned;
@@ -306,7 +305,7 @@ fn open(
         destructions,
         needs_purge: applied.needs_purge,
         clock: node.clock.clone(),
-        settings: settings_digest(node)?,
+        settings: settings::digest(&node.config, &node.settings)?,
         state: None,
         offset: ClockOffset::default(),
         are_charters_stale: false,
@@ -314,58 +313,6 @@ fn open(
     };
     copy.load_tokens()?;
     Ok((handles, cluster, SharedCopy::new(copy), queue))
-}
-
-/// A digest of the settings that all nodes must share.
-fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
-    let config = &node.config;
-    let settings = &node.settings;
-    let mut hash = Sha256::new();
-    hash.update(settings.digest().0);
-
-    let switches = [
-        settings.four_eyes,
-        config.local.require_notice,
-        config.api.restrict_lender_names,
-        config.api.tokens.is_some(),
-        settings.brake.is_some(),
-    ];
-    hash.update(switches.map(u8::from));
-
-    if settings.strict_four_eyes {
-        hash.update("strict_four_eyes");
-    }
-    if let Some(amount) = config.loans.min_overdue_amount {
-        hash.update(format!("min_overdue_amount={amount}"));
-    }
-    if let Some(interval) = config.loans.renew_every {
-        hash.update(format!("renew_every={interval}"));
-    }
-    if config.loans.strict {
-        hash.update("strict_loans");
-    }
-    if config.loans.confirm_reinstatement {
-        hash.update("confirm_reinstatement");
-    }
-    if config.imports.require_map {
-        hash.update("require_map");
-    }
-    if let Some(brake) = settings.brake {
-        hash.update(u64::from(brake.customers).to_be_bytes());
-        hash.update(brake.within.micros().to_be_bytes());
-    }
-    // The default adds nothing, because the digest must not change during a rolling upgrade.
-    if config.country() != interlock_record::Country::CHINA {
-        hash.update(format!("country={}", config.country()));
-    }
-
-    if let Some(path) = &config.placeholders {
-        let list = interlock_files::read_as(path, crate::config::Config::PLACEHOLDERS_FORMAT)?;
-        for word in list.trim_start_matches('\u{feff}').split_whitespace() {
-            hash.update(word);
-        }
-    }
-    Ok(hash.finalize().to_vec())
 }
 
 /// Waits a moment, so that a restarted node's first answers are not degraded without need.

@@ -202,7 +202,7 @@ impl<N: Network> Candidate<N> {
         listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
         self.copy.lock().load_tokens()?;
 
-        let tokens = handles.access.tokens().cloned();
+        let tokens = handles.access.tokens().clone();
         let writer = handles.writer.clone();
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
@@ -232,10 +232,7 @@ impl<N: Network> Candidate<N> {
                 began_at: Instant::now(),
                 is_clock_stepped: self.node.clock.stepped().is_some(),
             },
-            logged_tokens: match &tokens {
-                Some(tokens) if has_tokens => Some(tokens.version()),
-                _ => None,
-            },
+            logged_tokens: has_tokens.then(|| tokens.version()),
             tokens,
             is_first: true,
             customers_changed_at: None,

@@ -11,30 +11,25 @@ use super::address;
 use crate::listeners::encrypted::ApiTlsFiles;
 use crate::system::private_socket;
 
-/// Where the platform's backend reaches the node. At least one of the two.
-#[derive(Debug, Clone, Deserialize)]
+/// Where the platform's backend reaches the node.
+#[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApiConfig {
-    /// A loopback address, or any address if connections are encrypted and callers need a token.
+    /// A loopback address, or any address if connections are encrypted. Callers need a token.
     #[serde(default, deserialize_with = "address::ip_and_port")]
     pub listen: Option<SocketAddr>,
-    /// A Unix socket, which its owner only may use.
-    pub socket: Option<PathBuf>,
+    /// A Unix socket, which its owner only may use. Default: `interlock.sock` beside `last_signed`.
+    #[serde(default)]
+    pub socket: PathBuf,
     /// How many connections each of the two has open at most. Default: 2048, or fewer where the
     /// system allows few open files.
     pub max_connections: Option<usize>,
     /// How long the node keeps answering after SIGTERM while `/readyz` fails. Default: 0s.
     pub drain: Option<Span>,
-    /// The file of the tokens with which others than the node's own system user may call it. Default: whoever
-    /// reaches it may call all of it.
-    pub tokens: Option<PathBuf>,
-    /// Whether proofs that name lenders need the role `disclose`, rather than `review`.
+    /// The file of the tokens with which others than the node's own system user may call it. Default:
+    /// `tokens.toml` beside `last_signed`.
     #[serde(default)]
-    pub restrict_lender_names: bool,
-    /// Whether a borrower's identifier in a reference, or an unset `observed_at`, is refused rather than
-    /// accepted with a warning.
-    #[serde(default)]
-    pub strict_input: bool,
+    pub tokens: PathBuf,
     /// The chain of certificates with which `listen` speaks TLS, in PEM.
     pub certificate: Option<PathBuf>,
     /// The key of the first of them, in PEM.
@@ -69,35 +64,37 @@ impl ApiConfig {
         }
     }
 
+    /// Whether the socket's path is short enough to listen at.
+    pub(super) fn check_socket_path(&self) -> anyhow::Result<()> {
+        std::os::unix::net::SocketAddr::from_pathname(&self.socket)
+            .map(drop)
+            .with_context(|| {
+                format!(
+                    "api.socket: expected a shorter path than {}",
+                    self.socket.display()
+                )
+            })
+    }
+
     /// Whether its settings fit together.
     ///
     /// # Errors
     /// With the setting that does not.
     pub(super) fn check(&self) -> anyhow::Result<()> {
-        ensure!(
-            self.tokens.is_none() || self.socket.is_some(),
-            "api.tokens: expected api.socket as well: tokens are made there"
-        );
-        let is_guarded = self.tls()?.is_some() && self.tokens.is_some();
+        let is_encrypted = self.tls()?.is_some();
         if let Some(listen) = self.listen
             && !listen.ip().is_loopback()
-            && !is_guarded
+            && !is_encrypted
         {
             bail!(
-                "api.listen: expected a loopback address such as 127.0.0.1:7100, got {listen}: others need api.certificate, api.key and api.tokens"
+                "api.listen: expected a loopback address such as 127.0.0.1:7100, got {listen}: others need api.certificate and api.key"
             );
         }
-        ensure!(
-            self.listen.is_some() || self.socket.is_some(),
-            "api: expected listen or socket, got neither"
-        );
         ensure!(
             self.max_connections != Some(0),
             "api.max_connections: expected at least 1, got 0"
         );
-        if let Some(socket) = &self.socket {
-            private_socket::is_socket(socket).context("api.socket")?;
-        }
+        private_socket::is_socket(&self.socket).context("api.socket")?;
         Ok(())
     }
 }
@@ -107,15 +104,9 @@ mod tests {
     use crate::config::Config;
 
     #[test]
-    fn an_address_for_others_needs_a_certificate_and_tokens() {
-        let directory = tempfile::tempdir().expect("a directory");
-        let file = directory.path().join("node.toml");
+    fn an_address_for_others_needs_a_certificate() {
         let loaded = |api: &str| {
-            let text = format!(
-                "charter = \"c\"\nmember = \"acme\"\nfeed_key = \"f\"\npepper = \"p\"\ndata = \"d\"\n[api]\n{api}"
-            );
-            std::fs::write(&file, text).expect("it is ours");
-            Config::load(&file)
+            Config::with_keys(&format!("[api]\n{api}"))
                 .map(drop)
                 .map_err(|error| format!("{error:#}"))
         };
@@ -123,19 +114,11 @@ mod tests {
             "listen = \"0.0.0.0:7200\"\n",
             "listen = \"127.0.0.1:7200\"\n",
         );
-        let (tls, tokens) = (
-            "certificate = \"c\"\nkey = \"k\"\n",
-            "tokens = \"t\"\nsocket = \"s\"\n",
-        );
-        assert_eq!(loaded(&[any, tls, tokens].concat()), Ok(()));
+        let tls = "certificate = \"c\"\nkey = \"k\"\n";
+        assert_eq!(loaded(&[any, tls].concat()), Ok(()));
         assert_eq!(loaded(&[loopback, tls].concat()), Ok(()));
         for (api, expected) in [
-            ([any, tls].concat(), "api.tokens"),
-            (
-                [loopback, "tokens = \"t\"\n"].concat(),
-                "expected api.socket as well",
-            ),
-            ([any, tokens].concat(), "api.certificate"),
+            (any.to_owned(), "api.certificate"),
             (
                 [loopback, "key = \"k\"\n"].concat(),
                 "expected both certificate and key",

@@ -1,4 +1,4 @@
-//! Notices a missing or changed `country`, after which the same local number has another tag.
+//! Notices a changed `country`, after which the same local number has another tag.
 
 use std::io::{ErrorKind, Write as _};
 use std::path::PathBuf;
@@ -7,28 +7,10 @@ use anyhow::Context as _;
 use interlock_engine::ledger::MetaKey;
 use interlock_record::{Country, Time};
 use interlock_store::Store;
-use jiff::Timestamp;
-use jiff::tz::Offset;
 
 use super::Config;
 
 impl Config {
-    /// The country in which this node reads numbers.
-    pub fn country(&self) -> Country {
-        self.country.unwrap_or_default()
-    }
-
-    /// Whether `country` is unset, although the time zone is neither China's nor UTC.
-    pub fn may_lack_country(&self) -> bool {
-        // Any recent time will do, because China has no summer time.
-        const AT: Timestamp = Timestamp::constant(1_767_225_600, 0);
-        let usual = [Offset::UTC, Offset::constant(8)];
-        self.country.is_none()
-            && self
-                .time_zone()
-                .is_ok_and(|it| !usual.contains(&it.to_offset(AT)))
-    }
-
     /// The file that names the country of the stored data. A node that has only run in China has none.
     pub fn country_marker(&self) -> PathBuf {
         self.last_signed
@@ -56,7 +38,7 @@ impl Config {
     /// Records the country of an unused store, or warns until an operator confirms the change.
     pub(crate) fn keep_country(&self, store: &Store, now: Time) -> anyhow::Result<()> {
         let marked = self.marked_country()?;
-        if marked.unwrap_or_default() == self.country() {
+        if marked.unwrap_or(Country::CHINA) == self.country {
             return Ok(());
         }
 
@@ -67,13 +49,13 @@ impl Config {
         let stored = if is_restored && marked.is_none() {
             tracing::warn!(
                 "a backup does not name its country: check that this one was made with country = {}",
-                self.country()
+                self.country
             );
-            self.country()
+            self.country
         } else if is_restored || is_used {
-            marked.unwrap_or_default()
+            marked.unwrap_or(Country::CHINA)
         } else {
-            self.country()
+            self.country
         };
 
         let marker = self.country_marker();
@@ -81,11 +63,11 @@ impl Config {
             interlock_files::replace(&marker, 0o600, |file| writeln!(file, "{stored}"))
                 .with_context(|| format!("cannot write {}", marker.display()))?;
         }
-        if stored != self.country() {
+        if stored != self.country {
             tracing::warn!(
                 "country has changed from {stored} to {country} on a used store: numbers and phones without a country no longer find their earlier flags, loans and customers. Change it back, or confirm it by writing {country} to {}",
                 marker.display(),
-                country = self.country()
+                country = self.country
             );
         }
         Ok(())

@@ -8,15 +8,14 @@ use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, anyhow, ensure};
 use interlock_text::check_toml_limits;
-use serde::Deserialize as _;
 use serde::de::DeserializeOwned;
-use toml::de::{DeTable, Deserializer};
 use toml::{Table, Value};
 
 use super::locate;
-use super::retired::{ConfigFile, RetiredKeys, remove_from_file, remove_from_settings};
+use super::retired::{ConfigFile, RetiredKeys};
+use super::settings::{Settings, accept};
 
 /// The default configuration file, and the only one that variables can replace entirely.
 pub const DEFAULT_PATH: &str = "/etc/interlock/node.toml";
@@ -39,14 +38,16 @@ impl Environment {
     }
 
     /// This process's variables that would be settings with double underscores, each with that name.
-    pub fn misspelled<T: DeserializeOwned>() -> impl Iterator<Item = (String, String)> {
-        std::env::vars_os().filter_map(|(name, text)| {
+    pub fn misspelled<T: DeserializeOwned>(
+        file: ConfigFile,
+    ) -> impl Iterator<Item = (String, String)> {
+        std::env::vars_os().filter_map(move |(name, text)| {
             let name = name.into_string().ok()?;
             let rest = name.strip_prefix("INTERLOCK_")?;
             let spellings = [rest.to_owned(), rest.replacen('_', SEPARATOR, 1)];
-            let meant = spellings
-                .into_iter()
-                .find(|keys| parse::<T>(&keys.to_lowercase(), &text, &[]).is_ok())?;
+            let meant = spellings.into_iter().find(|keys| {
+                parse::<T>(file, &keys.to_lowercase(), &text).is_ok_and(|it| !it.table.is_empty())
+            })?;
             Some((name, format!("{PREFIX}{meant}")))
         })
     }
@@ -81,47 +82,58 @@ impl Environment {
         file: ConfigFile,
         path: &Path,
     ) -> anyhow::Result<(T, RetiredKeys)> {
-        let (settings, retired) = self.settings::<T>(file, path)?;
-        let config = settings.try_into().map_err(|error: toml::de::Error| {
-            anyhow::anyhow!(
-                "{}: {}",
-                self.describe(path),
-                error.to_string().trim().replace('\n', " ")
-            )
-        })?;
-        Ok((config, retired))
+        let mut settings = self.read::<T>(file, path)?;
+        let config = settings.build(&self.describe(path));
+        let config = accept(config, &settings.faults)?;
+        Ok((config, settings.retired))
     }
 
-    /// The settings of a file with the variables applied, and the retired keys that are left out.
+    /// The settings of a file with the variables applied, without the retired keys.
     ///
     /// # Errors
-    /// When the file cannot be read, or a setting or variable is invalid.
+    /// When the file cannot be read, or settings or variables are invalid.
     pub fn settings<T: DeserializeOwned>(
         &self,
         file: ConfigFile,
         path: &Path,
-    ) -> anyhow::Result<(Table, RetiredKeys)> {
-        let retired = file.retired_keys();
-        let (mut settings, mut found) = if self.replaces(path) {
-            (Table::new(), RetiredKeys::default())
+    ) -> anyhow::Result<Table> {
+        let settings = self.read::<T>(file, path)?;
+        accept(Some(settings.table), &settings.faults)
+    }
+
+    /// As [`Self::settings`], but fails only if the file cannot be read or is not TOML.
+    pub(super) fn read<T: DeserializeOwned>(
+        &self,
+        file: ConfigFile,
+        path: &Path,
+    ) -> anyhow::Result<Settings> {
+        let mut settings = if self.replaces(path) {
+            Settings::default()
         } else {
-            self.read::<T>(path, retired)?
+            read_file::<T>(file, path)?
         };
 
         for (name, text) in &self.0 {
             let keys = name[PREFIX.len()..].to_lowercase();
-            if let Some(key) = retired.iter().find(|it| it.replace('.', SEPARATOR) == keys) {
-                found.extend([*key]);
-                continue;
+            let applied = parse::<T>(file, &keys, text).and_then(|variable| {
+                let value = variable.value(&keys.replace(SEPARATOR, ".")).cloned();
+                settings.retired.extend(variable.retired);
+                value.map_or(Ok(()), |value| insert(&mut settings.table, &keys, value))
+            });
+            if let Err(error) = applied {
+                settings.faults.push(format!("{name}: {error:#}"));
+                settings
+                    .invalid
+                    .extend(keys.rsplit(SEPARATOR).next().map(str::to_owned));
             }
-            parse::<T>(&keys, text, retired)
-                .and_then(|value| insert(&mut settings, &keys, value))
-                .with_context(|| name.clone())?;
         }
 
-        // A variable can hold a whole table.
-        found.extend(remove_from_settings(&mut settings, retired));
-        Ok((settings, found))
+        let source = self.describe(path);
+        let retired = settings.retired.faults();
+        settings
+            .faults
+            .extend(retired.map(|fault| format!("{source}: {fault}")));
+        Ok(settings)
     }
 
     fn replaces(&self, path: &Path) -> bool {
@@ -131,36 +143,23 @@ impl Environment {
                 .contains(&path)
             && matches!(path.try_exists(), Ok(false))
     }
-
-    fn read<T: DeserializeOwned>(
-        &self,
-        path: &Path,
-        retired: &[&'static str],
-    ) -> anyhow::Result<(Table, RetiredKeys)> {
-        let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
-            .with_context(|| format!("cannot read the configuration {}", path.display()))?;
-        check_toml_limits(&path.display().to_string(), &text)?;
-
-        let mut file = DeTable::parse(&text).map_err(|error| locate(&error, path, &text))?;
-        let mut found = RetiredKeys::default();
-        found.extend(remove_from_file(file.get_mut(), retired));
-
-        // Line numbers are lost once the variables are merged in.
-        match T::deserialize(Deserializer::from(file.clone())) {
-            Err(error) if self.is_empty() || !is_incomplete(&error) => {
-                Err(locate(&error, path, &text))
-            }
-            _ => Ok((Table::deserialize(Deserializer::from(file))?, found)),
-        }
-    }
 }
 
-/// A variable's value, in the type of its setting: `7` is a number for `feed` and text for `member`.
+fn read_file<T: DeserializeOwned>(file: ConfigFile, path: &Path) -> anyhow::Result<Settings> {
+    let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
+        .with_context(|| format!("cannot read the configuration {}", path.display()))?;
+    check_toml_limits(&path.display().to_string(), &text)?;
+
+    let describe = |error: &_| locate(error, path, &text);
+    Settings::parse::<T>(file, &text, describe).map_err(|error| anyhow!(describe(&error)))
+}
+
+/// A variable's setting, in its type: `7` is a number for `feed` and text for `member`.
 fn parse<T: DeserializeOwned>(
+    file: ConfigFile,
     keys: &str,
     text: &OsStr,
-    retired: &[&'static str],
-) -> anyhow::Result<Value> {
+) -> anyhow::Result<Settings> {
     let text = text.to_str().context("expected UTF-8")?;
     ensure!(!text.is_empty(), "expected a value, got an empty one");
     // A type error would quote the value.
@@ -168,34 +167,28 @@ fn parse<T: DeserializeOwned>(
         keys != "passphrase",
         "expected {PREFIX}PASSPHRASE__FILE or {PREFIX}PASSPHRASE__ENV"
     );
-    let validate = |keys, value| validate::<T>(keys, value, retired);
+    let validate = |value| validate::<T>(file, keys, value);
     match text.parse::<Value>() {
-        Ok(value @ (Value::Array(_) | Value::Table(_))) => validate(keys, value),
+        Ok(value @ (Value::Array(_) | Value::Table(_))) => validate(value),
         Ok(value @ (Value::Integer(_) | Value::Boolean(_))) => {
-            validate(keys, value).or_else(|error| validate(keys, text.into()).map_err(|_| error))
+            validate(value).or_else(|error| validate(text.into()).map_err(|_| error))
         }
-        _ => validate(keys, text.into()),
+        _ => validate(text.into()),
     }
 }
 
-/// Tries a value as a configuration's only setting, so that no second list of settings is needed.
+/// Reads a value as a file that has only this setting.
 fn validate<T: DeserializeOwned>(
+    file: ConfigFile,
     keys: &str,
     value: Value,
-    retired: &[&'static str],
-) -> anyhow::Result<Value> {
+) -> anyhow::Result<Settings> {
     let mut alone = Table::new();
-    insert(&mut alone, keys, value.clone())?;
-    remove_from_settings(&mut alone, retired);
-    match alone.try_into::<T>() {
-        Err(error) if !is_incomplete(&error) => bail!("{}", error.message()),
-        _ => Ok(value),
-    }
-}
-
-/// Serde reports a missing field only after it has accepted the table's other fields.
-fn is_incomplete(error: &toml::de::Error) -> bool {
-    error.message().starts_with("missing field")
+    insert(&mut alone, keys, value)?;
+    let text = toml::to_string(&alone)?;
+    let settings = Settings::parse::<T>(file, &text, |error| error.message().to_owned())?;
+    ensure!(settings.faults.is_empty(), settings.faults.join("; "));
+    Ok(settings)
 }
 
 fn insert(table: &mut Table, keys: &str, value: Value) -> anyhow::Result<()> {
@@ -226,7 +219,7 @@ mod tests {
     /// Loads a file that begins with `first_lines`.
     fn load_after(first_lines: &str, variables: &[(&str, &str)]) -> Result<Config, String> {
         let file = tempfile::NamedTempFile::new().expect("a temporary file");
-        let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\n[api]\nsocket = 's'";
+        let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\ncountry = 'CN'\ntime_zone = 'UTC'\napi.socket = 's'";
         std::fs::write(&file, format!("{first_lines}{text}")).expect("file is writable");
         let variables = variables
             .iter()
@@ -253,11 +246,11 @@ mod tests {
         .expect("all are valid");
         assert_eq!((config.member.as_str(), config.feed), ("360", 2));
         assert_eq!(config.borrower_contact.as_deref(), Some("+8695555"));
-        assert!(config.api.listen.is_some() && config.api.socket.is_some());
+        assert!(config.api.listen.is_some() && config.api.socket.ends_with("s"));
         assert!(
             matches!(config.pepper, crate::config::PepperFiles::Epochs(files) if files.len() == 2)
         );
-        assert_eq!(config.lookups.map(|lookups| lookups.require.len()), Some(1));
+        assert_eq!(config.lookups.require.len(), 1);
     }
 
     #[test]
@@ -277,13 +270,47 @@ mod tests {
             let lines = format!("compact_rows = {value}\nbatched_rows = {value}\n");
             assert_eq!(warning(load_after(&lines, &[])), expected, "{value}");
         }
-        for value in ["true", "false", "yes", ""] {
+        for value in ["true", "false", "yes"] {
             let variables = [("COMPACT_ROWS", value), ("BATCHED_ROWS", value)];
             assert_eq!(warning(load(&variables)), expected, "{value}");
             let with_file = load_after("batched_rows = true\n", &variables);
             assert_eq!(warning(with_file), expected, "{value}");
         }
         assert_eq!(warning(load(&[])), Ok(None));
+    }
+
+    #[test]
+    fn a_retired_safeguard_loads_only_if_it_is_on() {
+        for key in [
+            "api.restrict_lender_names",
+            "api.strict_input",
+            "imports.require_map",
+            "loans.confirm_reinstatement",
+            "loans.strict",
+        ] {
+            let (table, name) = key.split_once('.').expect("a key in a table");
+            let variable = key.replace('.', SEPARATOR).to_uppercase();
+            let load_each = |value: &str| {
+                let whole_table = format!("{{ {name} = {value} }}");
+                [
+                    load_after(&format!("{key} = {value}\n"), &[]),
+                    load(&[(&variable, value)]),
+                    load(&[(&table.to_uppercase(), &whole_table)]),
+                ]
+            };
+
+            for config in load_each("true") {
+                let warning = config.expect(key).retired_keys.warning();
+                assert!(warning.is_some_and(|it| it.ends_with(key)), "{key}");
+            }
+            for config in load_each("false").into_iter().chain(load_each("'yes'")) {
+                let error = config.expect_err(key);
+                let expected = format!("{key}: cannot be turned off");
+                assert!(error.contains(&expected), "{error}");
+            }
+            let overridden = load_after(&format!("{key} = false\n"), &[(&variable, "true")]);
+            overridden.expect(key);
+        }
     }
 
     #[test]
@@ -309,7 +336,7 @@ mod tests {
             ("ALLOW_GROUP_SECRETS", "yes", "expected a boolean"),
             ("PEPPER__2", "two", "single value"),
             ("PASSPHRASE", "sesame", "PASSPHRASE__FILE"),
-            ("LOOKUPS__KEEP", "1d", "missing field `log`"),
+            ("METRICS__ALLOW_REMOTE", "true", "missing field `listen`"),
             ("METRICS__LISTEN", "0.0.0.0:9100", "metrics.allow_remote"),
         ] {
             let error = load(&[(name, text)]).expect_err(name);

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::{Config, PepperFiles};
+use crate::access::Access;
 use crate::custody::SecretAccess;
 use crate::custody::passphrase::PassphraseSource;
 
@@ -38,8 +39,9 @@ impl Config {
         }
     }
 
-    pub(crate) fn tokens_file(&self) -> Option<(&Path, SecretAccess)> {
-        Some((self.api.tokens.as_deref()?, self.secret_access()))
+    /// Reads the API's tokens.
+    pub(crate) fn open_access(&self) -> anyhow::Result<Access> {
+        Access::open(&self.api.tokens, self.secret_access())
     }
 
     /// Every file and directory that the configuration names, itself not among them.
@@ -80,17 +82,14 @@ impl Config {
 
         add(FileUse::Directory, Some(&self.data));
         add(FileUse::Directory, Some(&self.content_keys()));
-        add(
-            FileUse::Directory,
-            self.lookups.as_ref().map(|lookups| lookups.log.as_path()),
-        );
+        add(FileUse::Directory, Some(&self.lookups.log));
         add(FileUse::Write, Some(&self.last_signed));
         add(FileUse::Write, Some(&self.last_commit()));
         if self.signer.is_some() {
             add(FileUse::Write, Some(&self.asked_for()));
         }
-        add(FileUse::Write, self.api.tokens.as_deref());
-        add(FileUse::Write, self.api.socket.as_deref());
+        add(FileUse::Write, Some(&self.api.tokens));
+        add(FileUse::Write, Some(&self.api.socket));
 
         if let Some(sso) = &self.sso {
             add(FileUse::Read, sso.keys_file.as_deref());

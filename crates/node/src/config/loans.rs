@@ -10,39 +10,50 @@ use interlock_record::Span;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer, de};
 
-use crate::access::Access;
+use super::or_none;
 use crate::custody::peppers::Peppers;
 
 /// The most digits before the decimal point, and after it.
 const DIGITS: (usize, usize) = (15, 4);
 /// How many of an [`Amount`]'s units make one unit of the currency.
-const UNIT: u128 = 10_000;
+const UNIT: u64 = 10_000;
 
 /// How loan reports are read.
-#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct LoansConfig {
-    /// Arrears below this amount raise no flag. Default: there is no minimum.
+    /// The stated minimum. [`Self::minimum`] is the one that applies.
     pub min_overdue_amount: Option<Amount>,
-    /// For how long a flag covers later reports of the same arrears. Default: every report signs a flag.
-    pub renew_every: Option<Span>,
-    /// The longest expected time between two reports of a running loan. Default: missing reports are not noticed.
+    /// For how long a flag covers later reports of the same arrears.
+    pub renew_every: Span,
+    /// The longest expected time between two reports of a running loan; `None`: missing reports are not noticed.
+    #[serde(deserialize_with = "or_none")]
     pub report_interval: Option<Span>,
-    /// Whether a report that contradicts earlier ones needs `correction` or `new_facts`.
-    pub strict: bool,
-    /// Whether an unanswered dispute blocks a loan's reports too, and only a person can reinstate a loan.
-    pub confirm_reinstatement: bool,
+}
+
+impl Default for LoansConfig {
+    fn default() -> Self {
+        Self {
+            min_overdue_amount: None,
+            renew_every: LoanSettings::DEFAULT_RENEWAL,
+            report_interval: Some(Span::from_days(35)),
+        }
+    }
 }
 
 impl LoansConfig {
     /// The `report_interval` of a nightly job, with time for a late one.
     pub const NIGHTLY_INTERVAL: Span = Span::from_secs(36 * 3_600);
 
-    /// Checks that the node can recognise a person, if `confirm_reinstatement` requires that.
-    pub(crate) fn check_tokens(self, access: &Access) -> anyhow::Result<()> {
+    /// Arrears below this amount raise no flag. Default: one unit of the currency.
+    pub fn minimum(&self) -> Amount {
+        self.min_overdue_amount.unwrap_or(Amount(UNIT))
+    }
+
+    pub(super) fn check(&self) -> anyhow::Result<()> {
         ensure!(
-            !self.confirm_reinstatement || access.tokens().is_some(),
-            "loans.confirm_reinstatement: expected api.tokens as well"
+            self.renew_every > Span::ZERO,
+            "loans.renew_every: expected more than 0: otherwise unchanged arrears use up the quota"
         );
         Ok(())
     }
@@ -53,9 +64,7 @@ impl LoansConfig {
         let key = oldest.map(|(_, pepper)| RefusalKey(pepper.key_digest("\0refusals").0));
         LoanSettings {
             renew_every: self.renew_every,
-            is_strict: self.strict,
-            confirm_reinstatement: self.confirm_reinstatement,
-            time_zone: Some(time_zone),
+            time_zone,
             refusal_key: key.unwrap_or_default(),
         }
     }
@@ -92,8 +101,12 @@ impl FromStr for Amount {
 impl Amount {
     /// An amount, or a sum too large for one, with at least two decimals.
     pub(crate) fn decimal(units: u128) -> String {
-        let decimals = format!("{:04}", units % UNIT);
-        format!("{}.{:0<2}", units / UNIT, decimals.trim_end_matches('0'))
+        let decimals = format!("{:04}", units % u128::from(UNIT));
+        format!(
+            "{}.{:0<2}",
+            units / u128::from(UNIT),
+            decimals.trim_end_matches('0')
+        )
     }
 }
 

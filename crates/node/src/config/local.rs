@@ -10,15 +10,16 @@ use interlock_record::{Measure, Reason, Span};
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use serde::Deserialize;
 
-use crate::access::Access;
+use super::or_none;
 
+/// The default of [`BrakeConfig::customers`].
+const BRAKE_CUSTOMERS: u32 = 200;
 /// The most customers of a brake's window: they are counted in memory.
 const MAX_BRAKE_CUSTOMERS: u32 = 100_000;
 
 /// What is this member's own: it changes what this node applies, and nothing anywhere else.
-#[derive(Debug, Clone, Default, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-#[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct LocalConfig {
     /// The member's own overlay of the policy.
     pub overlay: Option<PathBuf>,
@@ -26,69 +27,78 @@ pub struct LocalConfig {
     pub simulated: bool,
     /// Flags of this member for these reasons are only simulated.
     pub simulated_reasons: Vec<Reason>,
-    /// Whether flags of this member need the reference of the notice that the borrower got.
+    /// Whether flags of this member need the reference of the notice that the borrower got. Default: true.
     pub require_notice: bool,
-    /// Whether overrides and exemptions wait for approval by a second token.
-    pub four_eyes: bool,
-    /// Whether every write by a person does, if it can impose or lift FREEZE or more.
-    pub strict_four_eyes: bool,
+    /// See [`Self::four_eyes`].
+    strict_four_eyes: Option<bool>,
+    /// Another name of `strict_four_eyes`.
+    four_eyes: Option<bool>,
     /// The greatest measure for the customers of a group.
     pub groups: BTreeMap<String, Measure>,
 }
 
+impl Default for LocalConfig {
+    fn default() -> Self {
+        Self {
+            overlay: None,
+            simulated: false,
+            simulated_reasons: Vec::new(),
+            require_notice: true,
+            strict_four_eyes: None,
+            four_eyes: None,
+            groups: BTreeMap::new(),
+        }
+    }
+}
+
 /// When measures that come to many customers at once wait for a person.
 #[derive(Debug, Clone, Copy, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, default)]
 pub struct BrakeConfig {
-    /// How many customers may newly come to FREEZE or more within the window.
-    pub customers: u32,
-    /// The window. Default: 1h.
-    pub within: Option<Span>,
+    /// How many customers may newly come to FREEZE or more within the window; `None`: there is no brake.
+    #[serde(deserialize_with = "or_none")]
+    pub customers: Option<u32>,
+    /// The window.
+    pub within: Span,
+}
+
+impl Default for BrakeConfig {
+    fn default() -> Self {
+        Self {
+            customers: Some(BRAKE_CUSTOMERS),
+            within: Span::from_secs(3_600),
+        }
+    }
 }
 
 impl BrakeConfig {
-    pub(super) fn settings(&self) -> anyhow::Result<BrakeSettings> {
-        let within = self.within.unwrap_or(Span::from_secs(3_600));
+    pub(crate) fn settings(self) -> anyhow::Result<Option<BrakeSettings>> {
+        let Some(customers) = self.customers else {
+            return Ok(None);
+        };
+        let within = self.within;
         ensure!(
-            (1..=MAX_BRAKE_CUSTOMERS).contains(&self.customers),
-            "brake.customers: expected 1 to {MAX_BRAKE_CUSTOMERS}, got {}",
-            self.customers
+            (1..=MAX_BRAKE_CUSTOMERS).contains(&customers),
+            "brake.customers: expected 1 to {MAX_BRAKE_CUSTOMERS}, or \"none\", got {customers}"
         );
         ensure!(
             (Span::from_secs(1)..=Span::from_days(7)).contains(&within),
             "brake.within: expected 1s to 7d, got {within}"
         );
-        Ok(BrakeSettings {
-            customers: self.customers,
-            within,
-        })
+        Ok(Some(BrakeSettings { customers, within }))
     }
 }
 
 impl LocalConfig {
-    /// Checks that the node can tell people from backends, if `strict_four_eyes` requires that.
-    pub(crate) fn check_tokens(&self, access: &Access) -> anyhow::Result<()> {
-        if !self.strict_four_eyes {
-            return Ok(());
-        }
-        let tokens = access
-            .tokens()
-            .context("local.strict_four_eyes: expected api.tokens as well")?
-            .list();
-        let unmarked = tokens
-            .into_iter()
-            .filter(|it| !it.backend && it.person.is_empty());
-        let names: Vec<_> = unmarked.map(|it| it.name).collect();
-        ensure!(
-            names.is_empty(),
-            "local.strict_four_eyes: these tokens are marked neither as a backend's nor as a person's: {}. Start the node without the setting, and run `interlock token mark` for each",
-            names.join(", ")
-        );
-        Ok(())
+    /// Whether a person's write that can impose or lift FREEZE or more waits for a second person.
+    /// It does by default, and if either name of the setting is true.
+    pub fn four_eyes(&self) -> bool {
+        let stated = [self.strict_four_eyes, self.four_eyes];
+        stated.contains(&Some(true)) || !stated.contains(&Some(false))
     }
 
     /// What it comes to, the overlay read.
-    pub(super) fn settings(&self) -> anyhow::Result<LocalSettings> {
+    pub(crate) fn settings(&self) -> anyhow::Result<LocalSettings> {
         let overlay = match &self.overlay {
             None => None,
             Some(path) => {
@@ -107,8 +117,7 @@ impl LocalConfig {
             },
             simulated_reasons: self.simulated_reasons.iter().copied().collect(),
             groups: self.groups.clone(),
-            four_eyes: self.four_eyes || self.strict_four_eyes,
-            strict_four_eyes: self.strict_four_eyes,
+            four_eyes: self.four_eyes(),
             ..LocalSettings::default()
         })
     }

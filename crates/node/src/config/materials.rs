@@ -13,7 +13,7 @@ use interlock_record::{
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::{BrakeConfig, Config, PepperFiles};
+use super::{Config, PepperFiles};
 use crate::config::sandbox::Sandbox;
 use crate::counter::keys::CounterKey;
 use crate::custody::SecretAccess;
@@ -62,14 +62,14 @@ impl Config {
         let peppers = self.peppers(&charters)?;
         let placeholders = self.placeholders()?;
 
-        let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose()?;
+        let brake = self.brake.settings()?;
         let retention = self.retention.settings();
         let counter_key = self.counter_key()?;
         let settings = LocalSettings {
             brake,
             retention,
-            counter_use: self.counter_use(),
-            loans: self.loans.settings(self.time_zone()?, &peppers),
+            counter_use: self.counter_use(&charters),
+            loans: self.loans.settings(self.time_zone.clone(), &peppers),
             ..self.local.settings()?
         };
 
@@ -183,7 +183,7 @@ impl Config {
             let list = interlock_files::read_as(path, Self::PLACEHOLDERS_FORMAT)
                 .with_context(|| format!("cannot read the placeholders {name}"))?;
             placeholders
-                .add(&list, self.country())
+                .add(&list, self.country)
                 .map_err(|(line, error)| anyhow::anyhow!("{name}:{line}: {error}"))?;
         }
         Ok(placeholders)

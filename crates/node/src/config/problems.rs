@@ -8,8 +8,8 @@ use anyhow::{Context as _, bail, ensure};
 use interlock_rules::charter::Charters;
 
 use super::keyholder::{Keyholder, check_socket};
-use super::{BrakeConfig, Config, MISSING_COUNTER};
-use crate::access::{Access, Sso};
+use super::{Config, MISSING_COUNTER};
+use crate::access::Sso;
 use crate::custody::external::{ExternalSigner, SignerAddress};
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
@@ -97,18 +97,12 @@ impl Config {
             Requirement::Settings,
             self.sso.as_ref().map(Sso::new).transpose().map(drop),
         );
-        note(
-            Requirement::Tokens,
-            Access::open(self.tokens_file()).and_then(|it| {
-                self.local.check_tokens(&it)?;
-                self.loans.check_tokens(&it)
-            }),
-        );
+        note(Requirement::Tokens, self.open_access().map(drop));
 
+        note(Requirement::Settings, self.api.check_socket_path());
         note(Requirement::Settings, self.placeholders().map(drop));
         note(Requirement::Settings, self.local.settings().map(drop));
-        let brake = self.brake.as_ref().map(BrakeConfig::settings).transpose();
-        note(Requirement::Settings, brake.map(drop));
+        note(Requirement::Settings, self.brake.settings().map(drop));
         if let Some(cluster) = &self.cluster {
             let database = cluster.settings(self.secret_access());
             let checked = database.and_then(|it| it.check().context("cluster.database"));

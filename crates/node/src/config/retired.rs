@@ -1,11 +1,11 @@
 //! Keys that are not settings, but that existing configuration files may have.
 //!
-//! A configuration file is stored data, so these keys load with any value, and are ignored.
+//! A configuration file is stored data, so these keys load, unless they ask for behaviour that does
+//! not exist.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use toml::de::{DeTable, DeValue};
-use toml::{Table, Value};
 
 /// A kind of configuration file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,30 +16,85 @@ pub enum ConfigFile {
     Counter,
 }
 
+/// What to do before removing a key that is not `true`; `None`: it loads with any value.
+type Step = Option<&'static str>;
+
+const NODE_KEYS: &[(&str, Step)] = &[
+    ("batched_rows", None),
+    ("compact_rows", None),
+    (
+        "api.restrict_lender_names",
+        Some("Give the role disclose to those who export proofs that name lenders"),
+    ),
+    (
+        "api.strict_input",
+        Some("Correct the calls that have an identifier in a reference, or an unset time"),
+    ),
+    (
+        "counter.wait_for_charter",
+        Some("Have the charter name the counter, unless this node already uses it"),
+    ),
+    (
+        "imports.require_map",
+        Some(
+            "Confirm the map of each scripted import with --dry-run --confirm-map, and pass --map",
+        ),
+    ),
+    (
+        "loans.confirm_reinstatement",
+        Some("Give the role flag to an employee, who reinstates loans after disputes"),
+    ),
+    (
+        "loans.strict",
+        Some("Send correction or new_facts with a report that contradicts earlier ones"),
+    ),
+];
+
 impl ConfigFile {
     /// The file's retired keys. A key in a table is written `table.key`.
-    pub(super) const fn retired_keys(self) -> &'static [&'static str] {
+    const fn retired_keys(self) -> &'static [(&'static str, Step)] {
         match self {
-            Self::Node => &["batched_rows", "compact_rows"],
-            Self::Counter => &["history"],
+            Self::Node => NODE_KEYS,
+            Self::Counter => &[("history", None)],
         }
     }
 }
 
-/// The retired keys that a configuration has set.
+/// The retired keys that a configuration has set, each with the step that its value requires.
 #[derive(Debug, Clone, Default)]
-pub struct RetiredKeys(BTreeSet<&'static str>);
+pub struct RetiredKeys(BTreeMap<&'static str, Step>);
 
 impl RetiredKeys {
-    /// One warning that names them all, if there are any.
-    pub fn warning(&self) -> Option<String> {
-        if self.0.is_empty() {
-            return None;
+    /// Removes the retired keys from a parsed file, whose other keys keep their positions.
+    pub(super) fn take(file: ConfigFile, settings: &mut DeTable<'_>) -> Self {
+        let found =
+            file.retired_keys()
+                .iter()
+                .filter_map(|&(key, step)| match remove(settings, key)? {
+                    DeValue::Boolean(true) => Some((key, None)),
+                    _ => Some((key, step)),
+                });
+        let found = Self(found.collect());
+
+        // This table has no other key.
+        let imports = settings.get("imports").map(toml::Spanned::get_ref);
+        if file == ConfigFile::Node && matches!(imports, Some(DeValue::Table(it)) if it.is_empty())
+        {
+            settings.remove("imports");
         }
-        let keys = self.0.iter().copied().collect::<Vec<_>>().join(", ");
-        Some(format!(
-            "retired settings are ignored, and can be removed: {keys}"
-        ))
+        found
+    }
+
+    /// One warning that names those that load, if there are any.
+    pub fn warning(&self) -> Option<String> {
+        let loaded = self.0.iter().filter(|(_, step)| step.is_none());
+        let keys: Vec<_> = loaded.map(|(key, _)| *key).collect();
+        (!keys.is_empty()).then(|| {
+            format!(
+                "retired settings are ignored, and can be removed: {}",
+                keys.join(", ")
+            )
+        })
     }
 
     /// Logs the [warning](Self::warning).
@@ -49,63 +104,25 @@ impl RetiredKeys {
         }
     }
 
-    pub(super) fn extend(&mut self, keys: impl IntoIterator<Item = &'static str>) {
-        self.0.extend(keys);
+    /// A sentence for each key whose value stops the start.
+    pub(super) fn faults(&self) -> impl Iterator<Item = String> {
+        self.0.iter().filter_map(|(key, step)| {
+            step.map(|step| format!("{key}: cannot be turned off. {step}, and remove the key"))
+        })
+    }
+
+    /// Adds those of a variable, whose values override the file's.
+    pub(super) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
     }
 }
 
-/// Removes keys from a parsed file, whose other keys keep their positions. Returns those that it had.
-pub(super) fn remove_from_file(file: &mut DeTable<'_>, keys: &[&'static str]) -> Vec<&'static str> {
-    fn remove(table: &mut DeTable<'_>, key: &str) -> bool {
-        let Some((name, rest)) = key.split_once('.') else {
-            return table.remove(key).is_some();
-        };
-        match table.get_mut(name).map(toml::Spanned::get_mut) {
-            Some(DeValue::Table(inner)) => remove(inner, rest),
-            _ => false,
-        }
-    }
-
-    let keys = keys.iter().copied();
-    keys.filter(|key| remove(file, key)).collect()
-}
-
-/// Removes keys from settings. Returns those that they had.
-pub(super) fn remove_from_settings(
-    settings: &mut Table,
-    keys: &[&'static str],
-) -> Vec<&'static str> {
-    fn remove(table: &mut Table, key: &str) -> bool {
-        let Some((name, rest)) = key.split_once('.') else {
-            return table.remove(key).is_some();
-        };
-        match table.get_mut(name) {
-            Some(Value::Table(inner)) => remove(inner, rest),
-            _ => false,
-        }
-    }
-
-    let keys = keys.iter().copied();
-    keys.filter(|key| remove(settings, key)).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_key_is_removed_only_from_its_own_table() {
-        let text = "old = 1\n[api]\nold = 2\nkept = 3\n";
-        let keys = ["api.old", "api.absent", "absent.old", "old.inner"];
-        let expected: Table = "old = 1\n[api]\nkept = 3\n".parse().expect("valid TOML");
-
-        let mut settings: Table = text.parse().expect("valid TOML");
-        assert_eq!(remove_from_settings(&mut settings, &keys), ["api.old"]);
-        assert_eq!(settings, expected);
-
-        let mut file = DeTable::parse(text).expect("valid TOML");
-        assert_eq!(remove_from_file(file.get_mut(), &keys), ["api.old"]);
-        let rest = serde::Deserialize::deserialize(toml::de::Deserializer::from(file));
-        assert_eq!(rest, Ok(expected));
+fn remove<'a>(table: &mut DeTable<'a>, key: &str) -> Option<DeValue<'a>> {
+    let Some((name, rest)) = key.split_once('.') else {
+        return table.remove(key).map(toml::Spanned::into_inner);
+    };
+    match table.get_mut(name)?.get_mut() {
+        DeValue::Table(inner) => remove(inner, rest),
+        _ => None,
     }
 }

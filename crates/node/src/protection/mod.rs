@@ -22,7 +22,7 @@ const BUDGET_PERCENT: u64 = 60;
 /// What the conditions depend on. A fact that is unknown raises none.
 #[derive(Debug, Default)]
 pub struct Facts {
-    /// `None` if the member shares through the feeds.
+    /// `None` if the member uses no counter.
     pub counter: Option<v1::CounterStatus>,
     /// The result of the last background scan.
     pub reporting: v1::ReportingStatus,

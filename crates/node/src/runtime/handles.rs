@@ -23,7 +23,7 @@ use tonic::service::{Routes, RoutesBuilder};
 
 use crate::access::Access;
 use crate::cluster::Cluster;
-use crate::config::{ImportsConfig, LoansConfig};
+use crate::config::LoansConfig;
 use crate::counter::CounterState;
 use crate::custody::salts::Salts;
 use crate::peers::Links;
@@ -50,8 +50,6 @@ pub struct NodeHandles {
     pub(crate) links: Arc<Links>,
     pub(crate) needs_notice: bool,
     pub(crate) loans: LoansConfig,
-    pub(crate) imports: ImportsConfig,
-    pub(crate) restrict_lender_names: bool,
     pub(crate) protection: Arc<ProtectionMonitor>,
     pub(crate) started_at: Time,
 }
@@ -91,18 +89,14 @@ impl NodeHandles {
     pub(crate) fn member_routes(&self) -> RoutesBuilder {
         let read = || self.read.clone();
         let write = || self.write_context();
-        let Self {
-            needs_notice,
-            restrict_lender_names,
-            ..
-        } = *self;
+        let needs_notice = self.needs_notice;
         let summaries = Arc::default();
         let content_keys = self.content_keys.clone();
         let loans = LoansService {
             read: read(),
             write: write(),
             needs_notice,
-            min_overdue_amount: self.loans.min_overdue_amount,
+            min_overdue_amount: self.loans.minimum(),
             report_interval: self.loans.report_interval,
         };
         let reports = ReportsService {
@@ -144,7 +138,7 @@ impl NodeHandles {
                 write: write(),
                 summaries,
                 needs_notice,
-                tokens: self.access.tokens().cloned(),
+                tokens: self.access.tokens().clone(),
             }))
             .add_service(CustomersServer::new(CustomersService {
                 read: read(),
@@ -155,15 +149,11 @@ impl NodeHandles {
                 write: write(),
                 links: self.links.clone(),
             }))
-            .add_service(ImportsServer::new(ImportsService(
-                loans.clone(),
-                self.imports,
-            )))
+            .add_service(ImportsServer::new(ImportsService(loans.clone())))
             .add_service(LoansServer::new(loans))
             .add_service(ProofServer::new(ProofService {
                 read: read(),
                 write: write(),
-                restrict_lender_names,
             }))
             .add_service(ReportsServer::new(reports))
             .add_service(ReviewServer::new(ReviewService {
@@ -190,7 +180,6 @@ impl NodeHandles {
     pub(crate) fn operator_service(&self) -> OperatorService {
         let Self {
             read,
-            access,
             disk,
             links,
             protection,
@@ -200,7 +189,6 @@ impl NodeHandles {
         OperatorService {
             read,
             write: self.write_context(),
-            access,
             disk,
             links,
             protection,

@@ -13,7 +13,7 @@ use interlock_types::claims::MissingHead;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-use crate::access::{Access, Sso};
+use crate::access::Sso;
 use crate::charter_watch::CharterWatch;
 use crate::checks::{CheckLog, write_checks};
 use crate::cluster::Cluster;
@@ -221,9 +221,7 @@ impl Node {
         if let Some(sso) = &sso {
             tasks.spawn(sso.clone().reload_keys(shutdown.clone()));
         }
-        let access = Access::open(config.tokens_file())?.with_sso(sso);
-        config.local.check_tokens(&access)?;
-        config.loans.check_tokens(&access)?;
+        let access = config.open_access()?.with_sso(sso);
 
         let checks = Arc::new(CheckLog::new(disk.clone()));
         let counter = CounterState {
@@ -258,7 +256,7 @@ impl Node {
             peppers: peppers.clone(),
             placeholders: self.placeholders.clone(),
             store,
-            lookup_log: LookupLog::open(config.lookups.as_ref())?,
+            lookup_log: LookupLog::open(&config.lookups)?,
             checks,
             writer: WriterView::clone(&side.writer),
             settings: self.settings.clone(),
@@ -269,11 +267,9 @@ impl Node {
             first_record: Arc::default(),
             disputes: Arc::default(),
             clock: clock.clone(),
-            country: config.country(),
-            is_country_set: config.country.is_some(),
-            time_zone: config.time_zone()?,
+            country: config.country,
+            time_zone: config.time_zone.clone(),
             borrower_contact: config.borrower_contact.as_deref().map(Into::into),
-            strict_input: config.api.strict_input,
             shutdown: shutdown.clone(),
         };
         let read = ReadContext::from(read);
@@ -292,8 +288,6 @@ impl Node {
             links: side.links,
             needs_notice: config.local.require_notice,
             loans: config.loans,
-            imports: config.imports,
-            restrict_lender_names: config.api.restrict_lender_names,
             started_at: clock.now(),
         })
     }

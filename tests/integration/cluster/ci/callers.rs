@@ -51,14 +51,14 @@ async fn the_owner_of_a_dispute_outlives_the_leader() {
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, others) = cluster.roles().await;
     let follower = &cluster.nodes[others[0]];
-    let raise = "flag raise --device d-1 --reason FRAUD_SUSPECTED --severity HIGH --confidence 100 --applied-measure LOCK";
+    let raise = "flag raise --device d-1 --reason FRAUD_SUSPECTED --severity HIGH --confidence 100 --applied-measure LOCK --notice-ref N-1";
     let raised = follower.ask(raise).success();
     let flag = raised["statements"][0].as_str().expect("an id");
     eventually("Bolt can dispute the flag", async || {
         cli(&consortium.nodes[0], "", &format!("dispute open {flag}"))
     })
     .await;
-    create(follower, "li", &["--role", "dispute"]);
+    create(follower, "li", &["--role", "dispute", "--person", "li"]);
     let client = owner(follower);
     let handover = v1::SetOwnerRequest {
         disputes: vec![interlock_record::unhex(flag).expect("an id")],

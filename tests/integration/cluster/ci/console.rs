@@ -1,6 +1,7 @@
 //! The web console beside a cluster without its database.
 
 use crate::cluster::fixture::Cluster;
+use crate::support::commands::CONSENT;
 use crate::support::console_session::ConsoleSession;
 use crate::support::consortium::Consortium;
 use crate::support::tokens::create;
@@ -10,13 +11,18 @@ use crate::support::tokens::create;
 async fn staff_look_up_and_explain_while_the_database_is_down() {
     let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::start(&mut consortium).await;
-    let token = create(&cluster.nodes[0], "li", &["--role", "review"]);
+    let token = create(
+        &cluster.nodes[0],
+        "li",
+        &["--role", "review", "--person", "li"],
+    );
     let overriding =
         "review override --phone 13912345678 --measure LOCK --until 1d --by li --why stolen-phone";
     cluster.nodes[0].ask(overriding).success();
     for node in &cluster.nodes {
         assert_eq!(
-            node.ask("lookup --phone 13912345678").json["decisions"][0]["apply"],
+            node.ask(&format!("lookup --phone 13912345678 {CONSENT}"))
+                .json["decisions"][0]["apply"],
             "LOCK"
         );
     }

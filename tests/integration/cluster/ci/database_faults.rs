@@ -7,6 +7,7 @@ use super::outages::{degraded_by, refuses_writes};
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
 use crate::support::calls::{flag, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::decisions::decides;
 use crate::support::doctor::{doctor, found};
@@ -102,7 +103,7 @@ async fn a_failed_primary_that_returns_is_not_used() {
     for node in &cluster.nodes {
         decides(node, 1, Measure::Review).await;
         assert_eq!(
-            node.ask("lookup --device dev-1").json["decisions"][0]["apply"],
+            node.ask(&format!("lookup --device dev-1 {CONSENT}")).json["decisions"][0]["apply"],
             "LOCK"
         );
     }

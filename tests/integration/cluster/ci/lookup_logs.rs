@@ -7,7 +7,7 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use rustix::process::Signal;
 
 use crate::cluster::fixture::Cluster;
-use crate::support::calls::{subject, tag};
+use crate::support::calls::{lookup_request, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, program};
 use crate::support::tokens::{create, with_token};
@@ -87,7 +87,6 @@ async fn reported(node: &Node) -> (String, Vec<String>) {
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
     let mut consortium = Consortium::found(&["acme"]);
-    consortium.nodes[0].reconfigure(|config| config["lookups"]["log"] = "lookups".into());
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [standby, other]) = cluster.roles().await;
     for (purpose, node) in (1..).zip([other, leader, standby, standby, other, leader]) {
@@ -95,7 +94,7 @@ async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
         let request = v1::LookupRequest {
             subjects,
             purpose: format!("{purpose}"),
-            ..Default::default()
+            ..lookup_request()
         };
         cluster.nodes[node]
             .platform()
@@ -124,26 +123,28 @@ async fn logs_are_merged_in_time_order_and_unread_nodes_are_named() {
         "{stderr}"
     );
 
-    cluster.nodes[other].reconfigure(|config| drop(config.remove("lookups")));
     cluster.nodes[other].start();
     cluster.roles().await;
-    assert_eq!(listed(&cluster.nodes[other]).await, without_other);
+    assert_eq!(listed(&cluster.nodes[other]).await, everything);
     let name = cluster.nodes[other].name.clone();
     cluster.nodes[leader]
         .online(&["cluster", "step-down", "--to", &name])
         .success();
     assert_eq!(cluster.roles().await.0, other);
-    assert_eq!(reported(&cluster.nodes[other]).await, without_other);
+    assert_eq!(reported(&cluster.nodes[other]).await, everything);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_case_and_its_preview_are_one_lookup_at_any_node() -> anyhow::Result<()> {
     let mut consortium = Consortium::found(&["acme"]);
-    consortium.nodes[0].reconfigure(|config| config["lookups"]["log"] = "lookups".into());
     let cluster = Cluster::start(&mut consortium).await;
     let (leader, [standby, _]) = cluster.roles().await;
-    let token = create(&cluster.nodes[leader], "li", &["--role", "review"]);
+    let token = create(
+        &cluster.nodes[leader],
+        "li",
+        &["--role", "review", "--person", "li"],
+    );
     let case = |purpose: &str| {
         let (borrower, purpose) = (Some(borrower()), purpose.to_owned());
         with_token(

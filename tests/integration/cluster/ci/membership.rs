@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::released::releases::NEWEST_RELEASE;
 use crate::support::calls::{flag, raising, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::decisions::decides;
 use crate::support::doctor::{doctor, found};
@@ -49,7 +50,7 @@ impl Backend {
             assert!(output.status.success(), "{words}: {output:?}");
             serde_json::from_slice(&output.stdout).expect("JSON")
         };
-        let token = run("token create --name loans --role lookup,watch,flag");
+        let token = run("token create --name loans --backend --role lookup,watch,flag");
         let customers = node.path("customers.csv");
         std::fs::write(&customers, "customer,device\nC-1,dev-1\n").expect("file is writable");
         run(&format!("customers import {}", word(&customers)));
@@ -70,7 +71,9 @@ impl Backend {
 
     async fn finds_everything_at(&self, node: &Node) {
         assert_eq!(queries(node), self.answers, "at {}", node.name);
-        let decision = node.online(&["lookup", "--device", "dev-1"]).success();
+        let decision = node
+            .ask(&format!("lookup --device dev-1 {CONSENT}"))
+            .success();
         assert_eq!(decision["decisions"][0]["apply"], "REVIEW", "{decision}");
         let retry = node
             .platform()

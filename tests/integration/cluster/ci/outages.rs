@@ -6,7 +6,7 @@ use tonic::Code;
 
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
-use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::calls::{check_request, flag, lookup_request, raising, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::curl::at_socket;
 use crate::support::decisions::decides;
@@ -19,7 +19,7 @@ pub(in crate::cluster) async fn degraded_by(node: &Node, reason: DegradedReason)
     eventually(&format!("{} reports {reason:?}", node.name), async || {
         let request = v1::LookupRequest {
             subjects: vec![subject(tag(1))],
-            ..Default::default()
+            ..lookup_request()
         };
         let answer = node
             .platform()
@@ -65,7 +65,15 @@ async fn a_retry_does_not_confirm_a_revocation_that_is_not_logged() {
     let cluster = Cluster::start(&mut consortium).await;
     let leader = &cluster.nodes[cluster.roles().await.0];
     leader
-        .online(&["token", "create", "--name", "leaked", "--role", "lookup"])
+        .online(&[
+            "token",
+            "create",
+            "--name",
+            "leaked",
+            "--role",
+            "lookup",
+            "--backend",
+        ])
         .success();
     let client = AccessClient::new(leader.channel().await.expect("it listens"));
     let revoke = async || {
@@ -89,8 +97,7 @@ async fn a_retry_does_not_confirm_a_revocation_that_is_not_logged() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
-    let policy = crate::loans::applications::policy();
-    let mut consortium = Consortium::found_with(&["acme", "bolt"], &policy);
+    let mut consortium = Consortium::found(&["acme", "bolt"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let bolt = &consortium.nodes[0];
     cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
@@ -111,18 +118,18 @@ async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
         refuses_writes(node).await;
         let application = v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant {
-                identifiers: vec![subject(tag(1))],
+                identifiers: vec![subject(tag(2))],
                 ..Default::default()
             }),
             id_type: v1::IdType::IdNumber.into(),
             case_ref: "A-1".to_owned(),
-            allow_unrecorded: true,
-            ..Default::default()
+            ..check_request()
         };
         let checked = node.activities().await.check_application(application).await;
+        let checked = checked.expect("it answers").into_inner();
         assert_eq!(
-            checked.expect("it answers").into_inner().recorded,
-            Some(false)
+            (checked.apply(), checked.complete),
+            (Measure::Review, false)
         );
         let up = metric(&addresses.metrics, "interlock_cluster_database_up").await;
         assert_eq!(up.as_deref(), Some("0"));

@@ -6,10 +6,11 @@ use interlock_wire::v1::{DegradedReason, Severity};
 use serde_json::Value;
 
 use super::outages::{degraded_by, refuses_writes};
+use crate::borrowers::policy;
 use crate::cluster::fixture::{Cluster, DATABASE};
 use crate::eventually;
-use crate::loans::applications::policy;
 use crate::support::calls::{flag, instant, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::doctor::{doctor, found};
 use crate::support::governed::{said, word};
@@ -28,7 +29,7 @@ const WRITES: [&str; 3] = [
 /// Returns an instant just before a's writes.
 async fn restore_without_a(cluster: &mut Cluster, writes: &[&str]) -> Time {
     cluster.nodes[0]
-        .ask("token create --name leaked --role lookup")
+        .ask("token create --name leaked --role lookup --backend")
         .success();
     for index in [1, 2] {
         cluster.nodes[index].ask("token list").success();
@@ -53,7 +54,7 @@ async fn restore_without_a(cluster: &mut Cluster, writes: &[&str]) -> Time {
 }
 
 fn applied(node: &Node) -> Value {
-    node.ask("lookup --device dev-1").json["decisions"][0]["apply"].clone()
+    node.ask(&format!("lookup --device dev-1 {CONSENT}")).json["decisions"][0]["apply"].clone()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -168,7 +169,8 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
     for number in 1..=8 {
         b.raise(flag(tag(number), Severity::High)).await;
     }
-    b.ask("token create --name later --role lookup").success();
+    b.ask("token create --name later --role lookup --backend")
+        .success();
 
     a.start();
     let of_a = a

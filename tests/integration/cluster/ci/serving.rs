@@ -5,7 +5,7 @@ use tonic::Code;
 
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
-use crate::support::calls::{flag, subject, tag};
+use crate::support::calls::{flag, lookup_request, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::curl::at_socket;
 use crate::support::doctor::{doctor, doctor_output, found};
@@ -24,7 +24,7 @@ async fn tokens_and_writes_take_effect_on_every_node_at_once() {
         let client = v1::platform_client::PlatformClient::connect(url).await;
         let request = v1::LookupRequest {
             subjects: vec![subject(tag(1))],
-            ..Default::default()
+            ..lookup_request()
         };
         let answer = client
             .expect("it listens")
@@ -244,7 +244,7 @@ async fn settings_change_one_node_at_a_time() {
     for index in standbys.into_iter().chain([leader]) {
         let node = &mut cluster.nodes[index];
         assert!(node.terminate().await.success());
-        node.reconfigure(|config| config["local"]["require_notice"] = true.into());
+        node.reconfigure(|config| config["local"]["require_notice"] = false.into());
         node.start();
         node.answers().await;
         if index != leader {
@@ -254,16 +254,16 @@ async fn settings_change_one_node_at_a_time() {
     }
     cluster.roles().await;
     eventually("the new setting applies", async || {
-        let request = crate::support::calls::raising(flag(tag(1), Severity::High));
-        match cluster.nodes[leader]
-            .platform()
-            .await
+        let draft = v1::FlagDraft {
+            notice_ref: String::new(),
+            ..flag(tag(1), Severity::High)
+        };
+        let request = crate::support::calls::raising(draft);
+        let mut platform = cluster.nodes[leader].platform().await;
+        platform
             .raise_flags(request)
             .await
-        {
-            Err(status) if status.message().contains("notice") => Ok(()),
-            other => Err(format!("{other:?}")),
-        }
+            .map_err(|it| it.to_string())
     })
     .await;
 }

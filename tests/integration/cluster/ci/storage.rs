@@ -7,6 +7,7 @@ use interlock_wire::v1::{self, Measure, Severity};
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
 use crate::support::calls::{flag, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::decisions::decides;
 use crate::support::governed::{said, word};
@@ -63,7 +64,9 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
         .raise(flag(tag(3), Severity::High))
         .await;
     for node in &cluster.nodes {
-        let decision = node.online(&["lookup", "--device", "dev-1"]).success();
+        let decision = node
+            .ask(&format!("lookup --device dev-1 {CONSENT}"))
+            .success();
         assert_eq!(decision["decisions"][0]["apply"], "REVIEW");
         for subject in 1..=3 {
             decides(node, subject, Measure::Review).await;

@@ -106,9 +106,10 @@ impl ProtectionMonitor {
             .retain(|(name, _)| name.starts_with('(') || tokens.iter().any(|it| it.name == *name));
 
         Ok(NodeFacts {
-            lacks_counter: counter
-                .counter_status()
-                .is_some_and(|it| !it.problem.is_empty()),
+            lacks_counter: counter.lacks_counter()
+                || counter
+                    .counter_status()
+                    .is_some_and(|it| !it.problem.is_empty()),
             counter_lost_at: counter.monitor.lost_at.borrow().map(timestamp),
             certificate_ends_at: certificate_end.map(timestamp),
             customer_streams: context.customer_streams.receiver_count() as u64,
@@ -125,7 +126,7 @@ impl ProtectionMonitor {
     }
 
     pub(crate) fn tokens(&self) -> Vec<v1::Token> {
-        self.access.tokens().map(|it| it.list()).unwrap_or_default()
+        self.access.tokens().list()
     }
 }
 

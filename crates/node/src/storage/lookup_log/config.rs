@@ -8,15 +8,24 @@ use serde::Deserialize;
 
 /// How look-ups are logged.
 #[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, default)]
 pub struct LookupsConfig {
-    /// The directory of the log.
+    /// The directory of the log. Default: `lookups` beside `data`.
     pub log: PathBuf,
     /// How long look-ups are kept. Default: for good.
     pub keep: Option<Span>,
     /// What each look-up must say. Then none is answered that cannot be logged.
-    #[serde(default)]
     pub require: Vec<RequiredField>,
+}
+
+impl Default for LookupsConfig {
+    fn default() -> Self {
+        Self {
+            log: PathBuf::new(),
+            keep: None,
+            require: vec![RequiredField::Purpose, RequiredField::Consent],
+        }
+    }
 }
 
 /// A field of a look-up that may be required.

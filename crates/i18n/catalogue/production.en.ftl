@@ -1,8 +1,7 @@
 ## Doctor: the checks of --production
 
 production_complete = { $config } has every production setting
-production_prepare = update your backends before you add the following settings
-production_prepare_why = strict settings refuse calls that work today
+production_turned_off = { $setting } turns a safeguard off
 production_missing = { $setting } is not set for production
 production_set = set { $line } at the top of { $config }, and restart the node
 production_set_in_table = set { $line } under [{ $table }] in { $config }, and restart the node
@@ -17,22 +16,13 @@ production_charter_unchecked = the recovery key and the contact for borrowers we
 production_charter_unchecked_why = they are in the current charter, which could not be read from the node
 production_charter_unchecked_fix = run this command again as the node's user, while the node is running
 
-production_risk_country = identity numbers and phones that name no country are assumed to be Chinese
-production_risk_time_zone = dates in notices, and the matching of corrections, depend on this machine's time zone
 production_risk_core_dumps = a core dump contains keys and identifiers
-production_risk_tokens = anyone who reaches the API can make every call, under any name
-production_risk_lender_names = every reviewer can export a proof that names other lenders
-production_risk_strict_input = a borrower's identifier in a reference is stored in clear text
 production_risk_journal = the journal keeps traces of erased borrowers permanently
 production_risk_idempotency_keys = idempotency keys accumulate without limit
-production_risk_strict_loans = a loan report that contradicts earlier ones is accepted
-production_risk_renew_every = every report of unchanged arrears signs a flag and uses up quota
-production_risk_report_interval = if your reporting job stops, nothing warns you for weeks
-production_risk_reinstatement = a nightly job can flag a borrower again after a lost dispute, without anybody checking the loan
-production_risk_require_map = an import may guess what a list's columns mean, and flag the wrong people
+production_risk_report_interval = if your reporting job stops, nothing warns you until its flags decay
 production_risk_simulated = the node enforces no measure and sends no flag
 production_risk_require_notice = a borrower can be flagged without a record that they were notified
-production_risk_four_eyes = one employee can impose or lift a lock at every lender. Before you set this, mark every token with `interlock token mark`
+production_risk_four_eyes = one employee can impose or lift a lock at every lender
 production_risk_brake = one wrong list or policy can cut off all of your customers at once
 production_risk_keep_lookups = logged look-ups are personal data, and are never deleted
 production_risk_consent = a borrower can be looked up without a purpose or their consent
@@ -44,10 +34,10 @@ protection_stacking = the consortium has enough lenders for an activity rule to 
 protection_no_stacking_rule = no activity rule of the policy reaches REVIEW
 protection_too_few_lenders = too few lenders for any activity rule to reach REVIEW for a new applicant: that takes { $needed } independent lenders, and the charter has { $lenders }
 protection_stacking_why = a loan stacker can borrow from every member without being questioned
-protection_stacking_fix = admit more lenders, or adopt a policy such as `fast` or `cautious`, which need three: { $see }
+protection_stacking_fix = admit more lenders, or use a counter with a policy such as `fast` or `cautious`, which need three: { $see }
 protection_unshared = running loans that are not shared with the counter: { $count } of { $running }
 protection_unshared_why = no lender's application check counts them, so their borrowers can stack loans
-protection_unshared_fix = where you have the borrower's consent, report them with record_activity and granted_at, or import them with --record-activity
+protection_unshared_fix = where you have the borrower's consent, report them with record_activity and granted_at, or import them with --record-activity; mark the others with keep_private
 protection_shared = running loans that you have asked to share with the counter: { $running } of { $running }
 protection_no_loans = you have reported no running loan
 protection_no_loans_why = application checks count only the loans that lenders share
@@ -66,4 +56,3 @@ protection_why =
         [yes] you have not been fully protected since { $since }
        *[no] you are not fully protected
     }
-protection_no_interval = report_interval under [loans] is not set

@@ -1,8 +1,7 @@
 ## Doctor: the checks of --production
 
 production_complete = { $config } 已包含全部生产环境配置
-production_prepare = 添加以下配置前，请先更新业务系统
-production_prepare_why = 严格配置会拒绝目前可用的部分调用
+production_turned_off = { $setting } 关闭了一项保护措施
 production_missing = { $setting } 未按生产环境要求设置
 production_set = 在 { $config } 的开头设置 { $line }，然后重启节点
 production_set_in_table = 在 { $config } 的 [{ $table }] 下设置 { $line }，然后重启节点
@@ -17,22 +16,13 @@ production_charter_unchecked = 未检查恢复密钥和面向借款人的联系�
 production_charter_unchecked_why = 这两项位于现行章程中，但未能从节点读取章程
 production_charter_unchecked_fix = 请在节点运行时，以节点的用户身份再次执行本命令
 
-production_risk_country = 未注明国家的证件号码和电话号码会按中国号码处理
-production_risk_time_zone = 告知书中的日期和更正的匹配取决于本机的时区
 production_risk_core_dumps = 核心转储文件包含密钥和身份标识
-production_risk_tokens = 任何能访问 API 的人都能以任意名义发起所有调用
-production_risk_lender_names = 任何审核人员都能导出含有其他机构名称的证明
-production_risk_strict_input = 写在业务编号中的借款人身份标识会以明文保存
 production_risk_journal = 日志会永久保留已删除借款人的痕迹
 production_risk_idempotency_keys = 幂等键会无限累积
-production_risk_strict_loans = 与此前上报内容矛盾的贷款上报也会被接受
-production_risk_renew_every = 逾期状态未变时，每次上报仍会签发标记并占用配额
-production_risk_report_interval = 上报任务停止后，数周内都不会有任何提醒
-production_risk_reinstatement = 异议成立或未按期答复后，夜间任务可能未经人工核实就再次标记借款人
-production_risk_require_map = 导入时可能猜错各列的含义，从而标记错误的人
+production_risk_report_interval = 上报任务停止后，在标记衰减之前不会有任何提醒
 production_risk_simulated = 节点不执行任何措施，也不发送任何标记
 production_risk_require_notice = 没有告知记录也能标记借款人
-production_risk_four_eyes = 一名员工即可在所有机构施加或解除锁定。启用前，请先用 `interlock token mark` 标明每个令牌的归属
+production_risk_four_eyes = 一名员工即可在所有机构施加或解除锁定
 production_risk_brake = 一份错误的名单或策略就可能同时限制全部客户
 production_risk_keep_lookups = 查询记录属于个人信息，却永远不会被删除
 production_risk_consent = 不提供用途或借款人授权也能查询
@@ -44,10 +34,10 @@ protection_stacking = 联盟的机构数量足以使多头借贷规则达到 REV
 protection_no_stacking_rule = 策略中没有能达到 REVIEW 的多头借贷规则
 protection_too_few_lenders = 机构太少，任何多头借贷规则都无法使新申请人达到 REVIEW：需要 { $needed } 家独立机构，章程中只有 { $lenders } 家
 protection_stacking_why = 多头借贷者可以向每家机构借款而不被要求补充证明
-protection_stacking_fix = 请接纳更多机构，或改用 `fast`、`cautious` 等只需三家机构的策略：{ $see }
+protection_stacking_fix = 请接纳更多机构，或启用计数服务并改用 `fast`、`cautious` 等只需三家机构的策略：{ $see }
 protection_unshared = { $running } 笔未结清贷款中，有 { $count } 笔未共享给计数服务
 protection_unshared_why = 任何机构的申请核查都不会计入这些贷款，其借款人可以多头借贷
-protection_unshared_fix = 如已取得借款人授权，请在上报时设置 record_activity 和 granted_at，或在导入时加上 --record-activity
+protection_unshared_fix = 如已取得借款人授权，请在上报时设置 record_activity 和 granted_at，或在导入时加上 --record-activity；其余贷款请设置 keep_private
 protection_shared = { $running } 笔未结清贷款均已设置为共享给计数服务
 protection_no_loans = 本机构尚未上报任何未结清贷款
 protection_no_loans_why = 申请核查只计入各机构已共享的贷款
@@ -66,4 +56,3 @@ protection_why =
         [yes] 本机构自 { $since } 起未得到完整保护
        *[no] 本机构未得到完整保护
     }
-protection_no_interval = 未设置 [loans] 下的 report_interval

@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, ClockState, DegradedReason, Measure, Severity};
 
 use crate::eventually;
 use crate::operations::clocks::clock_is;
-use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::calls::{flag, lookup_request, raising, subject, tag};
 use crate::support::consortium::{Consortium, run};
 use crate::support::node::Node;
 
@@ -28,7 +28,7 @@ async fn restart_ahead(node: &mut Node, ahead_ms: i64) -> WrongClock {
 async fn look_up(node: &Node) -> Measure {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag(1))],
-        ..Default::default()
+        ..lookup_request()
     };
     let response = node
         .platform()
@@ -41,7 +41,7 @@ async fn look_up(node: &Node) -> Measure {
 
 #[tokio::test]
 async fn a_lone_member_keeps_its_data_until_the_operator_confirms() {
-    let settings = "retention_every = '1s'\nlookups = { log = 'lookups', keep = '30d' }\n";
+    let settings = "retention_every = '1s'\nlookups = { keep = '30d' }\n";
     let mut consortium = Consortium::found(&["acme"])
         .configure(settings)
         .run(1)

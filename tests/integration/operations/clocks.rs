@@ -9,7 +9,8 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
 use crate::eventually;
-use crate::support::calls::{flag, instant, raising, subject, tag};
+use crate::support::calls::{flag, instant, lookup_request, raising, subject, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::{Consortium, run};
 use crate::support::node::Node;
 use crate::support::stepped_clock::step;
@@ -77,7 +78,7 @@ async fn looked_up(node: &Node, number: u8, expected: Measure) -> v1::Freshness 
     eventually(&format!("{} answers {expected:?}", node.name), async || {
         let request = v1::LookupRequest {
             subjects: vec![subject(tag(number))],
-            ..Default::default()
+            ..lookup_request()
         };
         let answer = node
             .platform()
@@ -229,13 +230,8 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
             ClockState::Wrong
         );
         warns(node).await;
-        let lookup = run(&[
-            "lookup",
-            "--tag",
-            &tag(1).to_string(),
-            "--node",
-            &node.api(),
-        ]);
+        let line = format!("lookup --tag {} {CONSENT} --node {}", tag(1), node.api());
+        let lookup = run(&line.split(' ').collect::<Vec<_>>());
         let status = run(&["node", "status", "--node", &node.api()]);
         for (shown, title) in [(lookup, "CLOCK WRONG: "), (status, "clock        WRONG: ")] {
             let line = shown.lines().find(|line| line.starts_with(title));

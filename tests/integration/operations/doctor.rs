@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::eventually;
 use crate::operations::clocks::{clock_is, set_clock};
 use crate::support::consortium::{Consortium, run};
-use crate::support::doctor::{NOBODY, all_findings, check, config, doctor, found, text};
+use crate::support::doctor::{NOBODY, check, config, doctor, found, text};
 use crate::support::node::{Node, program, unprivileged_program};
 
 const CONTACT: &str = "borrower_contact = \"help@acme.example\"\n";
@@ -203,7 +203,6 @@ async fn a_wrong_clock_is_one_fault_and_one_that_drifts_is_named_before() {
 #[tokio::test]
 async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
     let mut consortium = Consortium::found(&["acme"]).configure(CONTACT);
-    consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
     consortium.nodes[0].start();
     let acme = &consortium.nodes[0];
     acme.answers().await;
@@ -212,6 +211,7 @@ async fn the_commands_for_a_token_that_has_ended_work_when_pasted() {
         "create",
         "--name",
         "loans",
+        "--backend",
         "--role",
         "lookup,flag",
         "--until",
@@ -268,7 +268,7 @@ type Mistake = (&'static str, &'static str, fn(&Consortium, &Node));
 const MISTAKES: &[Mistake] = &[
     (
         "an address without a port",
-        "node.toml:6: listen: expected host:port",
+        "node.toml:8: listen: expected host:port",
         |_, node| {
             node.edit("node.toml", "[api]", "listen = \"0.0.0.0\"\n[api]");
         },
@@ -310,6 +310,11 @@ const MISTAKES: &[Mistake] = &[
         |_, node| {
             crate::support::signer::hand_over(node, "socket = \"held.key\"");
         },
+    ),
+    (
+        "a socket's path that is too long",
+        "api.socket: expected a shorter path",
+        |_, node| node.set("api.socket", "s".repeat(120)),
     ),
     (
         "a brake for nobody",
@@ -391,19 +396,14 @@ async fn a_missing_contact_for_borrowers_is_a_warning() {
 }
 
 #[test]
-fn a_look_up_log_that_is_off_or_kept_too_briefly_is_a_warning() {
+fn a_look_up_log_that_is_kept_too_briefly_is_a_warning() {
     let consortium = Consortium::found(&["acme"]);
     let acme = &consortium.nodes[0];
-    let warning = || found(&all_findings(acme).1, "LOOKUP_LOG").to_string();
-    assert!(warning().contains("is off"));
-    acme.edit(
-        "node.toml",
-        "[api]",
-        "[lookups]\nlog = \"lookups\"\nkeep = \"183d\"\n[api]",
-    );
+    let warning = || found(&doctor(acme).1, "LOOKUP_LOG").to_string();
+    acme.set("lookups.keep", "183d");
     assert!(warning().contains("only 183d"));
     for (from, to) in [("183d", "184d"), ("keep =", "#keep =")] {
         acme.edit("node.toml", from, to);
-        assert!(!checks(&all_findings(acme).1).contains(&"LOOKUP_LOG"));
+        assert!(!checks(&doctor(acme).1).contains(&"LOOKUP_LOG"));
     }
 }

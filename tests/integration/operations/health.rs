@@ -183,9 +183,7 @@ fn doctor_says_when_it_lacks_the_passphrase_or_timedatectl() {
 
 #[tokio::test]
 async fn doctor_with_a_token_finds_the_backup_but_cannot_list_tokens() {
-    let consortium = Consortium::found(&["acme"]);
-    consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = 'tokens.toml'");
-    let consortium = consortium.run(1).await;
+    let consortium = Consortium::start(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     let token = create(acme, "desk", &["--role", "operate,watch,govern"]);
     acme.online(&["store", "backup", "--out", word(&acme.path("backup"))])
@@ -226,6 +224,7 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
     acme.edit("node.toml", "[api]", &api);
     acme.start();
     acme.answers().await;
+    let token = create(acme, "monitor", &["--role", "operate"]);
     assert_eq!(finding(acme, "API_TLS_TRUST")["skipped"], true);
     let authority = self_signed(|it| it.is_ca = IsCa::Ca(BasicConstraints::Unconstrained));
     let client = self_signed(|it| {
@@ -252,6 +251,7 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
         status.args(["node", "status", "--node", &format!("https://{listen}")]);
         let output = status
             .env("INTERLOCK_CA", acme.path(trusted))
+            .env("INTERLOCK_TOKEN", &token)
             .output()
             .expect("it starts");
         assert_eq!(
@@ -266,7 +266,6 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
 fn doctor_loads_the_identity_providers_keys_or_says_that_it_did_not() {
     let (consortium, issuer) = (Consortium::found(&["acme"]), Issuer::new("a"));
     let acme = &consortium.nodes[0];
-    acme.edit("node.toml", "[api]", "[api]\ntokens = 'tokens.toml'");
     issuer.configure(acme);
     assert_eq!(finding(acme, "SSO_PROVIDER")["skipped"], true);
 

@@ -13,5 +13,6 @@ mod production;
 mod readiness;
 pub(crate) mod service_manager;
 mod start;
+mod start_check;
 mod stepped_clock;
 mod support_bundle;

@@ -62,8 +62,12 @@ async fn an_erasure_that_would_revive_a_replaced_flag_is_refused() {
     let [acme, bolt, _] = &consortium.nodes[..] else {
         unreachable!("three")
     };
-    let (replaced, _) = acme.raise(flag(tag(1), Severity::High)).await;
-    let (latest, _) = acme.raise(flag(tag(1), Severity::Low)).await;
+    let in_case = |severity| interlock_wire::v1::FlagDraft {
+        case_ref: "L-1".to_owned(),
+        ..flag(tag(1), severity)
+    };
+    let (replaced, _) = acme.raise(in_case(Severity::High)).await;
+    let (latest, _) = acme.raise(in_case(Severity::Low)).await;
     consortium.agreed().await;
     let (replaced, latest) = (replaced.to_string(), latest.to_string());
     let erase = |id: &str, api: &str| say(&["flag", "erase", id, "--ground", "LAW", "--node", api]);

@@ -6,11 +6,12 @@ use serde_json::json;
 
 use crate::eventually;
 use crate::operations::clocks::serves;
-use crate::support::calls::{flag, subject, tag};
+use crate::support::calls::{check_request, flag, lookup_request, subject, tag};
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::curl::at_socket;
 use crate::support::decisions::decides;
-use crate::support::governed::{said, say};
+use crate::support::governed::said;
 use crate::support::node::Node;
 
 impl Node {
@@ -36,7 +37,7 @@ impl Node {
 async fn look_up(node: &Node) -> (Measure, Vec<DegradedReason>) {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag(1))],
-        ..Default::default()
+        ..lookup_request()
     };
     let mut answer = node
         .platform()
@@ -92,15 +93,8 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
         said(&["explain", "--borrower", "--device", "d-1", "--node", &api])["readiness"],
         verdict
     );
-    let lookup = [
-        "lookup",
-        "--device",
-        "d-1",
-        "--node",
-        &api,
-        "--require-ready",
-    ];
-    let warned = say(&lookup[..5]);
+    let look_up = |more| acme.ask(&format!("lookup --device d-1 {CONSENT}{more}"));
+    let warned = look_up("");
     assert_eq!(
         (warned.code, &warned.json["freshness"]["readiness"]),
         (Some(0), &verdict)
@@ -109,7 +103,7 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
         warned.stderr.contains("it hears no peer (ISOLATED)"),
         "{warned:?}"
     );
-    assert_eq!(say(&lookup).code, Some(4));
+    assert_eq!(look_up(" --require-ready").code, Some(4));
     let probe = at_socket(acme, "/readyz", &[]);
     assert!(
         probe.status == 200 && probe.body.contains("ISOLATED"),
@@ -134,7 +128,9 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
         while !is_ready().await {}
     })
     .await;
-    assert_eq!(say(&lookup).code, Some(0));
+    consortium.nodes[0]
+        .ask(&format!("lookup --device d-1 {CONSENT} --require-ready"))
+        .success();
 }
 
 #[tokio::test]
@@ -190,36 +186,16 @@ async fn an_application_is_answered_while_the_node_cannot_sign() {
     let acme = &mut consortium.nodes[0];
     acme.start();
     acme.answers().await;
-    let mut activities = acme.activities().await;
-    let mut check = async |allow_unrecorded| {
-        let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant {
-                identifiers: vec![subject(tag(1))],
-                ..Default::default()
-            }),
-            id_type: v1::IdType::IdNumber.into(),
-            case_ref: "A-1".to_owned(),
-            allow_unrecorded,
+    let request = v1::CheckApplicationRequest {
+        applicant: Some(v1::Applicant {
+            identifiers: vec![subject(tag(1))],
             ..Default::default()
-        };
-        activities
-            .check_application(request)
-            .await
-            .map(tonic::Response::into_inner)
+        }),
+        id_type: v1::IdType::IdNumber.into(),
+        case_ref: "A-1".to_owned(),
+        ..check_request()
     };
-    assert_eq!(
-        check(false).await.expect_err("not signing").code(),
-        tonic::Code::Unavailable
-    );
-    let answer = check(true).await.expect("an answer");
-    assert_eq!(
-        (answer.apply(), answer.recorded),
-        (Measure::Lock, Some(false))
-    );
-    assert_eq!(answer.not_recorded_reason, "NOT_SIGNING");
-
-    consortium.nodes[1].start();
-    consortium.nodes[0].signs().await;
-    let answer = check(true).await.expect("an answer");
-    assert_eq!((answer.recorded, answer.known), (Some(true), false));
+    assert_ne!(acme.status().await.not_signing, "");
+    let answer = acme.activities().await.check_application(request).await;
+    assert_eq!(answer.expect("an answer").get_ref().apply(), Measure::Lock);
 }

@@ -68,9 +68,21 @@ const MISTAKES: &[Mutant] = &[
             );
         },
     ),
-    ("no API", &["node.toml", "listen or socket"], |_, node| {
-        node.edit("node.toml", "socket = \"interlock.sock\"\n", "");
+    (
+        "no country",
+        &["node.toml", "`country`", "CN"],
+        |_, node| {
+            node.edit("node.toml", "country = \"CN\"\n", "");
+        },
+    ),
+    ("no time zone", &["node.toml", "`time_zone`"], |_, node| {
+        node.edit("node.toml", "time_zone = \"UTC\"\n", "");
     }),
+    (
+        "a safeguard that is turned off",
+        &["node.toml", "loans.strict", "new_facts"],
+        |_, node| node.set("loans.strict", false),
+    ),
     (
         "a file in place of the API's socket",
         &["node.toml", "api.socket", "feed.pub", "found a file"],
@@ -193,7 +205,7 @@ const MISTAKES: &[Mutant] = &[
         "an unknown key in the configuration",
         &["node.toml:5: ", "dta"],
         |_, node| {
-            node.edit("node.toml", "data = ", "dta = ");
+            node.edit("node.toml", "data = ", "dta = 1\ndata = ");
         },
     ),
     (

@@ -3,6 +3,7 @@
 use interlock_wire::{time, v1};
 use tonic::Code;
 
+use crate::support::calls::{flag, raising, tag};
 use crate::support::consortium::Consortium;
 use crate::support::stepped_clock::step;
 
@@ -26,20 +27,7 @@ async fn time_stands_until_it_is_stepped_and_never_goes_back() {
         time(&status.started_at.expect("it is told")),
         Ok(START.parse().expect("a time"))
     );
-    let flag = |borrower: u8| v1::RaiseFlagsRequest {
-        flags: vec![v1::FlagDraft {
-            subject: Some(v1::Subject {
-                by: Some(v1::subject::By::Tag(vec![borrower; 32])),
-            }),
-            id_type: v1::IdType::IdNumber.into(),
-            reason: v1::Reason::Overdue.into(),
-            severity: v1::Severity::High.into(),
-            confidence: 100,
-            applied_measure: v1::Measure::Lock.into(),
-            ..v1::FlagDraft::default()
-        }],
-        ..v1::RaiseFlagsRequest::default()
-    };
+    let flag = |borrower| raising(flag(tag(borrower), v1::Severity::High));
     let mut platform = node.platform().await;
     let mut raise = async |borrower| {
         let published = platform

@@ -6,7 +6,7 @@ use flate2::read::GzDecoder;
 use interlock_record::{SubjectTag, hex};
 use interlock_wire::v1::{self, Severity, subject::By};
 
-use crate::support::calls::flag;
+use crate::support::calls::{flag, lookup_request};
 use crate::support::consortium::Consortium;
 use crate::support::governed::say;
 use crate::support::needles::{contains, forms};
@@ -33,7 +33,7 @@ async fn a_support_bundle_has_no_secret_and_no_borrower() {
     acme.raise(draft).await;
     let request = v1::LookupRequest {
         subjects: vec![subject],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = acme
         .platform()

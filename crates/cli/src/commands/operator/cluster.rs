@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use interlock_client::view::AuditView;
+use interlock_node::config::ConfigFile;
 use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
 use interlock_record::Time;
 use serde::Serialize;
@@ -216,7 +217,7 @@ impl ClusterCommand {
             Self::Join(command) => block_on(command.run(load(&command.config)?, output)),
             Self::Start(command) => {
                 command.log.select_format()?;
-                warn_of_misspelled_variables::<Config>();
+                warn_of_misspelled_variables::<Config>(ConfigFile::Node);
                 serve(configuration(&command.config)?, node::Start::EnterCluster)
             }
             Self::Remove(command) => block_on(command.run(output)),

@@ -17,7 +17,6 @@ mod keygen;
 mod membership;
 pub(super) mod node;
 mod peers;
-pub(super) mod production;
 mod restore;
 mod rotate;
 mod signer;
@@ -28,7 +27,7 @@ mod token;
 
 use clap::Subcommand;
 
-pub(in crate::commands) use membership::JoinRequest;
+pub(in crate::commands) use membership::{JoinRequest, recommended_tables};
 
 use crate::cli::block_on;
 use crate::exit::Exit;

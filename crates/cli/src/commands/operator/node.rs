@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
-use interlock_node::config::Environment;
+use interlock_node::config::{ConfigFile, Environment};
 use interlock_node::runtime::service_manager;
 use interlock_node::system::hardening;
 use interlock_node::system::open_files;
@@ -13,7 +13,7 @@ use interlock_node::{Config, FirstSignature, LoadedConfig, StartFailureKind};
 use serde::de::DeserializeOwned;
 use tokio::signal::unix::{SignalKind, signal};
 
-use super::doctor::check_files;
+use super::doctor::check_start;
 use super::{clock, doctor, forks, journal, peers, status, support_bundle};
 use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
@@ -53,9 +53,10 @@ pub(crate) struct Run {
     /// and journaled.
     #[arg(long, value_name = "REASON", value_parser = reason)]
     force_sign: Option<String>,
-    /// Validate the configuration and the files it refers to, report problems, and exit. If none of
-    /// the node's keys are present, only existing files are checked, so a configuration under
-    /// version control can be validated on any machine.
+    /// List everything to state or to change in the configuration and the files it refers to, and
+    /// exit. It changes nothing, and the node may be running. If none of the node's keys are
+    /// present, only existing files are checked, so a configuration under version control can be
+    /// validated on any machine.
     #[arg(long, conflicts_with = "force_sign")]
     check: bool,
     #[command(flatten)]
@@ -100,9 +101,9 @@ impl NodeCommand {
 impl Run {
     fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         self.log.select_format()?;
-        warn_of_misspelled_variables::<Config>();
+        warn_of_misspelled_variables::<Config>(ConfigFile::Node);
         if self.check {
-            return check_files(self.config.path(), output);
+            return check_start(self.config.path(), output);
         }
         let is_forced = self.force_sign.is_some();
         let consent = self.consent;
@@ -131,8 +132,8 @@ pub(super) enum Start {
     EnterCluster,
 }
 
-pub(super) fn warn_of_misspelled_variables<T: DeserializeOwned>() {
-    for (name, meant) in Environment::misspelled::<T>() {
+pub(super) fn warn_of_misspelled_variables<T: DeserializeOwned>(file: ConfigFile) {
+    for (name, meant) in Environment::misspelled::<T>(file) {
         say(&format!(
             "interlock: {name} is ignored: did you mean {meant}?"
         ));

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use interlock_counter::{Config, Options, StoreError};
-use interlock_node::config::DEFAULT_COUNTER_PATH;
+use interlock_node::config::{ConfigFile, DEFAULT_COUNTER_PATH};
 
 use super::doctor::CounterDoctor;
 use super::node::{bad_input, warn_of_misspelled_variables};
@@ -32,7 +32,7 @@ impl CounterCommand {
         let ended = match self {
             Self::Key(command) => command.run(output),
             Self::Init(command) => block_on(command.run(output)),
-            Self::Run(command) => command.run(),
+            Self::Run(command) => command.run(output),
             Self::Doctor(command) => block_on(command.run(output)),
             Self::Confirm(command) => block_on(command.run(output)),
             Self::Report(command) => block_on(command.run(output)),
@@ -54,7 +54,7 @@ pub(super) struct CounterArgs {
 
 impl CounterArgs {
     fn load(&self) -> anyhow::Result<Config> {
-        warn_of_misspelled_variables::<Config>();
+        warn_of_misspelled_variables::<Config>(ConfigFile::Counter);
         Config::load(&self.config).map_err(|error| bad_input(&error))
     }
 

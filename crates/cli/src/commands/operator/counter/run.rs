@@ -4,13 +4,16 @@ use anyhow::Context as _;
 use clap::Args;
 use interlock_counter::Counter;
 use interlock_node::StartFailureKind;
+use interlock_node::config::Environment;
 use interlock_node::runtime::service_manager;
 use interlock_rules::charter::BadCharter;
 
 use super::CounterArgs;
+use crate::cli::block_on;
 use crate::commands::operator::node::{bad_input, harden, stop_signal};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::logging::{LogArgs, log_to_stderr};
+use crate::output::Output;
 
 /// Run an instance of the counter until SIGTERM or Ctrl-C.
 ///
@@ -24,13 +27,21 @@ Example:
 pub(crate) struct Run {
     #[command(flatten)]
     counter: CounterArgs,
+    /// Validate the configuration and the files it refers to, and exit. It does not use the
+    /// database, and the counter may be running.
+    #[arg(long)]
+    check: bool,
     #[command(flatten)]
     log: LogArgs,
 }
 
 impl Run {
-    pub(super) fn run(self) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         self.log.select_format()?;
+        if self.check {
+            // The database's pool needs a runtime, although it does not connect.
+            return block_on(async { self.check_files(output) });
+        }
         log_to_stderr("info");
         harden(false)?;
         let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
@@ -43,6 +54,18 @@ impl Run {
                 }
                 _ => error,
             })?;
+        Ok(Exit::Done)
+    }
+
+    fn check_files(&self, output: &mut Output) -> anyhow::Result<Exit> {
+        let (config, _) = self.counter.open()?;
+        if let Some(warning) = config.retired_keys.warning() {
+            say(&format!("warning: {warning}"));
+        }
+        let name = Environment::of_process().describe(&self.counter.config);
+        output.line(format!(
+            "{name} is in order, and so are the files that it names"
+        ))?;
         Ok(Exit::Done)
     }
 

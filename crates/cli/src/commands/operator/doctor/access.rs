@@ -48,7 +48,7 @@ pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
             FileUse::Secret | FileUse::Read => denied.look(user, path, READ),
             FileUse::Directory => denied.look_into(user, path),
             // The node makes a new socket at each start.
-            FileUse::Write if site.config.api.socket.as_deref() == Some(path) => {
+            FileUse::Write if site.config.api.socket == path => {
                 denied.look_above(user, path);
             }
             FileUse::Write if path.exists() => denied.look(user, path, READ_AND_WRITE),

@@ -1,16 +1,51 @@
 //! How a node shares applications and loans, and whether its counter works.
 
-use interlock_i18n::msg;
+use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
+use super::files;
 use super::finding::{Finding, see};
 use super::site::Site;
 use crate::chain::Chain;
 use crate::clock::now;
 use crate::manual;
+use crate::output::quoted;
 
 /// With fewer groups, a count can show which lender a borrower has applied to.
 const MIN_GROUPS: u32 = 5;
+
+/// Whether the newest charter has activity rules that no counter serves. Must follow the checks of the files.
+pub(super) fn check_activity_rules(site: &Site<'_>, findings: &mut Vec<Finding>) {
+    let charters = match site.config.known_charters() {
+        Ok(charters) => charters,
+        Err(error) => {
+            let has_named_cause = findings.iter().any(|it| it.check == "CHARTER");
+            if !has_named_cause && !files::has_wrong_owner(findings) {
+                findings.push(unreadable_charter(site).saying(&format!("{error:#}")));
+            }
+            return;
+        }
+    };
+    if let Err(error) = site.config.check_activity_rules(&charters) {
+        let finding = Finding::wrong(
+            "COUNTER",
+            msg!(doctor_no_counter),
+            msg!(doctor_no_counter_why),
+            see(manual::COUNTER_IN_CHARTER),
+        );
+        findings.push(finding.saying(&format!("{error:#}")));
+    }
+}
+
+fn unreadable_charter(site: &Site<'_>) -> Finding {
+    let command = site.interlock(&format!("store check --config {}", quoted(site.path)));
+    Finding::wrong(
+        "CHARTER",
+        msg!(doctor_stored_charter),
+        msg!(doctor_cannot_start_why),
+        Message::verbatim(command),
+    )
+}
 
 pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let Some(counter) = &site.config.counter else {
@@ -49,20 +84,14 @@ pub(super) fn check_running(
     findings: &mut Vec<Finding>,
 ) {
     let Some(counter) = &status.counter else {
-        let what = msg!(doctor_feeds);
-        let why = msg!(doctor_feeds_why);
-        findings.push(
-            if site.config.counter.is_some() && status.configured_counter.is_none() {
-                Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
-            } else {
-                Finding::warning(
-                    "ACTIVITY",
-                    what,
-                    why,
-                    msg!(doctor_feeds_fix, see = see(manual::COUNTER_IN_CHARTER)),
-                )
-            },
-        );
+        if site.config.counter.is_some() && status.configured_counter.is_none() {
+            findings.push(Finding::wrong(
+                "COUNTER",
+                msg!(doctor_counter_unread),
+                msg!(doctor_counter_unread_why),
+                msg!(doctor_counter_restart_fix),
+            ));
+        }
         return;
     };
 

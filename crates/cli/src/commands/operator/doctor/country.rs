@@ -1,6 +1,7 @@
-//! Whether `country` is set, and still fits the stored data.
+//! Whether `country` still fits the stored data.
 
 use interlock_i18n::msg;
+use interlock_record::Country;
 
 use super::finding::Finding;
 use super::site::Site;
@@ -8,12 +9,14 @@ use crate::output::quoted;
 
 pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
     let config = site.config;
-    let stored = config
-        .marked_country()
-        .ok()?
-        .filter(|stored| *stored != config.country())?;
+    let unmarked = config.has_store().then_some(Country::CHINA);
+    let stored = config.marked_country().ok()?.or(unmarked)?;
+    if stored == config.country {
+        return None;
+    }
+
     let stored = stored.code();
-    let country = config.country().code();
+    let country = config.country.code();
     let command = format!("echo {country} > {}", quoted(&config.country_marker()));
     Some(Finding::warning(
         "COUNTRY_CHANGED",
@@ -21,12 +24,4 @@ pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
         msg!(doctor_country_changed_why),
         msg!(doctor_country_changed_fix, command),
     ))
-}
-
-pub(super) fn unset(site: &Site<'_>) -> Option<Finding> {
-    site.config.may_lack_country().then(|| {
-        let why = msg!(doctor_country_unset_why);
-        let fix = msg!(doctor_country_unset_fix);
-        Finding::note("COUNTRY_UNSET", msg!(doctor_country_unset), why, fix)
-    })
 }

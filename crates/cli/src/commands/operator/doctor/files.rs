@@ -136,11 +136,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
     let secrets = files
         .map(|file| file.path)
         .filter(|file| api.key.as_ref() != Some(file));
-    let state = api
-        .tokens
-        .iter()
-        .cloned()
-        .chain([site.config.content_keys()]);
+    let state = [api.tokens.clone(), site.config.content_keys()];
     let open = open_to_others(secrets.chain(state), site.config.secret_access());
 
     if !open.is_empty() {
@@ -162,7 +158,7 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
             .any(|file| open.contains(file)),
         Requirement::Pepper => peppers(site.config).iter().any(|file| open.contains(file)),
         Requirement::Counter => site.config.counter.iter().any(|it| open.contains(&it.key)),
-        Requirement::Tokens => api.tokens.iter().any(|file| open.contains(file)),
+        Requirement::Tokens => open.contains(&api.tokens),
         Requirement::Settings => {
             let password = site
                 .config

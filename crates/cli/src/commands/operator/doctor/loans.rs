@@ -1,10 +1,9 @@
 //! Whether arrears are reported often enough, whether disputes keep reports from counting, and whether
-//! repeated reports waste the quota.
+//! the policy allows `renew_every`.
 
 use interlock_client::Client;
 use interlock_engine::local::LoanSettings;
 use interlock_i18n::{Message, msg};
-use interlock_node::config::LoansConfig;
 use interlock_record::Span;
 use interlock_wire::v1;
 
@@ -16,44 +15,31 @@ use crate::manual;
 use crate::output::{printable, quoted};
 use crate::view::time;
 
-/// The recommended `renew_every`.
-const RECOMMENDED_RENEWAL: Span = Span::from_days(14);
 /// How often the node is asked for the result of its scan. Each call waits up to three seconds.
 const MAX_POLLS: usize = 10;
-/// `renew_every` is suggested if repeats took at least this share of the quota.
-const MIN_REPEATS_PERCENT: u64 = 25;
 
 /// Has the node scan its store, and returns the result. `protection.rs` shows the conditions that it finds.
 pub(super) async fn check(
     node: &Client,
     chain: &Chain,
     site: &Site<'_>,
-    status: &v1::GetStatusResponse,
     findings: &mut Vec<Finding>,
 ) -> anyhow::Result<Option<v1::ReportingStatus>> {
     let response = fetch(node).await?;
     findings.extend(disputed_loans(site, &response));
     let reporting = response.status;
     match &reporting {
-        Some(reporting) => {
-            if reporting.stale_loans == 0 {
-                findings.extend(own_silence(reporting));
-            }
-            if reporting.open_loans > 0 && site.config.loans.report_interval.is_none() {
-                findings.push(no_interval(site));
-            }
-        }
+        Some(reporting) if reporting.stale_loans == 0 => findings.extend(own_silence(reporting)),
+        Some(_) => {}
         None => findings.push(unfinished_scan()),
     }
 
     let cap = LoanSettings::max_renewal(chain.charters.policy_at(now()));
-    let repeats = reporting.as_ref().map_or(0, |it| it.repeated_flags);
-    findings.extend(match site.config.loans.renew_every {
-        Some(interval) => (interval > cap).then(|| renewal_capped(site, interval, cap)),
-        None => status
-            .quota
-            .and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
-    });
+    let interval = site.config.loans.renew_every;
+    // The default fits itself to the policy.
+    if interval > cap && interval != LoanSettings::DEFAULT_RENEWAL {
+        findings.push(renewal_capped(site, interval, cap));
+    }
     Ok(reporting)
 }
 
@@ -93,17 +79,6 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
     );
     finding.redacted = Some(msg!(doctor_disputed_loans, count, loans = "..."));
     Some(finding)
-}
-
-fn no_interval(site: &Site<'_>) -> Finding {
-    let line = format!(r#"report_interval = "{}""#, LoansConfig::NIGHTLY_INTERVAL);
-    let config = quoted(site.path);
-    Finding::note(
-        "REPORT_INTERVAL",
-        msg!(protection_no_interval),
-        msg!(production_risk_report_interval),
-        msg!(production_set_in_table, line, table = "loans", config),
-    )
 }
 
 fn unfinished_scan() -> Finding {
@@ -159,18 +134,6 @@ pub(super) fn no_trustee(member: &str, count: u64) -> Finding {
     )
 }
 
-fn suggest_renewal(site: &Site<'_>, repeats: u64, quota: u64, cap: Span) -> Option<Finding> {
-    let interval = RECOMMENDED_RENEWAL.min(cap);
-    (repeats > 0 && repeats * 100 / MIN_REPEATS_PERCENT >= quota).then(|| {
-        Finding::warning(
-            "RENEW_EVERY",
-            msg!(doctor_repeats, repeats, quota),
-            msg!(doctor_repeats_why),
-            msg!(doctor_renewal_fix, interval, config = quoted(site.path)),
-        )
-    })
-}
-
 fn renewal_capped(site: &Site<'_>, interval: Span, cap: Span) -> Finding {
     Finding::warning(
         "RENEW_EVERY",
@@ -178,7 +141,7 @@ fn renewal_capped(site: &Site<'_>, interval: Span, cap: Span) -> Finding {
         msg!(doctor_renewal_capped_why),
         msg!(
             doctor_renewal_fix,
-            interval = RECOMMENDED_RENEWAL.min(cap),
+            interval = LoanSettings::DEFAULT_RENEWAL.min(cap),
             config = quoted(site.path)
         ),
     )

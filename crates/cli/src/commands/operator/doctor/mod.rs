@@ -25,6 +25,7 @@ mod protection;
 mod running;
 mod signer;
 mod site;
+mod start_check;
 mod users;
 
 use std::path::{Path, PathBuf};
@@ -32,19 +33,19 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use interlock_client::view::{ClusterView, ReadinessView};
 use interlock_i18n::{Language, msg};
-use interlock_node::Config;
 use interlock_wire::v1;
 use serde::Serialize;
 
 pub(super) use self::counter_instance::CounterDoctor;
 use self::finding::{Finding, State};
 use self::site::Site;
+pub(super) use self::start_check::check_start;
 use self::users::Users;
 use super::membership::node_of;
 use crate::chain::Chain;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::Exit;
 use crate::language;
-use crate::output::{Output, quoted};
+use crate::output::Output;
 use crate::screen;
 use crate::service;
 
@@ -66,7 +67,8 @@ pub(crate) struct Doctor {
     /// Language of the findings. Default: from LANG.
     #[arg(long, value_name = "LANG", value_parser = language::parser())]
     lang: Option<Language>,
-    /// Also report each production setting or key that the node lacks as a problem.
+    /// Also report what a production node needs and no default can supply, and each safeguard
+    /// that is turned off.
     #[arg(long)]
     production: bool,
 }
@@ -166,8 +168,9 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     expiry::check_certificate(&site, &mut findings);
     callers::check(&site, &mut findings).await;
     lookups::check(&site, &mut findings);
+    counter::check_activity_rules(&site, &mut findings);
     counter::check_settings(&site, &mut findings);
-    findings.extend(country::changed(&site).or_else(|| country::unset(&site)));
+    findings.extend(country::changed(&site));
     machine::check_disk(&site, &mut findings);
     cluster::check_discarded(&site, &mut findings);
 
@@ -208,7 +211,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     let tokens = node.call(&v1::ListTokensRequest {}).await;
     if let Ok(listed) = &tokens {
         people::check(&site, &listed.tokens, &mut findings);
-    } else if !status.api_is_open {
+    } else {
         findings.push(Finding::skipped("TOKEN", msg!(doctor_tokens_skipped)));
     }
 
@@ -217,7 +220,7 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
     counter_setup::check(&chain, &site, &status, &mut findings);
     counter::check_running(&chain, &site, &status, &mut findings);
     contact::check(&chain, &site, &mut findings);
-    let reporting = loans::check(&node, &chain, &site, &status, &mut findings).await?;
+    let reporting = loans::check(&node, &chain, &site, &mut findings).await?;
     let details = protection::Details {
         chain: &chain,
         site: &site,
@@ -232,61 +235,6 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         running::check_readiness(verdict, &mut findings);
     }
     Ok((findings, readiness))
-}
-
-/// `interlock node run --check`: says what would keep a node from starting, as far as its files show that.
-pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Exit> {
-    let config = Config::load(path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-    let name = interlock_node::config::Environment::of_process().describe(path);
-    if let Some(warning) = config.retired_keys.warning() {
-        say(&format!("warning: {warning}"));
-    }
-
-    if !files::has_keys(&config) {
-        let mut problems = config.problems().into_iter();
-        if let Some(problem) = problems.find(|problem| !problem.is_missing_file()) {
-            return Err(Failure::bad_input(format!("{:#}", problem.error)).into());
-        }
-        output.line(format!(
-            "{name} is in order. The node's keys are not here, and were not checked"
-        ))?;
-        return Ok(Exit::Done);
-    }
-
-    let site = Site {
-        path,
-        config: &config,
-        users: Users::of(&config, false),
-    };
-    let mut findings = Vec::new();
-    if site.users.see_all() {
-        access::check(&site, &mut findings);
-        files::check(&site, &[], &mut findings);
-    } else {
-        findings.push(files::other_user(path, Some(&site.users)));
-    }
-    findings.retain(|finding| finding.state == State::Wrong);
-
-    if findings.is_empty() {
-        output.line(format!(
-            "{name} is in order, and so are the files that it names"
-        ))?;
-        if config.signer.is_some() {
-            say("interlock: the signer was not checked: see `interlock node doctor`");
-        } else if config.lacks_passphrase() {
-            say("interlock: the feed key's passphrase was not checked");
-        }
-        return Ok(Exit::Done);
-    }
-
-    for finding in &findings {
-        say(&format!("interlock: {}", finding.line(Language::English)));
-    }
-    say(&format!(
-        "interlock: what to do: interlock node doctor --config {}",
-        quoted(path)
-    ));
-    Ok(Exit::BadInput)
 }
 
 impl Summary {

@@ -8,8 +8,7 @@ use super::finding::Finding;
 use super::site::Site;
 
 pub(super) fn check(site: &Site<'_>, tokens: &[v1::Token], findings: &mut Vec<Finding>) {
-    let local = &site.config.local;
-    if site.config.sso.is_none() || !(local.four_eyes || local.strict_four_eyes) {
+    if site.config.sso.is_none() || !site.config.local.four_eyes() {
         return;
     }
     let names = tokens

@@ -1,22 +1,107 @@
-//! `--production`: the settings and keys that a node lacks for production.
+//! `--production`: what a node lacks that no default can supply, and the safeguards that it has turned off.
 
 use std::path::Path;
 
-use interlock_i18n::msg;
+use interlock_i18n::{Message, msg};
 use interlock_node::Config;
-use jiff::tz::TimeZone;
+use interlock_node::config::RequiredField;
 
-use super::finding::{Finding, State, see};
+use super::finding::{Finding, State};
 use super::site::Site;
 use super::users::Users;
 use crate::chain::Chain;
-use crate::commands::operator::membership::node_of;
-use crate::commands::operator::production::{
-    Importance, METRICS, SettingInputs, check_system, missing,
-};
-use crate::file::directory_of;
-use crate::manual;
+use crate::commands::operator::membership::{check_system, node_of};
 use crate::output::quoted;
+
+/// A key of `node.toml` that matters in production.
+struct Setting {
+    /// Such as `lookups.keep`.
+    name: &'static str,
+    /// The value to recommend, in TOML.
+    value: &'static str,
+    /// Whether a configuration has this protection, possibly with another value.
+    is_met: fn(&Config) -> bool,
+    /// What can happen without it.
+    risk: fn() -> Message,
+}
+
+/// A production node must have these.
+const REQUIRED: &[Setting] = &[
+    Setting {
+        name: "allow_core_dumps",
+        value: "false",
+        is_met: |it| !it.allow_core_dumps,
+        risk: || msg!(production_risk_core_dumps),
+    },
+    Setting {
+        name: "local.simulated",
+        value: "false",
+        is_met: |it| !it.local.simulated,
+        risk: || msg!(production_risk_simulated),
+    },
+    Setting {
+        name: "retention.journal",
+        value: r#""400d""#,
+        is_met: |it| it.retention.journal.is_some(),
+        risk: || msg!(production_risk_journal),
+    },
+    Setting {
+        name: "retention.idempotency_keys",
+        value: r#""400d""#,
+        is_met: |it| it.retention.idempotency_keys.is_some(),
+        risk: || msg!(production_risk_idempotency_keys),
+    },
+    Setting {
+        name: "lookups.keep",
+        value: r#""1100d""#,
+        is_met: |it| it.lookups.keep.is_some(),
+        risk: || msg!(production_risk_keep_lookups),
+    },
+    Setting {
+        name: "metrics.listen",
+        value: r#""127.0.0.1:7600""#,
+        is_met: |it| it.metrics.is_some(),
+        risk: || msg!(production_risk_metrics),
+    },
+];
+
+/// These are on by default, and some lenders do without them.
+const SAFEGUARDS: &[Setting] = &[
+    Setting {
+        name: "local.strict_four_eyes",
+        value: "true",
+        is_met: |it| it.local.four_eyes(),
+        risk: || msg!(production_risk_four_eyes),
+    },
+    Setting {
+        name: "local.require_notice",
+        value: "true",
+        is_met: |it| it.local.require_notice,
+        risk: || msg!(production_risk_require_notice),
+    },
+    Setting {
+        name: "brake.customers",
+        value: "200",
+        is_met: |it| it.brake.customers.is_some(),
+        risk: || msg!(production_risk_brake),
+    },
+    Setting {
+        name: "lookups.require",
+        value: r#"["purpose", "consent"]"#,
+        is_met: |it| {
+            [RequiredField::Purpose, RequiredField::Consent]
+                .iter()
+                .all(|field| it.lookups.require.contains(field))
+        },
+        risk: || msg!(production_risk_consent),
+    },
+    Setting {
+        name: "loans.report_interval",
+        value: r#""36h""#,
+        is_met: |it| it.loans.report_interval.is_some(),
+        risk: || msg!(production_risk_report_interval),
+    },
+];
 
 /// The ordinary checks whose warnings are problems in production.
 const REQUIRED_CHECKS: [&str; 2] = ["GOVERNANCE_KEY", "BORROWER_CONTACT"];
@@ -33,9 +118,6 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
             finding.state = State::Wrong;
         }
     }
-    // These are listed once, with the other settings.
-    findings.retain(|it| it.check != "REPORT_INTERVAL");
-    findings.retain(|it| it.check != "LOOKUP_LOG" || config.lookups.is_some());
     let node = node_of(&config).await?;
     let site = Site {
         path,
@@ -56,50 +138,33 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
 }
 
 fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
+    const CHECK: &str = "PRODUCTION_SETTING";
     let config = quoted(site.path);
-    let settings = missing(site.config);
-    if settings.is_empty() {
-        findings.push(Finding::good(
-            "PRODUCTION_SETTING",
-            msg!(production_complete, config),
-        ));
-    } else {
-        let what = msg!(production_prepare);
-        let why = msg!(production_prepare_why);
-        findings.push(Finding::note(
-            "PRODUCTION_ADVICE",
-            what,
-            why,
-            see(manual::PRODUCTION_SETTINGS),
-        ));
+    let is_unmet = |setting: &&Setting| !(setting.is_met)(site.config);
+
+    let missing = REQUIRED.iter().filter(is_unmet).map(|it| {
+        let what = msg!(production_missing, setting = it.name);
+        Finding::wrong(CHECK, what, (it.risk)(), it.fix(&config))
+    });
+    let turned_off = SAFEGUARDS.iter().filter(is_unmet).map(|it| {
+        let what = msg!(production_turned_off, setting = it.name);
+        Finding::warning(CHECK, what, (it.risk)(), it.fix(&config))
+    });
+
+    let unmet: Vec<_> = missing.chain(turned_off).collect();
+    if unmet.is_empty() {
+        findings.push(Finding::good(CHECK, msg!(production_complete, config)));
     }
+    findings.extend(unmet);
+}
 
-    // The service can write only beside its store.
-    let state = directory_of(&site.config.data);
-    // Recommend the country and zone in use, so that stored data keeps its meaning.
-    let values = SettingInputs {
-        state: std::path::absolute(state).unwrap_or_else(|_| state.to_owned()),
-        country: site.config.country(),
-        time_zone: TimeZone::system()
-            .iana_name()
-            .unwrap_or("AREA/CITY")
-            .to_owned(),
-        metrics: METRICS,
-    };
-
-    for setting in settings {
-        let line = format!("{} = {}", setting.key, (setting.value)(&values));
-        let fix = match setting.table {
-            "" => msg!(production_set, line, config),
-            table => msg!(production_set_in_table, line, table, config),
-        };
-        let what = msg!(production_missing, setting = setting.name());
-        let finding = match setting.importance() {
-            Importance::Required => Finding::wrong,
-            Importance::Advised => Finding::warning,
-            Importance::Optional => Finding::note,
-        };
-        findings.push(finding("PRODUCTION_SETTING", what, (setting.risk)(), fix));
+impl Setting {
+    fn fix(&self, config: &str) -> Message {
+        let line = |key| format!("{key} = {}", self.value);
+        match self.name.split_once('.') {
+            Some((table, key)) => msg!(production_set_in_table, line = line(key), table, config),
+            None => msg!(production_set, line = line(self.name), config),
+        }
     }
 }
 
@@ -140,4 +205,21 @@ fn charter_unchecked() -> Finding {
         msg!(production_charter_unchecked_why),
         msg!(production_charter_unchecked_fix),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_reference_lists_every_production_setting() {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../docs/reference/configuration.md"
+        );
+        let reference = std::fs::read_to_string(path).expect("the page exists");
+        for Setting { name, .. } in REQUIRED.iter().chain(SAFEGUARDS) {
+            assert!(reference.contains(&format!("| `{name}` |")), "{name}");
+        }
+    }
 }

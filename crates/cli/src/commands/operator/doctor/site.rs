@@ -33,13 +33,12 @@ impl Site<'_> {
 
     /// A command that asks this node. Root may do so too, and the node's other users have been sent away.
     pub(super) fn ask(&self, words: &str) -> String {
-        let node = match (&self.config.api.socket, &self.config.api.listen) {
-            (Some(socket), _) if socket == Path::new(service::SOCKET) => String::new(),
-            (Some(socket), _) => format!(" --node {}", word(&format!("unix:{}", socket.display()))),
-            (None, Some(listen)) => format!(" --node http://{listen}"),
-            (None, None) => String::new(),
-        };
-        format!("interlock {words}{node}")
+        let socket = &self.config.api.socket;
+        if socket == Path::new(service::SOCKET) {
+            return format!("interlock {words}");
+        }
+        let node = word(&format!("unix:{}", socket.display()));
+        format!("interlock {words} --node {node}")
     }
 
     /// How the node is started.
@@ -82,7 +81,7 @@ pub(super) fn with_site(keys: &str, test: impl FnOnce(&Site<'_>)) {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let path = directory.path().join("node.toml");
     let text = format!(
-        "charter = 'c'\nmember = 'acme'\npepper = 'p'\ndata = 'd'\napi.socket = 's'\n{keys}"
+        "charter = 'c'\nmember = 'acme'\npepper = 'p'\ndata = 'd'\ncountry = 'CN'\ntime_zone = 'UTC'\napi.socket = 's'\n{keys}"
     );
     std::fs::write(&path, text).expect("a writable directory");
     let config = Config::load(&path).expect("a valid configuration");

@@ -87,11 +87,7 @@ impl Users {
             std::fs::metadata(path).ok().map(|found| found.uid())
         };
 
-        let socket = if is_running {
-            config.api.socket.as_deref()
-        } else {
-            None
-        };
+        let socket = is_running.then_some(config.api.socket.as_path());
         let files = config.files();
         let secrets = files.iter().filter(|file| file.usage == FileUse::Secret);
         let secrets = secrets.map(|file| file.path.as_path());

@@ -12,7 +12,7 @@ use crate::client::{NodeArgs, next_message};
 use crate::exit::{Exit, say};
 use crate::output::Output;
 use crate::screen;
-use crate::times::{self, LocalTime, Moment};
+use crate::times::{self, LocalTime, TypedTime};
 use crate::view::timestamp;
 use line::Line;
 
@@ -30,7 +30,7 @@ Example:
 pub(crate) struct Journal {
     /// Start time, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30".
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = times::since)]
-    since: Moment,
+    since: TypedTime,
     /// Only entries of this kind, such as `decision-effective`; may be repeated. docs/guides/monitoring.md lists them.
     #[arg(long = "kind", value_name = "KIND", value_parser = kind)]
     kinds: Vec<String>,
@@ -66,7 +66,7 @@ fn kind(text: &str) -> Result<String, String> {
 
 impl Journal {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let since = self.since.come("--since")?;
+        let since = self.since.at(&self.node).await?.come("--since")?;
         let request = v1::WatchJournalRequest {
             since: Some(timestamp(since)),
             kinds: self.kinds.clone(),

@@ -21,7 +21,7 @@ use crate::commands::governance::charter::{needed, with_feed};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, quoted};
 use crate::public_key;
-use crate::times::{self, LocalTime, Moment};
+use crate::times::{self, LocalTime, Moment, TypedTime};
 
 /// Replace a running node's feed key without losing a record.
 ///
@@ -44,7 +44,7 @@ pub(crate) struct Rotate {
     public_key: Option<PublicKey>,
     /// The `effective_from` of a new draft. Signing or applying it later requires --late.
     #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
-    effective_from: Moment,
+    effective_from: TypedTime,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -91,12 +91,13 @@ impl Rotate {
             return Err(Failure::new(Exit::Unreachable, message).into());
         }
 
+        let effective_from = self.effective_from.at(&node).await?;
         let rotation = Rotation {
             files,
             node,
             status,
             chain,
-            effective_from: self.effective_from,
+            effective_from,
         };
         let plan = rotation.plan(self.public_key)?;
         output.result(&rotation.advance(&plan).await?)?;

@@ -59,10 +59,7 @@ pub(super) async fn log(
 /// # Errors
 /// When something else than systemd runs it.
 async fn unit_of_node(config: &Config) -> anyhow::Result<Option<String>> {
-    let Some(socket) = &config.api.socket else {
-        return Ok(None);
-    };
-    let Ok(stream) = UnixStream::connect(socket).await else {
+    let Ok(stream) = UnixStream::connect(&config.api.socket).await else {
         return Ok(None);
     };
     let Some(process) = stream.peer_cred().ok().and_then(|node| node.pid()) else {

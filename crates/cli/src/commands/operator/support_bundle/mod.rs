@@ -173,7 +173,7 @@ async fn findings(config: &Path) -> anyhow::Result<String> {
 /// The settings without the comments beside them, and of a signer's command the program alone: both may say more than
 /// is meant for others.
 fn configuration(path: &Path) -> anyhow::Result<String> {
-    let (mut settings, _) = Environment::of_process().settings::<Config>(ConfigFile::Node, path)?;
+    let mut settings = Environment::of_process().settings::<Config>(ConfigFile::Node, path)?;
     let command = settings
         .get_mut("signer")
         .and_then(|signer| signer.get_mut("command"));

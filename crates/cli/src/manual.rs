@@ -34,7 +34,6 @@ sections! {
     PRODUCTION = "guides/production.md", "Go live";
     COUNTER_SETUP = "guides/production.md", "3. Start the counter";
     FIRST_NIGHT = "guides/production.md", "7. Report the first night";
-    PRODUCTION_SETTINGS = "reference/configuration.md", "Production settings";
     HELD_RECORDS = "guides/troubleshooting.md", "Accept held records";
     MOVE_A_NODE = "running.md", "Move a node";
     UPGRADE = "guides/upgrade.md", "Upgrade a node";

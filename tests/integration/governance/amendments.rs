@@ -2,6 +2,7 @@
 //! they hold, who catches up, what becomes of rivals, and how a governance key is recovered.
 
 use interlock_node::transport::Dial as _;
+use interlock_test_support::program::complete_policy;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use interlock_wire::peer::{FetchChartersResponse, OfferChartersRequest};
 use interlock_wire::v1::{DecisionChange, Measure, Severity};
@@ -36,7 +37,7 @@ async fn a_policy_that_a_quorum_signed_is_in_force_everywhere_at_one_instant() {
     let mild = consortium.path("mild.toml");
     std::fs::write(
         &mild,
-        POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"OBSERVE\""),
+        complete_policy(&POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"OBSERVE\"")),
     )
     .expect("it is ours");
     let words = ["--policy", word(&mild), "--effective-from", "+4s"];

@@ -9,6 +9,7 @@ use interlock_trials::consortium::{self as generated, governance_key};
 
 use crate::importing::person;
 use crate::support::backups::restored;
+use crate::support::commands::CONSENT;
 use crate::support::consortium::{Consortium, POLICY};
 use crate::support::governed::{say, word};
 use crate::support::node::Node;
@@ -68,13 +69,17 @@ async fn a_start_trusts_stored_versions_but_audits_proofs_and_restores_do_not() 
     let mut versions = history(&consortium.charter, 4, 0);
     install(&consortium.nodes[0], &versions[..3]);
     let mut consortium = consortium.run(1).await;
+    let id = consortium.charter.id().to_string();
     let acme = &mut consortium.nodes[0];
     let borrower = format!("--id-number {}", person(1));
-    acme.ask(&format!("flag raise {borrower} --reason OVERDUE --severity HIGH --confidence 100 --applied-measure FREEZE")).success();
+    acme.ask(&format!("flag raise {borrower} --reason OVERDUE --severity HIGH --confidence 100 --applied-measure FREEZE --notice-ref N-1")).success();
     let prove = |node: &Node, file: &str| {
         let bundle = node.path(file);
-        node.ask(&format!("proof export {borrower} --out {}", word(&bundle)));
-        say(&["proof", "verify", word(&bundle)]).code
+        node.ask(&format!(
+            "proof export {borrower} {CONSENT} --out {}",
+            word(&bundle)
+        ));
+        say(&["proof", "verify", word(&bundle), "--consortium", &id]).code
     };
     assert_eq!(prove(acme, "valid.proof"), Some(0));
     acme.terminate().await;

@@ -1,5 +1,7 @@
 //! Mistakes in changing the charter: a wrong policy that is still pending, and a late replacement.
 
+use interlock_test_support::program::complete_policy;
+
 use crate::support::consortium::{Consortium, POLICY, run};
 use crate::support::governed::{said, say, word};
 use crate::support::metrics::metric;
@@ -25,10 +27,10 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
     let (wrong, right) = (consortium.path("wrong.toml"), consortium.path("right.toml"));
     std::fs::write(
         &wrong,
-        format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n"),
+        complete_policy(&format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n")),
     )
     .expect("the directory is writable");
-    std::fs::write(&right, POLICY).expect("the directory is writable");
+    std::fs::write(&right, complete_policy(POLICY)).expect("the directory is writable");
 
     let proposed = propose(&["--policy", word(&wrong), "--effective-from", "+30d"]);
     let (key, signature) = (

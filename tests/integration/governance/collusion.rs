@@ -2,10 +2,11 @@
 
 use interlock_node::system::clock::now;
 use interlock_record::{FeedNumber, Span};
+use interlock_test_support::program::complete_policy;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity};
 
 use crate::eventually;
-use crate::support::calls::{flag, instant, subject, tag};
+use crate::support::calls::{flag, instant, lookup_request, subject, tag};
 use crate::support::consortium::{Consortium, POLICY, run};
 use crate::support::governed::{all_at, said, word};
 use crate::support::node::Node;
@@ -16,7 +17,7 @@ const PLOTTERS: [&str; 3] = ["acme", "bolt", "cato"];
 async fn applied(node: &Node, number: u8) -> Measure {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag(number))],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node
         .platform()
@@ -43,7 +44,8 @@ async fn a_quorum_that_colludes_changes_the_rules_for_all_and_is_seen_to_have_si
     let harsh = consortium.path("harsh.toml");
     let two_witnesses = "points = 100\nissuers = 2";
     assert!(POLICY.contains(two_witnesses));
-    std::fs::write(&harsh, POLICY.replace(two_witnesses, "points = 40")).expect("it is ours");
+    let policy = complete_policy(&POLICY.replace(two_witnesses, "points = 40"));
+    std::fs::write(&harsh, policy).expect("it is ours");
     let words = ["--policy", word(&harsh), "--effective-from", "+4s"];
     let from = consortium.amend(acme, &words, &PLOTTERS);
     all_at(&[acme, bolt, cato, dune], 2).await;

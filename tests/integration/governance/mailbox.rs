@@ -109,12 +109,11 @@ pub(crate) async fn apply_collected(node: &Node, signers: &[&str]) {
         .expect("a quorum has signed");
 }
 
-/// Runs only the first member, with tokens. Also returns the address of its metrics.
+/// Runs only the first member. Also returns the address of its metrics.
 async fn start_acme(members: &[&str]) -> (Consortium, String) {
     let consortium = Consortium::found_governed(members, |_| String::new());
     let metrics = reserve_address();
-    let lines = format!("[metrics]\nlisten = \"{metrics}\"\n[api]\ntokens = \"tokens.toml\"");
-    consortium.nodes[0].edit("node.toml", "[api]", &lines);
+    consortium.nodes[0].set("metrics.listen", metrics.as_str());
     (consortium.run(1).await, metrics)
 }
 

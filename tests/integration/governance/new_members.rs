@@ -14,6 +14,9 @@ use crate::eventually;
 use crate::support::node::program;
 use crate::support::process::{Process, reserve_address};
 
+const COUNTRY: &str = "--country=CN";
+const TIME_ZONE: &str = "--time-zone=Asia/Shanghai";
+
 /// Runs the program in a directory.
 fn interlock(at: &Path, words: &[&str]) -> Output {
     program()
@@ -68,6 +71,8 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
         "acme",
         "--address",
         &acme,
+        COUNTRY,
+        TIME_ZONE,
     ];
     let founded = done(at, &founding);
     assert!(
@@ -111,6 +116,8 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
             "bolt",
             "--address",
             &bolt,
+            COUNTRY,
+            TIME_ZONE,
         ],
     );
     let early = interlock(at, &["join", "--dir", "bolt"]);
@@ -231,6 +238,46 @@ async fn who_founds_a_consortium_and_who_joins_it_copy_no_key_and_no_pepper() {
     assert_eq!(isolated.status.code(), Some(7));
 }
 
+#[tokio::test]
+async fn waiting_for_the_founder_prints_no_error() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let at = directory.path();
+    let line = |line: &str| done(at, &line.split(' ').collect::<Vec<_>>());
+    for member in ["acme", "bolt"] {
+        let address = reserve_address();
+        line(&format!(
+            "init --member {member} --address {address} {COUNTRY} {TIME_ZONE}"
+        ));
+    }
+    line("key generate --pepper acme/pepper.key");
+    let policy = line("policy show cautious --flags-only");
+    std::fs::write(at.join("policy.toml"), policy).expect("the directory is writable");
+    line(
+        "charter init --name north --policy policy.toml --pepper acme/pepper.key \
+         --member-file acme/acme.member bolt/bolt.member --out acme/charter.json",
+    );
+    std::fs::copy(at.join("acme/charter.json"), at.join("bolt/charter.json")).expect("it exists");
+
+    let timed_out = interlock(at, &["join", "--dir", "bolt", "--wait", "1ms"]);
+    let said = String::from_utf8_lossy(&timed_out.stderr);
+    assert!(said.contains("no member answers (acme: "), "{said}");
+
+    let mut waiting = program()
+        .current_dir(at)
+        .args(["join", "--dir", "bolt", "--wait", "1m"])
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    let mut errors = BufReader::new(waiting.stderr.take().expect("it is piped"));
+    let mut said = String::new();
+    errors.read_line(&mut said).expect("text");
+    let _acme = run_node(at, "acme").await;
+    errors.read_to_string(&mut said).expect("text");
+    assert!(waiting.wait().expect("it ends").success(), "{said}");
+    assert_eq!(said, "interlock: waits for a member to admit this node\n");
+}
+
 /// What `interlock node doctor` finds wrong or worth a look, by the names for scripts.
 fn findings(at: &Path, config: &str) -> (Option<i32>, Vec<String>) {
     let output = interlock(at, &["node", "doctor", "--config", config, "-o", "json"]);
@@ -256,6 +303,8 @@ async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
         "acme",
         "--address",
         &address,
+        COUNTRY,
+        TIME_ZONE,
     ];
     done(
         at,
@@ -273,7 +322,7 @@ async fn the_doctor_says_what_is_wrong_and_how_to_mend_it() {
         async || {
             let (code, mut found) = findings(at, config);
             found.retain(|it| !it.starts_with("DISK"));
-            let is_expected = code == Some(0) && found == ["ACTIVITY", "STACKING", "LONE_NODE"];
+            let is_expected = code == Some(0) && found == ["STACKING", "LONE_NODE"];
             if is_expected {
                 Ok(())
             } else {

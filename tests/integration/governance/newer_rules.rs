@@ -163,7 +163,15 @@ async fn a_node_that_cannot_read_the_charter_says_so_everywhere_and_goes_on() {
     })
     .await;
     let subject = hex(&tag(1).0);
-    let answer = said(&["lookup", "--tag", &subject, "--node", &acme.api()]);
+    let answer = said(&[
+        "lookup",
+        "--purpose=test",
+        "--consent=K-1",
+        "--tag",
+        &subject,
+        "--node",
+        &acme.api(),
+    ]);
     assert!(
         answer["freshness"]["readiness"]
             .to_string()
@@ -176,7 +184,15 @@ async fn a_node_that_cannot_read_the_charter_says_so_everywhere_and_goes_on() {
         (&2.into(), &newer.into())
     );
     assert!(unreadable["issued_at"].is_string(), "{answer}");
-    let text = run(&["lookup", "--tag", &subject, "--node", &acme.api()]);
+    let text = run(&[
+        "lookup",
+        "--purpose=test",
+        "--consent=K-1",
+        "--tag",
+        &subject,
+        "--node",
+        &acme.api(),
+    ]);
     assert!(
         text.contains("\nBEHIND since ") && text.contains(&says),
         "{text}"

@@ -11,7 +11,7 @@ use interlock_wire::v1::{self, Measure, Severity, subject::By};
 use tonic::Code;
 
 use crate::eventually;
-use crate::support::calls::{flag, raising};
+use crate::support::calls::{flag, lookup_request, raising};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{SEEN_SOON, alike, all_at, said, word};
 use crate::support::hostile::reason;
@@ -44,7 +44,7 @@ fn draft(number: u8) -> v1::FlagDraft {
 async fn look_up(node: &Node, number: u8) -> Result<v1::SubjectDecision, tonic::Status> {
     let request = v1::LookupRequest {
         subjects: vec![subject(number)],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node.platform().await.lookup(request).await?.into_inner();
     Ok(answer.decisions[0].clone())

@@ -58,14 +58,20 @@ fn found(policy: &str, groups: &str) -> CommandOutput {
     };
     fs::write(directory.path().join("policy.toml"), policy).expect("it is writable");
     run("key generate --pepper pepper.key", &[]);
+    run("counter key --out counter.key", &[]);
     let mut files = Vec::new();
     for (index, group) in groups.chars().enumerate() {
-        let init = format!("init --member m{index} --address 127.0.0.1:1{index} --group {group}");
+        let init = format!(
+            "init --member m{index} --address 127.0.0.1:1{index} --group {group} --country CN --time-zone UTC"
+        );
         run(&init, &["--borrower-contact", CONTACT]);
         files.push(format!("m{index}/m{index}.member"));
     }
     let init = "charter init --name north --policy policy.toml --pepper pepper.key --out charter";
-    let ended = run(&format!("{init} --member-file {}", files.join(" ")), &[]);
+    let ended = run(
+        &format!("{init} --member-file {}", files.join(" ")),
+        &["--counter-key", "counter.key"],
+    );
     let text = fs::read_to_string(directory.path().join("charter")).expect("it was written");
     let charter: toml::Table = text.parse().expect("it is TOML");
     assert_eq!(
@@ -114,11 +120,10 @@ fn founders_are_warned_of_rules_that_cannot_protect() {
 async fn doctor_and_a_review_name_the_missing_protections() {
     let quota = |_: &str| ",quota=1/1h".to_owned();
     let consortium = Consortium::found_governed_with(&["acme", "bolt", "coin"], AUTOMATIC, quota);
-    let consortium = consortium.run(3).await;
+    let consortium = consortium.with_counter().run(3).await;
     let acme = &consortium.nodes[0];
     assert!(warnings(acme, "STACKING")[0].contains("takes 5 independent lenders"));
     assert_eq!(warnings(acme, "LONE_NODE").len(), 1);
-    assert_eq!(warnings(acme, "ACTIVITY").len(), 1);
 
     let file = consortium.path("next-policy.toml");
     fs::write(&file, single_freeze()).expect("it is writable");
@@ -141,7 +146,7 @@ async fn doctor_and_a_review_name_the_missing_protections() {
         assert!(review.contains(expected), "{review}");
     }
 
-    let flag = "--reason FRAUD_SUSPECTED --severity HIGH --confidence 90 --applied-measure REVIEW";
+    let flag = "--reason FRAUD_SUSPECTED --severity HIGH --confidence 90 --applied-measure REVIEW --notice-ref N-1";
     for name in ["within", "recalled", "accepted"] {
         ask(
             acme,

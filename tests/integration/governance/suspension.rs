@@ -6,7 +6,7 @@ use interlock_wire::v1::{self, Measure, Severity};
 
 use crate::eventually;
 use crate::governance::succession::{head_of, parted};
-use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::calls::{flag, lookup_request, raising, subject, tag};
 use crate::support::consortium::Consortium;
 use crate::support::decisions::decides;
 use crate::support::governed::{SEEN_SOON, alike, all_at, said};
@@ -42,7 +42,7 @@ async fn listed(node: &Node, all_feeds: bool) -> (usize, bool) {
 async fn unheard(node: &Node) -> Vec<String> {
     let request = v1::LookupRequest {
         subjects: vec![subject(tag(1))],
-        ..Default::default()
+        ..lookup_request()
     };
     let answer = node
         .platform()

@@ -5,10 +5,12 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, Measure, Severity};
 use serde_json::{Value, json};
 
+use crate::counter::fixture::granted;
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::support::approvals::{by, owner};
 use crate::support::calls::{flag, raising, tag};
+use crate::support::commands::CONSENT;
 use crate::support::console_session::ConsoleSession;
 use crate::support::consortium::{Consortium, run};
 use crate::support::decisions::{all_decide, decides};
@@ -18,7 +20,7 @@ use crate::support::process::reserve_address;
 use crate::support::tokens::create;
 
 const POLICY: &str = include_str!("../../../clients/test-policy.toml");
-const OVERDUE: &str = "OVERDUE --days-overdue 65 --applied-measure LOCK";
+const OVERDUE: &str = "OVERDUE --days-overdue 65 --applied-measure LOCK --notice-ref N-1";
 const SIGNERS: [&str; 2] = ["acme", "bolt"];
 
 #[tokio::test]
@@ -111,19 +113,18 @@ async fn withdraw(desk: &Node, flag: StatementId) {
     .await;
 }
 
-/// A consortium in which acme and cato have locked the first three people.
+/// A consortium in which acme and cato have locked the first three people. cato's feed also has its loans to
+/// them, as 0.6.0 shared them.
 async fn with_locked_borrowers() -> Consortium {
     let consortium =
         Consortium::found_governed_with(&["acme", "bolt", "cato"], POLICY, |_| String::new());
-    let consortium = consortium.run(3).await;
+    let mut consortium = consortium.run(3).await;
+    let loans = [1, 2, 3].map(|who| granted(&person(who), &format!("L-{who}")));
+    consortium.nodes[2].store_activity(&loans).await;
+    consortium.nodes[2].signs().await;
     for who in 1..=3 {
         report(&consortium.nodes[0], who, 9, OVERDUE);
-        report(
-            &consortium.nodes[2],
-            who,
-            9,
-            &format!("{OVERDUE} --record-activity --granted-at 90d"),
-        );
+        report(&consortium.nodes[2], who, 9, OVERDUE);
     }
     consortium.agreed().await;
     consortium
@@ -152,7 +153,7 @@ async fn announces(node: &Node, who: usize, measure: &str) {
         &format!("{} announces {measure} for person {who}", node.name),
         async || {
             let found = node
-                .ask(&format!("lookup --id-number {}", person(who)))
+                .ask(&format!("lookup --id-number {} {CONSENT}", person(who)))
                 .json;
             let is_expected = found["decisions"][0]["consortium"]["announced"] == measure;
             is_expected.then_some(()).ok_or_else(|| found.to_string())
@@ -260,7 +261,7 @@ async fn a_trustees_repayments_become_withdrawals() {
     cure("--kind IDENTITY_VERIFIED").fails_with("a trustee only withdraws");
     cure("--kind REPAID --case-ref L-9").fails_with("covers no live flag");
     for is_retry in [false, true] {
-        let cured = cure("--kind REPAID --idempotency-key both-loans").success();
+        let cured = cure("--kind REPAID --all-cases --idempotency-key both-loans").success();
         let outcome = &cured["outcomes"][0];
         assert_eq!(
             json!([cured["repeated_request"], outcome["after"], outcome["why"]]),
@@ -322,9 +323,7 @@ async fn a_trustees_list_may_be_incomplete_and_has_no_undo() {
 #[tokio::test]
 async fn a_trustees_staff_preview_repayments_and_need_a_second_person() {
     let listen = reserve_address();
-    let settings = format!(
-        "local.strict_four_eyes = true\n[api]\ntokens = 'tokens.toml'\nlisten = '{listen}'"
-    );
+    let settings = format!("[api]\nlisten = '{listen}'");
     let (consortium, desk) = with_trustee(&settings).await;
     let [li, wang] = ["li", "wang"].map(|name| {
         create(
@@ -380,7 +379,10 @@ async fn a_trustees_staff_preview_repayments_and_need_a_second_person() {
 
 /// Makes two mistakes in the console's form, and then submits the repayment of L-1.
 fn settle_first_loan(console: &ConsoleSession) {
-    let found = console.post("/borrower", &format!("q={}&purpose=ENQUIRY", person(1)));
+    let found = console.post(
+        "/borrower",
+        &format!("q={}&purpose=ENQUIRY&consent=K-1", person(1)),
+    );
     let (path, date) = (format!("{}/loan", found.headers["location"]), day(2));
     let submit = |form: &str| console.post(&path, &format!("as_of={date}&{form}"));
     for (form, warning) in [

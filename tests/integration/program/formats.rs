@@ -158,6 +158,7 @@ async fn an_explanation_keeps_its_keys_and_values() {
 #[test]
 fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
     let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzzing/corpus/bundle");
+    let consortium = "1ce23dfbdedb21b7858d0ab673e3934931b2c70baf8c605d46bcdcdc1b1e8083";
     for (file, stored) in [
         ("lock", "decision-verify-lock.json"),
         ("entry", "decision-verify-entry.json"),
@@ -165,7 +166,16 @@ fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
         let file = corpus.join(file).display().to_string();
         assert_keeps(
             stored,
-            run(&["proof", "verify", &file, "-o", "json"]).ended(0),
+            run(&[
+                "proof",
+                "verify",
+                &file,
+                "--consortium",
+                consortium,
+                "-o",
+                "json",
+            ])
+            .ended(0),
         );
     }
 }

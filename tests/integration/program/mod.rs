@@ -9,6 +9,7 @@ mod founding;
 mod issuers;
 mod logs;
 mod manual;
+mod new_policies;
 mod offline;
 mod online;
 mod policy_cases;

@@ -5,6 +5,7 @@ use std::io::Read as _;
 use std::path::PathBuf;
 use std::process::Stdio;
 
+use interlock_test_support::program::complete_policy;
 use tempfile::TempDir;
 
 use crate::program::{command, run};
@@ -121,7 +122,7 @@ fn a_command_line_that_is_not_understood_is_told_in_one_line() {
 #[test]
 fn a_policy_that_is_not_sound_can_fail_a_script() {
     let case = Case::new(
-        &POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"FREEZE\""),
+        &complete_policy(&POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"FREEZE\"")),
         "",
     );
     let policy = case.text("p@1.toml");
@@ -170,7 +171,7 @@ fn a_reader_that_has_enough_is_no_failure() {
 
 #[test]
 fn keys_and_a_charter_are_made_and_shown() {
-    let case = Case::new(POLICY, "");
+    let case = Case::new(&complete_policy(POLICY), "");
     let pepper = case.text("pepper");
     run(&["key", "generate", "--pepper", &pepper]).ended(0);
     run(&["key", "generate", "--pepper", &pepper]).failed(3, "is there already");

@@ -5,11 +5,14 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::Path;
 
 use interlock_record::{PublicKey, SigningKey, hex};
+use interlock_test_support::program::complete_policy;
 use tempfile::TempDir;
 
+use crate::program::founding::FLAGS_ONLY;
 use crate::program::{ProgramExit, command};
 
-const INIT: &str = "init --consortium north --member acme --address 127.0.0.31:7111";
+const INIT: &str =
+    "init --consortium north --member acme --address 127.0.0.31:7111 --country CN --time-zone UTC";
 const REFUSAL: &str = "expected a public key (.pub), got";
 
 fn run_in(at: &Path, line: &str) -> ProgramExit {
@@ -57,8 +60,8 @@ fn init_and_join_refuse_a_private_key_file_under_any_name() {
         }
     }
 
-    run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned("too few lenders");
-    let join = "join acme/charter.json --member bolt --address 127.0.0.31:7112";
+    run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned(FLAGS_ONLY);
+    let join = "join acme/charter.json --member bolt --address 127.0.0.31:7112 --country CN --time-zone UTC";
     run_in(at, &format!("{join} --governance-key safe/copy.pub")).failed(3, REFUSAL);
     assert!(!at.join("bolt").exists());
 }
@@ -75,8 +78,8 @@ fn charter_commands_refuse_the_private_half_of_a_key_in_the_charter() {
     let dir = directory_with_key();
     let at = dir.path();
     let (private, public) = ambiguous_key();
-    run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned("too few lenders");
-    fs::write(at.join("policy.toml"), "version = 3\n").expect("a new file");
+    run_in(at, &format!("{INIT} --governance-key safe/governance.pub")).warned(FLAGS_ONLY);
+    fs::write(at.join("policy.toml"), complete_policy("version = 3\n")).expect("a new file");
 
     let found = "charter init --name north --policy policy.toml --pepper acme/pepper.key --out out";
     let propose = "charter propose --base acme/charter.json --out out";
@@ -98,7 +101,7 @@ fn a_pepper_is_refused_as_a_public_key() {
     let at = dir.path();
     let (pepper, _) = ambiguous_key();
     write(&at.join("pepper"), &pepper, 0o600);
-    fs::write(at.join("policy.toml"), "version = 3\n").expect("a new file");
+    fs::write(at.join("policy.toml"), complete_policy("version = 3\n")).expect("a new file");
     let found = "charter init --name north --policy policy.toml --pepper pepper --out out";
     run_in(at, &format!("{found} --member acme=h:1={pepper}")).failed(3, "got the pepper");
 }
@@ -109,7 +112,7 @@ fn a_published_private_key_is_not_replaced_by_its_public_half() {
     let at = dir.path();
     let (private, public) = ambiguous_key();
     write(&at.join("disguised.pub"), &private, 0o644);
-    run_in(at, &format!("{INIT} --governance-key disguised.pub")).warned("too few lenders");
+    run_in(at, &format!("{INIT} --governance-key disguised.pub")).warned(FLAGS_ONLY);
 
     let propose = "charter propose --base acme/charter.json --out out";
     run_in(at, &format!("{propose} --governance-key acme={public}"))

@@ -1,5 +1,6 @@
 //! The usual changes, each from its proposal until the nodes have adopted it.
 
+use interlock_test_support::program::complete_policy;
 use interlock_wire::v1::{Measure, Severity};
 use serde_json::json;
 
@@ -27,11 +28,11 @@ async fn a_policy_change_needs_no_file_between_companies() {
     bolt.run("customers import customers.csv");
     bolt.run(
         "flag raise --id-number 999999199001010016 --reason OVERDUE --severity HIGH \
-         --confidence 100 --applied-measure LOCK",
+         --confidence 100 --applied-measure LOCK --notice-ref N-1",
     );
     acme.write(
         "policy.toml",
-        &format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n"),
+        &complete_policy(&format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n")),
     );
     let hash = short_hash(&acme.warns(
         "charter propose --policy policy.toml --publish",
@@ -168,7 +169,7 @@ fn ask_to_join(consortium: &Consortium, member: &Company) -> (Company, serde_jso
     member.run("charter export --out chain.json");
     dune.write("chain.json", &member.read("chain.json"));
     let asked = dune.run(&format!(
-        "join chain.json --member dune --address {}",
+        "join chain.json --member dune --address {} --country CN --time-zone UTC",
         reserve_address()
     ));
     member.write("dune.join", &dune.read("dune/dune.join"));

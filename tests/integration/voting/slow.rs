@@ -17,7 +17,7 @@ async fn a_late_batch_of_admissions_needs_no_option_unless_it_changes_more() {
     for member in ["dune", "echo"] {
         let address = crate::support::process::reserve_address();
         acme.run(&format!(
-            "join chain.json --member {member} --address {address}"
+            "join chain.json --member {member} --address {address} --country CN --time-zone UTC"
         ));
     }
     let batch = "--join dune/dune.join echo/echo.join --quorum 3 --effective-from +0s";

@@ -253,7 +253,7 @@ async fn two_proposers() -> Consortium {
         "\"pepper.key\"",
         "{ 1 = 'pepper.key', 2 = 'pepper.2' }",
     );
-    consortium.run(2).await
+    consortium.with_counter().run(2).await
 }
 
 #[tokio::test]
@@ -304,7 +304,15 @@ fn import(node: &Node) {
 /// Asserts that look-ups and the stream of customers agree on whether C-1 is outdated.
 async fn assert_outdated(node: &Node, expected: bool) {
     for [option, value] in [["--customer", "C-1"], ["--id-number", "999999199001010016"]] {
-        let answer = say(&["lookup", option, value, "--node", &node.api()]);
+        let answer = say(&[
+            "lookup",
+            "--purpose=test",
+            "--consent=K-1",
+            option,
+            value,
+            "--node",
+            &node.api(),
+        ]);
         assert_eq!(
             answer.stderr.contains("register the customer again"),
             expected,

@@ -13,7 +13,7 @@ use crate::cli::block_on;
 use crate::exit::Exit;
 use crate::file::read_bytes;
 use crate::output::Output;
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 
 /// What can be done with event files.
 #[derive(Debug, Subcommand)]
@@ -46,7 +46,7 @@ pub(crate) struct Generate {
     lenders: Vec<MemberId>,
     /// Start time, such as 180d (ago) or 2026-01-01; the events span about six months.
     #[arg(long = "since", value_name = "TIME", default_value = "2026-01-01T00:00:00Z", value_parser = times::since)]
-    start: Moment,
+    start: TypedTime,
 }
 
 /// Generate flags and cures from a table of card accounts with monthly payment status.
@@ -80,7 +80,7 @@ impl EventsCommand {
                 seed: command.seed,
                 borrowers: command.borrowers,
                 lenders: command.lenders.iter().map(ToString::to_string).collect(),
-                start: command.start.time(),
+                start: command.start.without_node()?.time(),
             }),
             Self::Delinquency(command) => {
                 let lenders: Vec<String> =

@@ -8,7 +8,7 @@ use super::member::QuotaLine;
 use crate::exit::Failure;
 use crate::public_key;
 use crate::term;
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 
 /// `WHO=WHAT`, both as they stand.
 fn halves<'a>(text: &'a str, expected: &str) -> Result<(&'a str, &'a str), String> {
@@ -60,8 +60,8 @@ impl FromStr for NewFeed {
     fn from_str(text: &str) -> Result<Self, String> {
         let (feed, rest) = halves(text, "MEMBER/FEED=KEY[,quota=FLAGS/WINDOW]")?;
         let (key, quota) = match rest.split_once(",quota=") {
-            Some((key, quota)) => (key, Some(quota.parse()?)),
-            None => (rest, None),
+            Some((key, quota)) => (key, QuotaLine::or_none(quota)?),
+            None => (rest, Some(QuotaLine::DEFAULT)),
         };
         Ok(Self {
             feed: term::feed(feed)?,
@@ -132,14 +132,9 @@ impl FromStr for FeedQuota {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (feed, quota) = halves(text, "MEMBER/FEED=FLAGS/WINDOW or MEMBER/FEED=none")?;
-        let quota = if quota == "none" {
-            None
-        } else {
-            Some(quota.parse()?)
-        };
         Ok(Self {
             feed: term::feed(feed)?,
-            quota,
+            quota: QuotaLine::or_none(quota)?,
         })
     }
 }
@@ -149,8 +144,8 @@ impl FromStr for FeedQuota {
 pub(super) struct FeedAllowance {
     pub feed: FeedId,
     pub flags: u64,
-    pub from: Moment,
-    pub until: Moment,
+    pub from: TypedTime,
+    pub until: TypedTime,
 }
 
 impl FromStr for FeedAllowance {
@@ -255,6 +250,7 @@ impl FromStr for LimitChange {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::times::Moment;
 
     #[test]
     fn an_allowance_is_read_with_times_of_either_kind() {
@@ -273,11 +269,12 @@ mod tests {
             ),
         ] {
             let allowance: FeedAllowance = text.parse().expect(text);
-            let from = Moment::Exact(from.parse().expect(from));
+            let from = TypedTime::Anywhere(Moment::Exact(from.parse().expect(from)));
             assert_eq!((allowance.flags, allowance.from), (500, from));
         }
         let both: FeedAllowance = "acme/1=5:+0s:+1h".parse().expect("it is well formed");
-        assert_eq!(both.from, Moment::Ahead(interlock_record::Span::ZERO));
+        let at_once = Moment::Ahead(interlock_record::Span::ZERO);
+        assert_eq!(both.from, TypedTime::Anywhere(at_once));
         for text in [
             "acme/1=5",
             "acme/1=5:+1h",

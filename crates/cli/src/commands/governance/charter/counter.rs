@@ -13,7 +13,7 @@ use crate::chain::CharterFile;
 use crate::exit::{Failure, say};
 use crate::output::printable;
 use crate::secret::read_secret;
-use crate::times::{self, LocalTime, Moment};
+use crate::times::{self, LocalTime, Moment, TypedTime};
 
 /// The options of `charter propose` for the counter.
 #[derive(Debug, Args)]
@@ -25,16 +25,18 @@ pub(super) struct CounterChanges {
     counter_key: Option<PathBuf>,
     /// When all members switch to the counter, such as +7d. It can be changed until then.
     #[arg(long, value_name = "TIME", value_parser = times::from_then)]
-    counter_from: Option<Moment>,
+    pub counter_from: Option<TypedTime>,
     /// Cancel a counter that has not started.
     #[arg(long, conflicts_with_all = ["counter_key", "counter_from"])]
     no_counter: bool,
 }
 
 impl CounterChanges {
+    /// `from` is `counter_from`, in the node's time zone.
     pub(super) fn apply(
         &self,
         known: &CharterFile,
+        from: Option<Moment>,
         issued_at: Time,
         next: &mut NextDocument,
     ) -> anyhow::Result<()> {
@@ -47,7 +49,7 @@ impl CounterChanges {
             CharterFile::Chain(_) | CharterFile::Document(_) => named,
         };
 
-        let from = self.counter_from.map(|it| it.from(issued_at));
+        let from = from.map(|it| it.from(issued_at));
         if let Some(from) = from.filter(|from| *from < issued_at) {
             let why = format!("--counter-from: {} has passed", LocalTime(from));
             return Err(Failure::bad_input(why).into());
@@ -134,7 +136,7 @@ pub(super) fn problems(next: &Charter, status: &v1::GetStatusResponse) -> Vec<St
     }
     let Some(configured) = &status.configured_counter else {
         return vec![
-            "this node cannot check the counter: use a node that has [counter], or add that table with wait_for_charter = true and restart".to_owned(),
+            "this node cannot check the counter: use a node that has [counter], or add that table and restart".to_owned(),
         ];
     };
 

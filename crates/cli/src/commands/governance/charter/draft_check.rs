@@ -2,9 +2,10 @@
 
 use interlock_rules::charter::Charter;
 
+use super::new_policy::check_next_policy;
 use super::warnings::warn_of_other_versions;
 use crate::chain::{Chain, CharterFile};
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 use crate::public_key::check_new_keys;
 
 /// Refuses a draft that no signatures would make the next version, or that contains a private key.
@@ -21,5 +22,15 @@ pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure>
     })?;
     check_new_keys(draft, Some(chain.charters.newest()))?;
     warn_of_other_versions(&CharterFile::Chain(chain.clone()), draft);
+    Ok(())
+}
+
+/// As [`check_draft`], for a voter. What `publish` refuses in a policy is only a warning here: the
+/// draft may come from an earlier release, and other members may have signed it.
+pub(super) fn check_received_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure> {
+    check_draft(chain, draft)?;
+    if let Err(fault) = check_next_policy(&CharterFile::Chain(chain.clone()), draft) {
+        say(&format!("warning: {fault}"));
+    }
     Ok(())
 }

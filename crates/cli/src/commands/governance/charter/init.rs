@@ -8,11 +8,11 @@ use clap::Args;
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Pepper, Span};
 use interlock_rules::charter::{CHARTER_FORMAT, Charter, CounterTerms, NEWEST_CHARTER_RULES};
-use interlock_rules::policy::Policy;
 use serde::Serialize;
 
 use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
+use super::new_policy::check_first_policy;
 use super::warnings::warn_founders;
 use crate::clock::now;
 use crate::exit::{Exit, Failure, say};
@@ -41,7 +41,7 @@ pub(crate) struct Init {
     /// The consortium's name.
     #[arg(long)]
     name: String,
-    /// The policy that all members use.
+    /// The policy that all members use. It can have activity rules only with --counter-key.
     #[arg(long, value_name = "FILE")]
     policy: PathBuf,
     /// The consortium's pepper; the charter contains only its hash.
@@ -52,8 +52,8 @@ pub(crate) struct Init {
     #[arg(long, value_name = "FILE")]
     counter_key: Option<PathBuf>,
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
-    /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW,
-    /// governance=KEY, recovery=KEY; may be repeated.
+    /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW or
+    /// quota=none (default: 500/1h), governance=KEY, recovery=KEY; may be repeated.
     #[arg(
         long = "member",
         value_name = "MEMBER",
@@ -110,13 +110,13 @@ struct Limits {
 const STATEMENTS_A_DAY: u64 = 3_000_000;
 
 /// The first charter of a consortium, without its policy.
-pub(in crate::commands) struct FirstCharter {
-    name: String,
-    counter: Option<CounterTerms>,
-    members: Vec<MemberLine>,
-    quorum: Option<u32>,
-    release_k: Option<u32>,
-    max_clock_skew: Option<Span>,
+pub(crate) struct FirstCharter {
+    pub name: String,
+    pub counter: Option<CounterTerms>,
+    pub members: Vec<MemberLine>,
+    pub quorum: Option<u32>,
+    pub release_k: Option<u32>,
+    pub max_clock_skew: Option<Span>,
 }
 
 #[derive(Debug, Serialize)]
@@ -129,12 +129,9 @@ struct Written {
 impl Init {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let out = self.out.clone();
-        let text = self.document()?;
-        let charter = Charter::parse(&out.display().to_string(), &text).map_err(|error| {
-            Failure::bad_input(format!("the charter would be refused: {}", error.message))
-        })?;
+        let charter = self.charter()?;
         check_new_keys(&charter, None)?;
-        write_public(&out, &text)?;
+        write_public(&out, &charter.text)?;
         warn_founders(&charter);
         output.result(&Written {
             file: out.clone(),
@@ -151,22 +148,21 @@ impl Init {
                 manual::COUNTER_SETUP
             ))?;
             output.next_step(
-                "add the operator's [counter] table to node.toml and start your node, so that the others can run `interlock join`",
+                "pass the operator's table to `interlock join --counter-table FILE`, and start your node, so that the others can do the same",
             )?;
         } else {
             output.hint(&format!(
-                "this charter names no counter, so members can read each other's applications. For production, see {}",
+                "this charter names no counter, so members share flags, but no applications or loans. For the recommended set-up, see {}",
                 manual::PRODUCTION
             ))?;
         }
         Ok(Exit::Done)
     }
 
-    fn document(self) -> anyhow::Result<String> {
-        let policy = (
-            self.policy.display().to_string(),
-            read_policy_text(&self.policy)?,
-        );
+    fn charter(self) -> anyhow::Result<Charter> {
+        let policy_file = self.policy.display().to_string();
+        let policy = read_policy_text(&self.policy)?;
+        check_first_policy((&policy_file, &policy), self.counter_key.is_some())?;
         let pepper = read_secret(&self.pepper)?;
 
         let key_check = self
@@ -205,33 +201,28 @@ impl Init {
             release_k,
             max_clock_skew,
         }
-        .text((&policy.0, &policy.1), &pepper)
+        .with_policy(&policy, &pepper)
     }
 }
 
 impl FirstCharter {
-    pub(in crate::commands) const fn new(name: String, members: Vec<MemberLine>) -> Self {
+    /// One without members and without a counter.
+    pub(crate) fn named(name: &str) -> Self {
         Self {
-            name,
+            name: name.to_owned(),
             counter: None,
-            members,
+            members: Vec::new(),
             quorum: None,
             release_k: None,
             max_clock_skew: None,
         }
     }
 
-    /// The document, with the policy of this file and text.
+    /// The charter, with this policy.
     ///
     /// # Errors
-    /// When the policy is wrong, or the system has no randomness.
-    pub(in crate::commands) fn text(
-        self,
-        (policy_file, policy): (&str, &str),
-        pepper: &Secret,
-    ) -> anyhow::Result<String> {
-        // Read as a policy first: its errors have the lines of its own file.
-        Policy::from_toml(policy_file, policy)?;
+    /// When nodes would refuse it, or the system has no randomness.
+    pub(crate) fn with_policy(self, policy: &str, pepper: &Secret) -> anyhow::Result<Charter> {
         let policy: toml::Table = policy.parse()?;
         let pepper = Pepper::from_bytes(**pepper);
         let mut nonce = [0; 32];
@@ -254,7 +245,9 @@ impl FirstCharter {
             member: self.members,
             policy,
         };
-        Ok(toml::to_string(&document)?)
+        Charter::parse("the charter", &toml::to_string(&document)?).map_err(|error| {
+            Failure::bad_input(format!("the charter would be refused: {}", error.message)).into()
+        })
     }
 }
 
@@ -271,11 +264,12 @@ mod tests {
     use interlock_record::SigningKey;
 
     use super::*;
+    use crate::commands::simulation::policy::show::Sample;
     use crate::secret::{new_secret, write_secret};
 
     const POLICY: &str = "version = 1\n[reason.OVERDUE]\npoints = { LOW = 1, MEDIUM = 2, HIGH = 3, CRITICAL = 4 }\nmax_life = \"180d\"\nceiling = \"LOCK\"\n[[measure.LOCK.rule]]\npoints = 3\nissuers = 2\n";
 
-    fn init(dir: &std::path::Path, policy: &str, members: &[&str]) -> anyhow::Result<String> {
+    fn init(dir: &std::path::Path, policy: &str, members: &[&str]) -> anyhow::Result<Charter> {
         let (policy_file, pepper) = (dir.join("policy.toml"), dir.join("pepper"));
         fs::write(&policy_file, policy)?;
         if !pepper.exists() {
@@ -300,20 +294,21 @@ mod tests {
             max_clock_skew: None,
             out: dir.join("charter.toml"),
         }
-        .document()
+        .charter()
     }
 
     #[test]
     fn what_is_written_is_a_charter() {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let members = ["a=h:1=K,group=g,quota=5/1h", "b=h:2=K,group=g", "c=h:3=K"];
-        let text = init(dir.path(), POLICY, &members).expect("all is well");
-        let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
+        let policy = Sample::Cautious.flags_only();
+        let charter = init(dir.path(), &policy, &members).expect("all is well");
         assert_eq!((charter.members.len(), charter.release_k), (3, 1));
         assert_eq!(charter.rules, NEWEST_CHARTER_RULES);
-        let again = init(dir.path(), POLICY, &members).expect("all is well");
+        let again = init(dir.path(), &policy, &members).expect("all is well");
         assert_ne!(
-            text, again,
+            charter.id(),
+            again.id(),
             "two consortia with the same members have ids of their own"
         );
     }
@@ -323,8 +318,8 @@ mod tests {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let key = dir.path().join("counter.key");
         write_secret(&key, &Secret::new([7; 32])).expect("the directory is writable");
-        let text = init(dir.path(), "version = 3\n", &["a=h:1=K"]).expect("a valid policy");
-        let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
+        let policy = Sample::Cautious.text();
+        let charter = init(dir.path(), policy, &["a=h:1=K"]).expect("a valid policy");
         assert_eq!(
             charter.counter.map(|it| it.key_check),
             read_key_check(&key).ok()

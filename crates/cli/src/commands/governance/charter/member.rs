@@ -12,12 +12,12 @@ use crate::file::{read_text, within_toml_limits};
 use crate::public_key;
 
 const FIRST_FEED: u32 = 1;
-const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW][,governance=KEY][,recovery=KEY]";
+const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW|none][,governance=KEY][,recovery=KEY]";
 
 /// A member as a first charter writes it, with its first feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in crate::commands) struct MemberLine {
+pub(crate) struct MemberLine {
     pub id: MemberId,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
@@ -51,8 +51,24 @@ pub(in crate::commands) struct QuotaLine {
     pub window: Span,
 }
 
+impl QuotaLine {
+    /// The quota of a new feed for which none is stated.
+    pub(in crate::commands) const DEFAULT: Self = Self {
+        flags: 500,
+        window: Span::from_secs(3_600),
+    };
+
+    /// Reads `FLAGS/WINDOW` or `none`.
+    pub(super) fn or_none(text: &str) -> Result<Option<Self>, String> {
+        if text == "none" {
+            return Ok(None);
+        }
+        text.parse().map(Some)
+    }
+}
+
 impl MemberLine {
-    /// A member with its first feed's key, and nothing else.
+    /// A member with its first feed's key and the default quota.
     pub(in crate::commands) const fn new(id: MemberId, address: String, key: PublicKey) -> Self {
         Self {
             id,
@@ -66,7 +82,7 @@ impl MemberLine {
             feed: [FeedLine {
                 number: FIRST_FEED,
                 key,
-                quota: None,
+                quota: Some(QuotaLine::DEFAULT),
             }],
         }
     }
@@ -107,7 +123,7 @@ impl fmt::Display for MemberLine {
         let keys = keys.map(|(name, key)| (name, key.map(|key| key.to_string())));
         let quota = quota
             .as_ref()
-            .map(|quota| format!("{}/{}", quota.flags, quota.window));
+            .map_or_else(|| "none".to_owned(), ToString::to_string);
         let texts = [
             ("name", &self.name),
             ("group", &self.group),
@@ -115,7 +131,11 @@ impl fmt::Display for MemberLine {
             ("borrower_contact", &self.borrower_contact),
         ];
         let texts = texts.map(|(name, text)| (name, text.clone()));
-        for (name, value) in texts.into_iter().chain(keys).chain([("quota", quota)]) {
+        for (name, value) in texts
+            .into_iter()
+            .chain(keys)
+            .chain([("quota", Some(quota))])
+        {
             if let Some(value) = value {
                 write!(f, ",{name}={value}")?;
             }
@@ -144,11 +164,17 @@ impl FromStr for MemberLine {
                 Some(("borrower_contact", text)) => member.borrower_contact = Some(text.to_owned()),
                 Some(("governance", key)) => member.governance_key = Some(public_key::parse(key)?),
                 Some(("recovery", key)) => member.recovery_key = Some(public_key::parse(key)?),
-                Some(("quota", quota)) => member.feed[0].quota = Some(quota.parse()?),
+                Some(("quota", quota)) => member.feed[0].quota = QuotaLine::or_none(quota)?,
                 _ => return Err(format!("expected {EXPECTED}, got {part:?}")),
             }
         }
         Ok(member)
+    }
+}
+
+impl fmt::Display for QuotaLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.flags, self.window)
     }
 }
 
@@ -191,6 +217,16 @@ mod tests {
             (quota.flags, quota.window),
             (500, "1h".parse().expect("a span"))
         );
+    }
+
+    #[test]
+    fn a_member_has_a_quota_unless_it_says_none() {
+        for (terms, quota) in [("", Some(QuotaLine::DEFAULT)), (",quota=none", None)] {
+            let text = format!("acme=h:1={}{terms}", key());
+            let member: MemberLine = text.parse().expect("it is well formed");
+            assert_eq!(member.feed[0].quota, quota);
+            assert_eq!(member.to_string().parse(), Ok(member));
+        }
     }
 
     #[test]

@@ -15,6 +15,7 @@ mod hints;
 mod init;
 mod late;
 mod member;
+mod new_policy;
 mod newer_rules;
 mod open_drafts;
 mod pepper_notice;
@@ -37,8 +38,9 @@ use clap::Subcommand;
 
 pub(in crate::commands) use edit::NextDocument;
 pub(in crate::commands) use feed_version::with_feed;
-pub(in crate::commands) use init::FirstCharter;
+pub(crate) use init::FirstCharter;
 pub(in crate::commands) use member::{MemberLine, QuotaLine};
+pub(in crate::commands) use new_policy::{check_complete, check_first_policy};
 pub(in crate::commands) use proposed::file_steps;
 pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
 pub(in crate::commands) use warnings::warn_founders;

@@ -18,6 +18,7 @@ use super::counter::CounterChanges;
 use super::edit::{NextDocument, inline, last_item, quota_item};
 use super::hints::with_hints;
 use super::member::MemberLine;
+use super::new_policy::check_next_policy;
 use super::newer_rules::{NewerRules, Outdated, RulesSupport};
 use super::pepper_notice::{replaced_by, warn_of_early_pepper};
 use super::proposed::Proposed;
@@ -33,7 +34,7 @@ use crate::file::read_policy_text;
 use crate::output::Output;
 use crate::public_key::check_new_keys;
 use crate::secret::{read_secret, write_public};
-use crate::times::{self, Moment};
+use crate::times::{self, Moment, TypedTime};
 
 /// Draft the next charter version for the members to review and sign.
 ///
@@ -56,7 +57,7 @@ pub(crate) struct Propose {
     /// 2026-12-24 or "2026-12-24 18:30". Allow time for signing, and for the version to reach every
     /// member. Default: +1h, or just after the previous version if that takes effect later.
     #[arg(long, value_name = "TIME", value_parser = times::from_then)]
-    effective_from: Option<Moment>,
+    effective_from: Option<TypedTime>,
     #[command(flatten)]
     members: MemberChanges,
     #[command(flatten)]
@@ -93,7 +94,8 @@ struct MemberChanges {
     /// Add members from their `interlock join` requests. Verify each fingerprint with its member.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     join: Vec<PathBuf>,
-    /// Add a feed: MEMBER/FEED=KEY, optionally followed by ,quota=FLAGS/WINDOW.
+    /// Add a feed: MEMBER/FEED=KEY, optionally followed by ,quota=FLAGS/WINDOW or ,quota=none.
+    /// Default: 500/1h.
     #[arg(long, value_name = "FEED")]
     add_feed: Vec<NewFeed>,
     /// Retire a feed: MEMBER/FEED, optionally followed by =SEQUENCE:RECORD-ID of the last valid
@@ -169,40 +171,11 @@ impl Propose {
             None => CharterFile::Chain(Chain::fetch(&self.node.connect().await?).await?),
         };
         let previous = known.newest().clone();
-        let mut next = NextDocument::after(&previous)?;
-
-        let issued_at = now();
-        let rules = self.common.rules.unwrap_or(previous.rules);
-        let effective_from = if self.supersede {
-            schedule::superseding(self.effective_from, &known, rules, issued_at)?
-        } else {
-            schedule::choose(self.effective_from, &previous, issued_at)?
-        };
-        next.set("issued_at", value(issued_at.to_string()));
-        next.set("effective_from", value(effective_from.to_string()));
-        if self.resolves {
-            next.set("resolves", rivals(&known)?);
-        }
-
-        let ends = self.ends(&previous).await?;
         let requests = self.members.join.iter();
         let requests: Vec<JoinRequest> = requests
             .map(|file| JoinRequest::read(file, known.consortium()))
             .collect::<anyhow::Result<_>>()?;
-        for request in &requests {
-            next.add_member(&request.member)?;
-        }
-        self.members.apply(&mut next, &ends)?;
-        self.common.apply(&known, &mut next)?;
-        self.counter.apply(&known, issued_at, &mut next)?;
-
-        let charter = Charter::parse("the draft", &next.text()).map_err(|error| {
-            Failure::bad_input(format!("the version would be refused: {}", error.message))
-        })?;
-        charter.may_follow(&previous).map_err(|error| {
-            Failure::bad_input(format!("the version would be refused: {error}"))
-        })?;
-        check_new_keys(&charter, Some(&previous))?;
+        let charter = self.draft(&known, &requests).await?;
 
         let charters = match &known {
             CharterFile::Chain(chain) => Some(&chain.charters),
@@ -256,6 +229,82 @@ impl Propose {
             ..proposed
         })?;
         Ok(Exit::Done)
+    }
+
+    /// The next version, with the requested changes and these new members.
+    async fn draft(
+        &self,
+        known: &CharterFile,
+        requests: &[JoinRequest],
+    ) -> anyhow::Result<Charter> {
+        let previous = known.newest();
+        let mut next = NextDocument::after(previous)?;
+
+        let asked_from = self.optional_moment(self.effective_from).await?;
+        let counter_from = self.optional_moment(self.counter.counter_from).await?;
+        let issued_at = now();
+        let rules = self.common.rules.unwrap_or(previous.rules);
+        let effective_from = if self.supersede {
+            schedule::superseding(asked_from, known, rules, issued_at)?
+        } else {
+            schedule::choose(asked_from, previous, issued_at)?
+        };
+        next.set("issued_at", value(issued_at.to_string()));
+        next.set("effective_from", value(effective_from.to_string()));
+        if self.resolves {
+            next.set("resolves", rivals(known)?);
+        }
+
+        let ends = self.ends(previous).await?;
+        for request in requests {
+            next.add_member(&request.member)?;
+        }
+        self.members.apply(&mut next, &ends)?;
+        for allowance in &self.members.allow {
+            let item = self.allowance_item(allowance).await?;
+            next.set_feed(allowance.feed, "allowance", Some(item))?;
+        }
+        self.common.apply(known, &mut next)?;
+        self.counter
+            .apply(known, counter_from, issued_at, &mut next)?;
+
+        let charter = Charter::parse("the draft", &next.text()).map_err(|error| {
+            Failure::bad_input(format!("the version would be refused: {}", error.message))
+        })?;
+        charter.may_follow(previous).map_err(|error| {
+            Failure::bad_input(format!("the version would be refused: {error}"))
+        })?;
+        check_new_keys(&charter, Some(previous))?;
+        check_next_policy(known, &charter)?;
+        Ok(charter)
+    }
+
+    /// Reads a time in the node's time zone, or in this machine's if the command uses no node.
+    async fn moment(&self, time: TypedTime) -> Result<Moment, Failure> {
+        if self.from.is_some() && !self.publish && !self.node.is_named() {
+            return time.without_node();
+        }
+        time.at(&self.node).await
+    }
+
+    async fn optional_moment(&self, time: Option<TypedTime>) -> Result<Option<Moment>, Failure> {
+        match time {
+            Some(time) => self.moment(time).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    async fn allowance_item(&self, allowance: &FeedAllowance) -> Result<Item, Failure> {
+        let flags = i64::try_from(allowance.flags)
+            .map_err(|_| Failure::usage("--allow: expected fewer flags"))?;
+        let from = self.moment(allowance.from).await?;
+        let until = self.moment(allowance.until).await?;
+        let now = now();
+        Ok(inline([
+            ("flags", flags.into()),
+            ("from", from.from(now).to_string().into()),
+            ("until", until.from(now).to_string().into()),
+        ]))
     }
 
     fn warn(&self, known: &CharterFile, draft: &Charter) {
@@ -368,13 +417,6 @@ impl MemberChanges {
             let quota = quota.as_ref().map(quota_item).transpose()?;
             next.set_feed(*feed, "quota", quota)?;
         }
-        for allowance in &self.allow {
-            next.set_feed(
-                allowance.feed,
-                "allowance",
-                Some(allowance_item(allowance)?),
-            )?;
-        }
 
         self.describe(next)
     }
@@ -432,17 +474,6 @@ impl CommonChanges {
         }
         Ok(())
     }
-}
-
-fn allowance_item(allowance: &FeedAllowance) -> Result<Item, Failure> {
-    let now = now();
-    let flags = i64::try_from(allowance.flags)
-        .map_err(|_| Failure::usage("--allow: expected fewer flags"))?;
-    Ok(inline([
-        ("flags", flags.into()),
-        ("from", allowance.from.from(now).to_string().into()),
-        ("until", allowance.until.from(now).to_string().into()),
-    ]))
 }
 
 /// The hashes of the versions that are in conflict.

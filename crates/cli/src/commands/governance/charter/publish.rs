@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::draft_check::check_draft;
 use super::late::warn_if_late;
+use super::new_policy::check_next_policy;
 use super::newer_rules::{NewerRules, Outdated, RulesSupport};
 use super::open_drafts::{DeliveryProblems, OpenDrafts};
 use super::pepper_notice::warn_of_early_pepper;
@@ -62,6 +63,7 @@ impl Publish {
         warn_of_early_pepper(Some(&chain.charters), &draft, None, &self.node.option());
         let known = CharterFile::Chain(chain);
         check_pepper(&known, &draft)?;
+        check_next_policy(&known, &draft)?;
         let previous = known.newest();
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;

@@ -11,7 +11,7 @@ use interlock_rules::charter::{Charter, Signers};
 use serde::Serialize;
 
 use super::diff::{Change, changes};
-use super::draft_check::check_draft;
+use super::draft_check::check_received_draft;
 use super::draft_effect;
 use super::draft_name::DraftName;
 use super::late::{late_option, warn_if_late};
@@ -91,7 +91,7 @@ impl Review {
         };
 
         let chain = Chain::fetch(&node).await?;
-        check_draft(&chain, &draft)?;
+        check_received_draft(&chain, &draft)?;
         warn_if_distant(&draft);
         warn_if_late(chain.charters.newest(), &draft);
         warn_of_early_pepper(Some(&chain.charters), &draft, None, "");

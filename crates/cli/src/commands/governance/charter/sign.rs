@@ -9,7 +9,7 @@ use interlock_rules::charter::{Charter, CharterSignature, Role, file::SignatureE
 use serde::Serialize;
 
 use super::diff::{Change, changes};
-use super::draft_check::check_draft;
+use super::draft_check::check_received_draft;
 use super::late::{Late, late_option};
 use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
@@ -142,7 +142,7 @@ fn verify(
     draft: &Charter,
     signature: &CharterSignature,
 ) -> Result<VerifiedChanges, Failure> {
-    check_draft(chain, draft)?;
+    check_received_draft(chain, draft)?;
     let previous = chain.charters.newest().as_ref();
     let member = signature.member;
     if let Some(why) = why_ignored(previous, draft, signature) {

@@ -227,7 +227,7 @@ pub(super) fn note_default_date(previous: &Charter, next: &Charter) {
 }
 
 /// Compares the documents, because a parsed policy also lists the members.
-fn policies_differ(one: &Charter, other: &Charter) -> bool {
+pub(super) fn policies_differ(one: &Charter, other: &Charter) -> bool {
     changes(one, other)
         .iter()
         .any(|change| change.key.starts_with("policy."))

@@ -12,14 +12,16 @@ use interlock_rules::policy::{
 use serde::Serialize;
 
 use super::eval::read_policy;
+use crate::commands::governance::charter::check_complete;
 use crate::exit::Exit;
 use crate::output::{Output, counted};
 use crate::table::Table;
 
 /// Validate and summarise policy files, and warn about likely mistakes.
 ///
-/// Errors are reported with the file, the line and what was expected. Warnings cover settings that
-/// are valid but probably unintended, such as a measure that no flag can trigger.
+/// Errors are reported with the file, the line and what was expected. A policy must define every
+/// reason, and a ceiling for devices, phones and bank cards. Warnings cover settings that are valid
+/// but probably unintended, such as a measure that no flag can trigger.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -104,7 +106,10 @@ impl Check {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut exit = Exit::Done;
         for file in &self.files {
-            let summary = Summary::of(file.display().to_string(), &read_policy(file)?);
+            let name = file.display().to_string();
+            let policy = read_policy(file)?;
+            check_complete(&name, &policy)?;
+            let summary = Summary::of(name, &policy);
             output.result(&summary)?;
             if self.deny_warnings && !summary.warnings.is_empty() {
                 exit = Exit::No;

@@ -16,7 +16,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::file::{read_policy_text, read_text};
 use crate::output::{Format, Output, printable};
 use crate::table::Table;
-use crate::times::{self, Moment};
+use crate::times::{self, Moment, TypedTime};
 
 /// Evaluate policies on an evidence file: which measure is announced when, and why.
 ///
@@ -49,7 +49,7 @@ pub(crate) struct Eval {
     /// The time at which to report `announced`, `effective` and `until`, such as 2026-12-24 (start
     /// of day). Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    at: Option<Moment>,
+    at: Option<TypedTime>,
 }
 
 /// What one subject comes to. The order of fields is that of the JSON.
@@ -92,7 +92,8 @@ impl Eval {
             members: &members,
             view,
         };
-        let at = self.at.map_or_else(clock::now, |at| at.told("--at"));
+        let at = self.at.map(TypedTime::without_node).transpose()?;
+        let at = at.map_or_else(clock::now, |at| at.told("--at"));
         for (subject, evidence) in &file.subjects(&members) {
             let row = row(&setting, subject, evidence, at);
             match output.format {
@@ -201,9 +202,9 @@ fn split_policy(argument: &str) -> Result<(PathBuf, Option<Time>), Failure> {
         return Ok((argument.into(), None));
     };
     match times::from_then(after) {
-        Ok(from @ Moment::Exact(_)) => Ok((file.into(), Some(from.time()))),
+        Ok(TypedTime::Anywhere(Moment::Exact(from))) => Ok((file.into(), Some(from))),
         _ if Path::new(argument).exists() => Ok((argument.into(), None)),
-        Ok(from) => Ok((file.into(), Some(from.time()))),
+        Ok(from) => Ok((file.into(), Some(from.without_node()?.time()))),
         Err(error) if looks_like_a_time(after) => Err(Failure::usage(format!(
             "--policy {argument}: after the @ {error}; nor is there a file of that name"
         ))),

@@ -27,7 +27,7 @@ fn expect_exit(at: &Path, line: &str, code: i32, message: &str) {
 
 fn init() -> String {
     format!(
-        "init --consortium north --member acme --address {}",
+        "init --consortium north --member acme --address {} --country KE --time-zone Africa/Nairobi",
         reserve_address()
     )
 }
@@ -52,23 +52,17 @@ fn bad_production_options_create_nothing() {
     let _listener = TcpListener::bind(&taken).expect("the address is reserved");
     let valid = format!(
         "{} --production --governance-key g/governance.pub --recovery-key r/governance.pub \
-         --borrower-contact desk --country KE --time-zone Africa/Nairobi --metrics-listen {free}",
+         --borrower-contact desk --metrics-listen {free}",
         init()
     );
     for (right, wrong, code, message) in [
-        (
-            "--country KE --time-zone Africa/Nairobi",
-            "",
-            2,
-            "needs --country CODE, --time-zone",
-        ),
+        ("--borrower-contact desk", "", 2, "needs --borrower-contact"),
         (
             "--recovery-key r/governance.pub",
             "",
             2,
             "needs --recovery-key",
         ),
-        ("--production", "", 2, "--production"),
         ("Africa/Nairobi", "Nairobi", 2, "the name of a time zone"),
         (free.as_str(), "0.0.0.0:9100", 2, "a loopback address"),
         (free.as_str(), taken.as_str(), 2, "is in use"),
@@ -100,7 +94,7 @@ fn bad_production_options_create_nothing() {
         .nth(1)
         .expect("it has one");
     expect_exit(at, &valid.replace(&free, peers), 2, "is in use");
-    expect_exit(at, &valid, 0, "wrote the production settings");
+    expect_exit(at, &valid, 0, "has no counter");
     assert!(!at.join("acme/governance").exists());
     assert_eq!(
         findings(at, "--production", "PRODUCTION_SETTING")[0]["state"],
@@ -118,12 +112,6 @@ fn following_the_doctor_gives_every_production_setting() {
     let directory = tempfile::tempdir().expect("a temporary directory can be created");
     let at = directory.path();
     expect_exit(at, &init(), 0, "");
-    expect_exit(
-        at,
-        "join --dir acme --production",
-        2,
-        "applies only to a new node",
-    );
     assert!(findings(at, "", "PRODUCTION_SETTING").is_empty());
     assert_eq!(
         findings(at, "--production", "GOVERNANCE_KEY")[0]["state"],
@@ -131,7 +119,7 @@ fn following_the_doctor_gives_every_production_setting() {
     );
 
     let minimal = "member = 'acme'\ncharter = 'charter.json'\nfeed_key = 'feed.key'\n\
-                   pepper = 'pepper.key'\ndata = 'state/data'\napi.socket = 'interlock.sock'";
+                   pepper = 'pepper.key'\ndata = 'state/data'\ncountry = 'KE'\ntime_zone = 'UTC'";
     let config = at.join("acme/node.toml");
     let lax = format!("{minimal}\nallow_core_dumps = true\nlocal.simulated = true");
     fs::write(&config, lax).expect("the file is writable");
@@ -148,8 +136,9 @@ fn following_the_doctor_gives_every_production_setting() {
             parts.expect("the advice has a place").0
         ));
     }
-    let text = lines.join("\n").replace("AREA/CITY", "UTC");
-    let text = text.replace("127.0.0.1:9100", &reserve_address());
+    let text = lines
+        .join("\n")
+        .replace("127.0.0.1:7600", &reserve_address());
     fs::write(&config, &text).expect("the file is writable");
     expect_exit(at, "node run --check --config acme/node.toml", 0, "");
     assert_eq!(
@@ -158,9 +147,8 @@ fn following_the_doctor_gives_every_production_setting() {
         "{text}"
     );
 
-    // The absence of an advised setting is only a warning.
-    let earlier = text.replace("loans.confirm_reinstatement = true", "");
-    fs::write(&config, earlier).expect("the file is writable");
+    // An opt-out is only a warning.
+    fs::write(&config, text + "\nlocal.require_notice = false").expect("the file is writable");
     let found = findings(at, "--production", "PRODUCTION_SETTING");
     let states: Vec<_> = found.iter().map(|it| &it["state"]).collect();
     assert_eq!(states, ["WARNING"]);
@@ -170,7 +158,12 @@ fn following_the_doctor_gives_every_production_setting() {
 fn mistakes_while_founding_name_their_cause() {
     let directory = tempfile::tempdir().expect("a temporary directory can be created");
     let at = directory.path();
-    expect_exit(at, "init --member acme --address 127.0.0.1:7100", 0, "");
+    expect_exit(
+        at,
+        "init --member acme --address 127.0.0.1:7100 --country CN --time-zone UTC",
+        0,
+        "",
+    );
     expect_exit(
         at,
         "join --dir acme",
@@ -178,7 +171,7 @@ fn mistakes_while_founding_name_their_cause() {
         "save the consortium's charter there",
     );
     expect_exit(at, "key generate --pepper pepper", 0, "");
-    let policy = interlock(at, "policy show cautious").stdout;
+    let policy = interlock(at, "policy show cautious --flags-only").stdout;
     fs::write(at.join("policy"), policy).expect("it is writable");
     let init = "charter init --name north --policy policy --pepper pepper --out charter";
     let wrong_file = format!("{init} --member-file pepper");

@@ -1,68 +1,222 @@
-//! The text of a node's configuration: the sample with all its comments, and with this member's values.
+//! The `node.toml` that `init` and `join` write, and the options that also change an existing one.
 
-use std::path::Path;
+use std::fs::File;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf, absolute};
 
-/// The sample that the program brings along.
-const SAMPLE: &str = include_str!("../../../../../../node-config/node.toml");
+use clap::Args;
+use interlock_node::Config;
+use interlock_node::config::{Amount, LoansConfig};
+use interlock_record::{Country, MemberId, PublicKey};
+use serde::Deserialize;
+use toml_edit::{Array, DocumentMut, Value};
 
-/// A configuration that is being written.
-pub(super) struct Configuration(Vec<String>);
+use super::files::NodeFiles;
+use super::values;
+use crate::commands::operator::config_edit::replace;
+use crate::exit::{Failure, say};
+use crate::file::read_toml_text;
+use crate::secret::write_public;
 
-impl Configuration {
-    pub(super) fn sample() -> Self {
-        Self::of(SAMPLE)
+/// Where the service's API is, and where every command looks for it. Only the service's user can
+/// use its socket.
+const SERVICE_API: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7200);
+
+/// Settings that may not be known yet when a node is created.
+#[derive(Debug, Default, Args)]
+#[command(next_help_heading = "Settings (`join` also applies them to an existing node)")]
+pub(super) struct SettingArgs {
+    /// The address of the API, for your backend. Other than loopback, it needs a certificate.
+    /// Default: only a socket, and with --service 127.0.0.1:7200.
+    #[arg(long, value_name = "IP:PORT")]
+    api_listen: Option<SocketAddr>,
+    /// The API's TLS certificate chain, in PEM. The node reads it from this place.
+    #[arg(long, value_name = "FILE", requires = "api_key")]
+    api_certificate: Option<PathBuf>,
+    /// That certificate's private key, in PEM.
+    #[arg(long, value_name = "FILE", requires = "api_certificate")]
+    api_key: Option<PathBuf>,
+    /// The table that `interlock counter init` printed for the members.
+    #[arg(long, value_name = "FILE")]
+    pub counter_table: Option<PathBuf>,
+    /// Arrears below this amount, in your currency, raise no flag. Default: 1.
+    #[arg(long, value_name = "AMOUNT")]
+    min_overdue_amount: Option<Amount>,
+    /// The loopback address for metrics. Default: none, and with --production 127.0.0.1:7600.
+    #[arg(long, value_name = "IP:PORT", value_parser = values::loopback)]
+    pub metrics_listen: Option<SocketAddr>,
+}
+
+/// What is taken from the file of the counter's operator.
+#[derive(Deserialize)]
+struct CounterFile {
+    counter: CounterTable,
+}
+
+#[derive(Deserialize)]
+struct CounterTable {
+    addresses: Vec<String>,
+    public_key: PublicKey,
+}
+
+/// The configuration of a new node, before [`SettingArgs`] are applied.
+pub(super) fn new_configuration(
+    files: &NodeFiles,
+    member: MemberId,
+    country: Country,
+    time_zone: &str,
+) -> anyhow::Result<DocumentMut> {
+    let path = |path: &Path| Value::from(files.relative(path).display().to_string());
+    let text = format!(
+        "# Paths are relative to this file. docs/reference/configuration.md has all settings.
+
+charter = {charter}
+member = \"{member}\"
+feed_key = \"feed.key\"
+pepper = {pepper}
+data = {data}
+last_signed = {last_signed}  # never part of a backup
+country = \"{country}\"  # of identity numbers and phones that name none
+time_zone = \"{time_zone}\"  # of times without an offset, and of the dates that borrowers are told
+
+[api]
+socket = {socket}
+{tables}",
+        charter = path(&files.charters()),
+        pepper = path(&files.pepper()),
+        data = path(&files.state.join("data")),
+        last_signed = path(&files.state.join("last-signed")),
+        socket = path(&files.socket),
+        tables = recommended_tables(),
+    );
+    let mut config = text.parse()?;
+    if files.is_service {
+        set(&mut config, "api", "listen", SERVICE_API.to_string());
+    }
+    Ok(config)
+}
+
+/// What a new node sets differently from the defaults, which must also suit existing nodes.
+pub(in crate::commands) fn recommended_tables() -> String {
+    format!(
+        "
+[retention]
+journal = \"400d\"  # also removes the remaining traces of erased borrowers
+idempotency_keys = \"400d\"
+
+[lookups]
+keep = \"1100d\"  # just over three years: docs/guides/laws.md
+
+[loans]
+report_interval = \"{}\"  # raise it if you report less often than nightly
+",
+        LoansConfig::NIGHTLY_INTERVAL
+    )
+}
+
+impl SettingArgs {
+    /// Where a new node's API will listen.
+    pub(super) fn api_address(&self, is_service: bool) -> Option<SocketAddr> {
+        self.api_listen.or(is_service.then_some(SERVICE_API))
     }
 
-    pub(super) fn of(text: &str) -> Self {
-        Self(text.lines().map(str::to_owned).collect())
-    }
+    /// Sets the given options in a node's configuration.
+    pub(super) fn apply(&self, files: &NodeFiles, config: &mut DocumentMut) -> anyhow::Result<()> {
+        if let Some(listen) = self.api_listen {
+            set(config, "api", "listen", listen.to_string());
+        }
+        for (key, file) in [
+            ("certificate", &self.api_certificate),
+            ("key", &self.api_key),
+        ] {
+            let Some(file) = file else { continue };
+            File::open(file).map_err(|error| {
+                let file = file.display();
+                Failure::bad_input(format!("--api-{key}: cannot read {file}: {error}"))
+            })?;
+            let file = absolute(file)?;
+            let file = file
+                .strip_prefix(absolute(&files.directory)?)
+                .unwrap_or(&file);
+            set(config, "api", key, file.display().to_string());
+        }
 
-    /// Sets a key where the text has it, be it commented out; the comment behind its value stays.
-    pub(super) fn set(&mut self, table: &str, key: &str, value: impl Into<toml_edit::Value>) {
-        let value = value.into();
-        let value = value.to_string();
-        let mut current = "";
-        for line in &mut self.0 {
-            if let Some(name) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-                // A table that is commented out has no values either.
-                let name = name.0.to_owned();
-                current = if name == table { table } else { "another" };
-                continue;
-            }
-            let uncommented = line.strip_prefix('#').unwrap_or(line);
-            let is_key = uncommented
-                .split_once('=')
-                .is_some_and(|(name, _)| name.trim() == key);
-            if current == table && is_key {
-                let comment = line.rsplit_once("  # ").map(|(_, comment)| comment.trim());
-                let set = format!("{key} = {}", value.trim());
-                *line = match comment {
-                    Some(comment) => format!("{set:<31} # {comment}"),
-                    None => set,
-                };
-                return;
+        if let Some(amount) = self.min_overdue_amount {
+            set(config, "loans", "min_overdue_amount", amount.to_string());
+        }
+        if let Some(listen) = self.metrics_listen {
+            set(config, "metrics", "listen", listen.to_string());
+        }
+
+        if let Some(file) = &self.counter_table {
+            let table = CounterTable::read(file)?;
+            set(
+                config,
+                "counter",
+                "addresses",
+                Array::from_iter(table.addresses),
+            );
+            set(
+                config,
+                "counter",
+                "public_key",
+                table.public_key.to_string(),
+            );
+            if config["counter"].get("key").is_none() {
+                set(config, "counter", "key", "counter.key");
             }
         }
-        self.0.insert(0, format!("{key} = {}", value.trim()));
+        Ok(())
     }
 
-    /// Uncomments a table's header, so that its keys can be set.
-    pub(super) fn enable(&mut self, table: &str) {
-        let header = format!("#[{table}]");
-        if let Some(line) = self.0.iter_mut().find(|line| line.starts_with(&header)) {
-            *line = line[1..].replacen("] ", "]  ", 1);
+    /// Sets the given options in the file of an existing node, unless that makes it invalid.
+    pub(super) fn update(&self, files: &NodeFiles) -> anyhow::Result<()> {
+        let path = files.config();
+        let mut config: DocumentMut = read_toml_text(&path)?.parse()?;
+        let before = config.to_string();
+        self.apply(files, &mut config)?;
+        let after = config.to_string();
+        if after == before {
+            return Ok(());
         }
-    }
 
-    pub(super) fn set_path(&mut self, table: &str, key: &str, path: &Path) {
-        self.set(table, key, path.display().to_string());
+        replace(&path, &path, |new| {
+            write_public(new, &after)?;
+            Config::load(new).map_err(|error| refusal(&error))?;
+            Ok(())
+        })?;
+        say(&format!(
+            "updated {}, which the node reads when it starts",
+            path.display()
+        ));
+        Ok(())
     }
+}
 
-    pub(super) fn text(&self) -> String {
-        let mut text = self.0.join("\n");
-        text.push('\n');
-        text
+/// The error for options that give an invalid configuration.
+pub(super) fn refusal(error: &anyhow::Error) -> Failure {
+    Failure::bad_input(format!("the node would not start: {}", error.root_cause()))
+}
+
+impl CounterTable {
+    fn read(file: &Path) -> anyhow::Result<Self> {
+        let wrong = |why: &str| Failure::bad_input(format!("{}: {why}", file.display()));
+        // The whole error would quote a line, and the file may be a secret key.
+        let CounterFile { counter } = toml::from_str(&read_toml_text(file)?).map_err(|error| {
+            wrong(&format!(
+                "expected the [counter] table that `interlock counter init` printed: {}",
+                error.message()
+            ))
+        })?;
+        if counter.addresses.iter().any(|it| it.starts_with("HOST:")) {
+            return Err(wrong("replace HOST with the counter's host name").into());
+        }
+        Ok(counter)
     }
+}
+
+fn set(config: &mut DocumentMut, table: &str, key: &str, value: impl Into<Value>) {
+    config.entry(table).or_insert_with(toml_edit::table)[key] = toml_edit::value(value);
 }
 
 #[cfg(test)]
@@ -70,24 +224,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_set_in_place_and_comments_stay() {
-        let mut configuration = Configuration::sample();
-        configuration.set("", "member", "bolt");
-        configuration.set("", "last_signed", "state/last-signed");
-        configuration.set("api", "listen", "127.0.0.1:7300");
-        let text = configuration.text();
-        let config: toml::Table = text.parse().expect("it is TOML");
-        assert_eq!(config["member"].as_str(), Some("bolt"));
-        assert_eq!(config["last_signed"].as_str(), Some("state/last-signed"));
-        assert_eq!(config["api"]["listen"].as_str(), Some("127.0.0.1:7300"));
-        for key in ["journal", "idempotency_keys"] {
-            assert_eq!(config["retention"][key].as_str(), Some("400d"));
+    fn a_service_has_one_api_address_and_writes_only_to_its_state_directory() -> anyhow::Result<()>
+    {
+        let files = NodeFiles::service();
+        let directory = tempfile::tempdir()?;
+        let path = directory.path().join("node.toml");
+        let mut text = new_configuration(&files, "acme".parse()?, Country::CHINA, "UTC")?;
+        let other = "[::1]:9".parse()?;
+        for (api_listen, expected) in [(None, SERVICE_API), (Some(other), other)] {
+            let settings = SettingArgs {
+                api_listen,
+                ..SettingArgs::default()
+            };
+            settings.apply(&files, &mut text)?;
+            std::fs::write(&path, text.to_string())?;
+
+            let config = Config::load_file(&path)?;
+            assert_eq!(config.api.listen, Some(expected));
+            for written in [config.content_keys(), config.api.tokens, config.lookups.log] {
+                assert!(written.starts_with(crate::service::STATE), "{written:?}");
+            }
         }
-        assert!(!config.contains_key("listen"), "{text}");
-        assert!(
-            text.contains("# what it signed last; never part of a backup"),
-            "{text}"
-        );
-        assert_eq!(text.lines().count(), SAMPLE.lines().count());
+        Ok(())
     }
 }

@@ -59,6 +59,10 @@ impl NodeFiles {
         self.directory.join("pepper.key")
     }
 
+    pub(super) fn counter_key(&self) -> PathBuf {
+        self.directory.join("counter.key")
+    }
+
     /// Where `init` and `join` make the governance key.
     pub(super) fn governance(&self) -> PathBuf {
         self.directory.join("governance")

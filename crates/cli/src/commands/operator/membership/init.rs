@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_node::CounterKey;
 use interlock_record::Country;
-use interlock_rules::charter::{Charter, SignedCharter};
-use interlock_rules::policy::Policy;
+use interlock_rules::charter::{CounterTerms, SignedCharter};
 use serde::Serialize;
 
 use super::files::NodeFiles;
@@ -15,34 +15,40 @@ use super::new_member::MemberArgs;
 use super::questions::{answer, can_ask};
 use super::values;
 use crate::chain::write_charters;
-use crate::commands::governance::charter::{FirstCharter, warn_founders};
+use crate::clock::now;
+use crate::commands::governance::charter::{FirstCharter, check_first_policy, warn_founders};
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::{Exit, Failure, say};
 use crate::file::read_policy_text;
 use crate::manual;
 use crate::output::{Output, quoted};
-use crate::secret::{new_secret, write_public, write_secret};
+use crate::secret::{Secret, new_secret, read_secret, write_public, write_secret};
 
-/// Create a node's directory, with keys and a commented configuration.
+/// Create a node's directory, with keys and a configuration.
 ///
 /// Each founding member runs it, and sends the resulting .member file to the one that writes the
-/// charter. With --consortium it instead creates a consortium of one member, without a counter. On a
-/// terminal it prompts for missing values.
+/// charter. With --consortium it instead creates a consortium of one member. On a terminal it
+/// prompts for missing values.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock init --production --member acme --address acme.example:7100 \\
       --governance-key governance.pub --recovery-key recovery.pub \\
       --country CN --time-zone Asia/Shanghai --quota 5000/1h \\
-      --borrower-contact help@acme.example --metrics-listen 127.0.0.1:7600
-  interlock init --consortium trial --member acme --address 127.0.0.1:7100")]
+      --borrower-contact help@acme.example --min-overdue-amount 100
+  interlock init --consortium trial --member acme --address 127.0.0.1:7100 \\
+      --country CN --time-zone Asia/Shanghai")]
 pub(crate) struct Init {
     /// Create a new consortium with this name.
     #[arg(long, value_name = "NAME", value_parser = values::text)]
     consortium: Option<String>,
-    /// The consortium's policy. Default: the output of `interlock policy show automatic`.
+    /// The consortium's policy. Default: the output of `interlock policy show cautious`, with
+    /// --flags-only if there is no counter.
     #[arg(long, value_name = "FILE", requires = "consortium")]
     policy: Option<PathBuf>,
+    /// Make all members of the new consortium use a counter, with this key (`interlock counter key`).
+    #[arg(long, value_name = "FILE", requires = "consortium")]
+    counter_key: Option<PathBuf>,
     #[command(flatten)]
     member: MemberArgs,
 }
@@ -70,25 +76,19 @@ struct Made {
     #[serde(skip)]
     files: NodeFiles,
     #[serde(skip)]
-    country: Option<Country>,
+    country: Country,
+    #[serde(skip)]
+    needs_counter_table: bool,
 }
 
 impl Init {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let Self {
-            consortium,
-            policy,
-            member,
-        } = self;
-        let policy = match &policy {
-            Some(file) => (file.display().to_string(), read_policy_text(file)?),
-            None => (
-                "the sample policy".to_owned(),
-                Sample::Automatic.text().to_owned(),
-            ),
-        };
         // Read before anybody is asked.
-        Policy::from_toml(&policy.0, &policy.1)?;
+        let policy = self.policy()?;
+        let counter_key = self.counter_key.as_deref().map(read_secret).transpose()?;
+        let Self {
+            consortium, member, ..
+        } = self;
 
         let consortium = match consortium {
             Some(name) => Some(name),
@@ -114,37 +114,52 @@ impl Init {
             },
         };
 
+        let has_table = member.settings.counter_table.is_some();
+        if consortium.is_some() && has_table && counter_key.is_none() {
+            let why = "--counter-table: a new consortium also needs --counter-key, so that its charter names the counter";
+            return Err(Failure::usage(why).into());
+        }
+
         let is_production = member.production;
         let new = member.prepare(None)?;
         let founded = match consortium {
             None => None,
             Some(name) => {
                 let pepper = new_secret()?;
-                let first = FirstCharter::new(name, vec![new.line.clone()]);
-                let document = first.text((&policy.0, &policy.1), &pepper)?;
-                let charter = Charter::parse("the charter", &document)
-                    .map_err(|error| Failure::bad_input(error.message))?;
-                Some((charter, document, pepper))
+                let first = FirstCharter {
+                    members: vec![new.line.clone()],
+                    counter: counter_key.as_ref().map(|key| CounterTerms {
+                        key_check: CounterKey::new(key).check(),
+                        from: now(),
+                    }),
+                    ..FirstCharter::named(&name)
+                };
+                Some((first.with_policy(&policy, &pepper)?, pepper))
             }
         };
 
         new.write(|files| {
-            let Some((_, document, pepper)) = &founded else {
+            let Some((charter, pepper)) = &founded else {
                 let text = toml::to_string(&new.line)?;
                 let path = new.files.member_file(new.line.id.as_str());
                 return files.file(&path, |path| write_public(path, &text));
             };
             let first = SignedCharter {
-                document: document.clone(),
+                document: charter.text.clone(),
                 signatures: Vec::new(),
             };
+            if let Some(key) = &counter_key
+                && !is_same_key(&new.files.counter_key(), key)
+            {
+                files.file(&new.files.counter_key(), |path| write_secret(path, key))?;
+            }
             files.file(&new.files.pepper(), |path| write_secret(path, pepper))?;
             files.file(&new.files.charters(), |path| write_charters(path, &[first]))
         })?;
 
         if let Some((charter, ..)) = &founded {
             warn_founders(charter);
-            if is_production {
+            if is_production && counter_key.is_none() {
                 say(&format!(
                     "warning: this consortium has no counter, and adding one takes a vote. To found one that has, see {}",
                     manual::PRODUCTION
@@ -166,9 +181,29 @@ impl Init {
             governance: new.governance,
             files: new.files,
             country: new.country,
+            needs_counter_table: counter_key.is_some() && !has_table,
         })?;
         Ok(Exit::Done)
     }
+
+    /// The text of a new consortium's policy.
+    fn policy(&self) -> anyhow::Result<String> {
+        let has_counter = self.counter_key.is_some();
+        match &self.policy {
+            Some(file) => {
+                let text = read_policy_text(file)?;
+                check_first_policy((&file.display().to_string(), &text), has_counter)?;
+                Ok(text)
+            }
+            None if has_counter => Ok(Sample::Cautious.text().to_owned()),
+            None => Ok(Sample::Cautious.flags_only()),
+        }
+    }
+}
+
+/// Whether the key was generated in the place where the node needs it.
+fn is_same_key(file: &Path, key: &Secret) -> bool {
+    read_secret(file).is_ok_and(|there| there == *key)
 }
 
 impl Purpose {
@@ -200,6 +235,7 @@ impl fmt::Display for Made {
             governance,
             files,
             country,
+            needs_counter_table,
         } = self;
         let directory = directory.display();
         let config = config.display();
@@ -221,19 +257,23 @@ impl fmt::Display for Made {
 
         writeln!(f, "\nnext:")?;
         if let Some(line) = line {
-            write_founding_steps(f, files, member, line)
-        } else {
-            writeln!(f, "  {}", files.start_command())?;
-            writeln!(f, "  {}", files.status_command())?;
-            write!(
-                f,
-                "  give {} to whoever wants to join",
-                files.to_give(&files.charters())
-            )?;
-            country
-                .iter()
-                .try_for_each(|it| write!(f, ", and tell them to pass --country {it}"))
+            return write_founding_steps(f, files, member, line);
         }
+
+        let charter = files.to_give(&files.charters());
+        if *needs_counter_table {
+            writeln!(
+                f,
+                "  give {charter} to the counter's operator, and with its table run:"
+            )?;
+            writeln!(f, "  {} --counter-table FILE", files.join_command())?;
+        }
+        writeln!(f, "  {}", files.start_command())?;
+        writeln!(f, "  {}", files.status_command())?;
+        write!(
+            f,
+            "  give {charter} to whoever wants to join, and tell them to pass --country {country}"
+        )
     }
 }
 
@@ -246,7 +286,7 @@ fn write_founding_steps(
 ) -> fmt::Result {
     let program = files.program();
     let pepper = quoted(&files.pepper());
-    let counter_key = quoted(&files.directory.join("counter.key"));
+    let counter_key = quoted(&files.counter_key());
     let charter = quoted(&files.charters());
     let member_file = files.to_give(&files.member_file(member));
 
@@ -271,15 +311,12 @@ fn write_founding_steps(
         "  {program} charter init --name NAME --policy policy.toml --pepper {pepper} --counter-key {counter_key} --out {charter} --member-file FILE..."
     )?;
 
+    writeln!(f, "\notherwise, save the founder's charter as {charter}.")?;
     writeln!(
         f,
-        "\notherwise, save the founder's charter as {charter}, add the counter's"
+        "then each member, the founder first, adds the counter's table and starts its node:"
     )?;
-    writeln!(
-        f,
-        "table to {}, and once the founder's node runs:",
-        files.config().display()
-    )?;
-    writeln!(f, "  {}", files.join_command())?;
+    writeln!(f, "  {} --counter-table FILE", files.join_command())?;
+    writeln!(f, "  {}", files.start_command())?;
     write!(f, "\nall steps: {}", manual::PRODUCTION)
 }

@@ -27,8 +27,6 @@ use crate::secret::write_public;
 const ASK_MEMBERS_EVERY: Duration = Duration::from_secs(5);
 /// How often this member's own node is.
 const ASK_NODE_EVERY: Duration = Duration::from_millis(500);
-/// How long a node takes to connect after its start, at most: after that, what keeps it is told.
-const CONNECTS_WITHIN: Duration = Duration::from_secs(15);
 
 /// Join a consortium, step by step, until the node has caught up.
 ///
@@ -36,12 +34,14 @@ const CONNECTS_WITHIN: Duration = Duration::from_secs(15);
 /// `charter export`. It creates the node's directory and a join request, which the members add to
 /// the charter. Then run it again: it fetches the charter, the pepper and any counter key from
 /// them, and shows the node's progress as it catches up. On a terminal it prompts for missing
-/// values.
+/// values. Founding members, including the founder, run it once they have the charter and the
+/// counter's table.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock join charter.json --member bolt --address 10.0.0.2:7100
-  interlock join --dir bolt --wait 1h")]
+  interlock join charter.json --member bolt --address 10.0.0.2:7100 \\
+      --country CN --time-zone Asia/Shanghai
+  interlock join --dir bolt --counter-table table.toml --wait 1h")]
 pub(crate) struct Join {
     /// The consortium's charter, from any member. Needed only on the first run.
     #[arg(value_name = "CHARTER")]
@@ -87,26 +87,18 @@ impl Join {
         })
     }
 
-    /// The files of a node that is there already.
-    fn known(&self, files: NodeFiles) -> Result<NodeFiles, Failure> {
-        if let Some(country) = self.member.country
-            && interlock_node::Config::load_file(&files.config())
-                .is_ok_and(|it| it.country() != country)
-        {
-            return Err(Failure::usage(format!(
-                "--country applies only to a new node: set country = \"{country}\" in {}",
-                files.config().display()
-            )));
-        }
+    /// The files of a node that is there already, with the given settings.
+    fn known(&self, files: NodeFiles) -> anyhow::Result<NodeFiles> {
         let Some(charter) = &self.charter else {
-            self.member.check_existing(&files)?;
+            self.member.update(&files)?;
             return Ok(files);
         };
         Err(Failure::usage(format!(
             "{} already exists and has the charter: omit {} to continue",
             files.config().display(),
             charter.display()
-        )))
+        ))
+        .into())
     }
 
     /// Makes the node's directory and the request.
@@ -153,7 +145,6 @@ impl Join {
             fingerprint: request.fingerprint()?,
             directory: new.files.directory.clone(),
             signs_beside: must_sign_beside(&next, member),
-            has_country: new.country.is_some(),
             files: new.files.clone(),
         };
         Ok((new.files, step))
@@ -182,7 +173,8 @@ pub(super) fn charters(file: &Path) -> anyhow::Result<Chain> {
 /// The least time between two lines of progress.
 const PROGRESS_EVERY: Duration = Duration::from_secs(2);
 
-/// Takes the next step, and says whether it was the one that was waited for.
+/// Takes the next step, and says whether it was the one that was waited for. An obstacle may pass,
+/// so it is reported only when the time is up.
 async fn go_on(
     files: &NodeFiles,
     signer: Option<Arc<dyn Signer>>,
@@ -190,35 +182,28 @@ async fn go_on(
 ) -> anyhow::Result<(Step, bool)> {
     let until = wait.map(|wait| Instant::now() + duration(wait));
     let mut told = String::new();
-    let mut runs_since = None;
     let mut progress_at = Instant::now();
 
     loop {
         let newcomer = Newcomer::read(files)?;
         let (waits_for, every) = match newcomer.next(signer.clone()).await? {
             Err(why) => match until {
-                Some(until) if Instant::now() < until => (why, ASK_MEMBERS_EVERY),
+                Some(until) if Instant::now() < until => (
+                    "waits for a member to admit this node".to_owned(),
+                    ASK_MEMBERS_EVERY,
+                ),
                 _ => return Err(Failure::new(Exit::TimedOut, why).into()),
             },
             Ok(step) => {
                 let (is_done, waits_for) = match &step {
                     Step::Running { level, .. } => {
-                        let since = *runs_since.get_or_insert_with(Instant::now);
-                        let trouble = level.trouble();
-                        let is_starting = trouble.is_empty() || since.elapsed() < CONNECTS_WITHIN;
                         if let Some(progress) = level.progress()
                             && progress_at.elapsed() >= PROGRESS_EVERY
                         {
                             say(&format!("interlock: {progress}"));
                             progress_at = Instant::now();
                         }
-
-                        let waits_for = if is_starting {
-                            "the node runs, and catches up".to_owned()
-                        } else {
-                            trouble.join("; ")
-                        };
-                        (level.is_level(), waits_for)
+                        (level.is_level(), "the node runs, and catches up".to_owned())
                     }
                     // Who waits after that step waits for the node, which may be starting.
                     Step::Joined { is_new, .. } => (

@@ -54,12 +54,7 @@ struct NotReached {
 pub(in crate::commands::operator) async fn node_of(
     config: &Config,
 ) -> anyhow::Result<Option<Client>> {
-    let address = match (&config.api.socket, &config.api.listen) {
-        (Some(socket), _) => format!("unix:{}", socket.display()),
-        (None, Some(listen)) => format!("http://{listen}"),
-        (None, None) => return Ok(None),
-    };
-    let address: NodeAddress = address.parse()?;
+    let address: NodeAddress = format!("unix:{}", config.api.socket.display()).parse()?;
     Ok(connect(&address, TIMEOUT).await.ok())
 }
 
@@ -166,7 +161,7 @@ impl Level {
     }
 
     /// What keeps the node from being level, or may do so later; one line each.
-    pub(super) fn trouble(&self) -> Vec<String> {
+    fn trouble(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if let Some(why) = &self.not_signing {
             lines.push(format!("it does not sign yet: {}", printable(why)));

@@ -16,7 +16,9 @@ mod request;
 mod step;
 mod values;
 
+pub(in crate::commands) use configuration::recommended_tables;
 pub(crate) use init::Init;
 pub(crate) use join::Join;
 pub(super) use level::node_of;
+pub(super) use new_member::check_system;
 pub(in crate::commands) use request::JoinRequest;

@@ -1,7 +1,7 @@
 //! A new member: who it is, and the directory of its node, with keys and a configuration.
 
 use std::io;
-use std::net::{SocketAddr, TcpListener};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -11,23 +11,20 @@ use interlock_record::{Country, MemberId, PublicKey, SigningKey};
 use interlock_rules::charter::{BORROWER_CONTACT_RULES, Charter};
 use interlock_tables::MAX_ROWS;
 
-use super::configuration::Configuration;
+use super::configuration::{SettingArgs, new_configuration, refusal};
 use super::files::NodeFiles;
 use super::new_files::NewFiles;
 use super::owner::Owner;
 use super::questions::answer;
 use super::values;
 use crate::commands::governance::charter::{MemberLine, QuotaLine};
-use crate::commands::operator::production::{
-    BRAKE_CUSTOMERS, METRICS, SETTINGS, SettingInputs, check_system, missing,
-};
-use crate::exit::{Failure, say};
+use crate::exit::Failure;
 use crate::manual;
 use crate::public_key;
 use crate::secret::{Secret, new_secret, write_public, write_secret};
 
-/// Where the service's API is, and where every command looks for it.
-const API_ADDRESS: &str = "127.0.0.1:7200";
+/// The default address for metrics.
+const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7600);
 
 /// Who the new member is, and where its files go.
 #[derive(Debug, Args)]
@@ -51,12 +48,16 @@ pub(super) struct MemberArgs {
     /// Contact details for borrowers, such as a service hotline. Notices show them.
     #[arg(long, value_name = "TEXT", value_parser = values::text)]
     borrower_contact: Option<String>,
-    /// The country of identity numbers and phones that name none, such as ID or KE. Default: CN.
+    /// The country of identity numbers and phones that name none, such as CN, ID or KE.
     #[arg(long, value_name = "CODE")]
-    pub(super) country: Option<Country>,
+    country: Option<Country>,
+    /// The time zone of times without an offset, and of dates shown to borrowers, such as
+    /// Asia/Shanghai. Default: this machine's, unless that is UTC.
+    #[arg(long, value_name = "ZONE", value_parser = values::time_zone)]
+    time_zone: Option<String>,
     /// How many flags the member may raise per window; further flags are held until other members
     /// accept them.
-    #[arg(long, value_name = "FLAGS/WINDOW", default_value = "500/1h")]
+    #[arg(long, value_name = "FLAGS/WINDOW", default_value_t = QuotaLine::DEFAULT)]
     quota: QuotaLine,
     /// The number of loans in the member's monthly overdue list. Raises the default quota so that
     /// importing the list takes a day.
@@ -69,16 +70,9 @@ pub(super) struct MemberArgs {
     /// A public recovery key, generated elsewhere in the same way. It can replace a lost governance key.
     #[arg(long, value_name = "FILE")]
     recovery_key: Option<PathBuf>,
-    /// Write the production settings. Needs --governance-key, --recovery-key, --borrower-contact,
-    /// --country and --time-zone.
+    /// For a real node: require --governance-key, --recovery-key and --borrower-contact.
     #[arg(long)]
     pub(super) production: bool,
-    /// With --production: the time zone of dates shown to borrowers, such as Asia/Shanghai.
-    #[arg(long, value_name = "ZONE", requires = "production", value_parser = values::time_zone)]
-    time_zone: Option<String>,
-    /// With --production: the loopback address for metrics. Default: 127.0.0.1:9100.
-    #[arg(long, value_name = "IP:PORT", requires = "production", value_parser = values::loopback)]
-    metrics_listen: Option<SocketAddr>,
     /// The directory to create for the node. Default: the member's id.
     #[arg(long, value_name = "DIR", conflicts_with = "service")]
     pub(super) dir: Option<PathBuf>,
@@ -86,6 +80,8 @@ pub(super) struct MemberArgs {
     /// root, new files are owned by the service user.
     #[arg(long)]
     service: bool,
+    #[command(flatten)]
+    pub(super) settings: SettingArgs,
 }
 
 /// A new member of which nothing is written yet. All that can be checked has been.
@@ -94,10 +90,9 @@ pub(super) struct NewMember {
     pub files: NodeFiles,
     /// Where its new governance key goes; none: it was made elsewhere.
     pub governance: Option<PathBuf>,
-    /// The contact for borrowers, if the charter's rules are too old to hold it.
-    local_contact: Option<String>,
-    pub country: Option<Country>,
-    production: Option<SettingInputs>,
+    pub country: Country,
+    /// The text of its `node.toml`.
+    configuration: String,
     keys: Vec<NewKey>,
     owner: Option<Owner>,
 }
@@ -125,8 +120,12 @@ impl MemberArgs {
 
     /// Asks for what is missing, checks everything, and makes keys. `charter` is that of the consortium, if there
     /// is one.
-    pub(super) fn prepare(self, charter: Option<&Charter>) -> anyhow::Result<NewMember> {
-        self.check_production()?;
+    pub(super) fn prepare(mut self, charter: Option<&Charter>) -> anyhow::Result<NewMember> {
+        if self.production {
+            self.check_production()?;
+            self.settings.metrics_listen.get_or_insert(METRICS);
+        }
+        self.check_metrics()?;
 
         let given = if self.service || self.dir.is_some() {
             self.files()
@@ -157,7 +156,7 @@ impl MemberArgs {
                 .map_err(|error| Failure::bad_input(format!("--member: {error}")))?,
             None => answer("--member", "the member's id, such as acme", new_id)?,
         };
-        let address = match self.address {
+        let address = match self.address.take() {
             Some(address) => address,
             None => answer(
                 "--address",
@@ -165,8 +164,12 @@ impl MemberArgs {
                 values::address,
             )?,
         };
+        let (country, time_zone) = self.locale()?;
 
         let files = files_of(id);
+        let mut configuration = new_configuration(&files, id, country, &time_zone)?;
+        self.settings.apply(&files, &mut configuration)?;
+
         let feed = NewKey {
             directory: files.directory.clone(),
             name: "feed",
@@ -195,9 +198,10 @@ impl MemberArgs {
         line.name = self.name;
         line.group = self.group;
         line.contact = self.contact;
-        let mut local_contact = self.borrower_contact;
         if charter.is_none_or(|charter| charter.rules >= BORROWER_CONTACT_RULES) {
-            line.borrower_contact = local_contact.take();
+            line.borrower_contact = self.borrower_contact;
+        } else if let Some(contact) = self.borrower_contact {
+            configuration["borrower_contact"] = toml_edit::value(contact);
         }
 
         let flags = self
@@ -209,38 +213,39 @@ impl MemberArgs {
             ..self.quota
         });
 
-        let country = self.country;
-        let metrics = self.metrics_listen.unwrap_or(METRICS);
-        let state = files.relative(&files.state);
-        let chosen = if self.production {
-            country.zip(self.time_zone)
-        } else {
-            None
-        };
-        let production = chosen.map(|(country, time_zone)| SettingInputs {
-            state,
-            country,
-            time_zone,
-            metrics,
-        });
-
         Ok(NewMember {
             line,
             files,
             governance,
-            local_contact,
             country,
-            production,
+            configuration: configuration.to_string(),
             keys,
             owner,
         })
     }
 
-    /// Checks that `--production` has the values for which there is no safe default.
+    /// The node's country and time zone. Asks for what is missing.
+    fn locale(&self) -> anyhow::Result<(Country, String)> {
+        let country = match self.country {
+            Some(country) => country,
+            None => answer(
+                "--country",
+                "the country in which you lend, such as CN, ID or KE",
+                |text| text.parse().map_err(|error| format!("{error}")),
+            )?,
+        };
+        let time_zone = match self.time_zone.clone().or_else(values::local_time_zone) {
+            Some(time_zone) => time_zone,
+            None => answer(
+                "--time-zone",
+                "the time zone in which you lend, such as Asia/Shanghai",
+                |text| values::time_zone(text).map_err(str::to_owned),
+            )?,
+        };
+        Ok((country, time_zone))
+    }
+
     fn check_production(&self) -> Result<(), Failure> {
-        if !self.production {
-            return Ok(());
-        }
         check_system(std::env::consts::OS)?;
 
         let absent = [
@@ -251,8 +256,6 @@ impl MemberArgs {
             self.borrower_contact
                 .is_none()
                 .then_some("--borrower-contact TEXT"),
-            self.country.is_none().then_some("--country CODE"),
-            self.time_zone.is_none().then_some("--time-zone ZONE"),
         ];
         let absent = absent.into_iter().flatten().collect::<Vec<_>>().join(", ");
         if !absent.is_empty() {
@@ -261,14 +264,16 @@ impl MemberArgs {
                 "--production also needs {absent}: see {guide}"
             )));
         }
+        Ok(())
+    }
 
-        // Prometheus' node exporter has the same default port.
-        let metrics = self.metrics_listen.unwrap_or(METRICS);
-        let own = [self.address.as_deref(), self.service.then_some(API_ADDRESS)];
-        let is_own = own
-            .into_iter()
-            .flatten()
-            .any(|it| it.parse::<SocketAddr>() == Ok(metrics));
+    /// Refuses an address for metrics that is taken, as by another node on this machine.
+    fn check_metrics(&self) -> Result<(), Failure> {
+        let Some(metrics) = self.settings.metrics_listen else {
+            return Ok(());
+        };
+        let is_own = self.address == Some(metrics.to_string())
+            || self.settings.api_address(self.service) == Some(metrics);
         if is_own
             || TcpListener::bind(metrics).is_err_and(|it| it.kind() == io::ErrorKind::AddrInUse)
         {
@@ -279,28 +284,39 @@ impl MemberArgs {
         Ok(())
     }
 
-    /// Refuses production options that an existing node would silently ignore.
-    pub(super) fn check_existing(&self, files: &NodeFiles) -> Result<(), Failure> {
-        if self.production {
-            check_system(std::env::consts::OS)?;
+    /// Applies the settings to an existing node, and refuses options that it would silently ignore.
+    pub(super) fn update(&self, files: &NodeFiles) -> anyhow::Result<()> {
+        let path = files.config();
+        let config =
+            Config::load(&path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        let only_new = |option: &str, step: &str| {
+            Err(Failure::usage(format!("{option} applies only to a new node: {step}")).into())
+        };
+
+        let path = path.display();
+        if let Some(country) = self.country
+            && country != config.country
+        {
+            return only_new(
+                "--country",
+                &format!("set country = \"{country}\" in {path}"),
+            );
         }
-        let lacks_settings = || {
-            Config::load(&files.config())
-                .is_ok_and(|config| missing(&config).iter().any(|it| it.is_required()))
-        };
-        let ignored = [
-            (self.production && lacks_settings()).then_some("--production"),
-            self.recovery_key.is_some().then_some("--recovery-key"),
-            self.time_zone.is_some().then_some("--time-zone"),
-            self.metrics_listen.is_some().then_some("--metrics-listen"),
-        ];
-        let Some(option) = ignored.into_iter().flatten().next() else {
-            return Ok(());
-        };
-        Err(Failure::usage(format!(
-            "{option} applies only to a new node, so leave it out. To see what this node lacks, run: {} --production",
-            files.doctor_command()
-        )))
+        if let Some(zone) = &self.time_zone
+            && config.time_zone.iana_name() != Some(zone)
+        {
+            return only_new(
+                "--time-zone",
+                &format!("set time_zone = \"{zone}\" in {path}"),
+            );
+        }
+        if self.recovery_key.is_some() {
+            return only_new(
+                "--recovery-key",
+                "run `interlock charter propose --recovery-key`",
+            );
+        }
+        self.settings.update(files)
     }
 
     /// Reads the governance key and the recovery key.
@@ -352,8 +368,10 @@ impl NewMember {
             others(new)?;
             // The last one: where it is, there is a node.
             new.file(&self.files.config(), |path| {
-                write_public(path, &self.configuration())
-            })
+                write_public(path, &self.configuration)
+            })?;
+            Config::load_file(&self.files.config()).map_err(|error| refusal(&error))?;
+            anyhow::Ok(())
         };
 
         write(&mut new).and_then(|()| new.keep()).map_err(|error| {
@@ -364,67 +382,18 @@ impl NewMember {
                 Some(kind) => self.files.explain(kind, &format!("{error:#}")).into(),
                 None => error,
             }
-        })?;
-
-        if let Some(SettingInputs { metrics, .. }) = &self.production {
-            say(&format!(
-                "wrote the production settings, with metrics on {metrics}"
-            ));
-            say(&format!(
-                "adjust [brake] to your portfolio: it engages after {BRAKE_CUSTOMERS} customers an hour"
-            ));
-            let doctor = self.files.doctor_command();
-            say(&format!(
-                "once the node runs, create tokens, and check it: {doctor} --production"
-            ));
-        }
-        Ok(())
+        })
     }
+}
 
-    fn configuration(&self) -> String {
-        let files = &self.files;
-        let mut text = Configuration::sample();
-        text.set("", "member", self.line.id.as_str());
-        if let Some(contact) = &self.local_contact {
-            text.set("", "borrower_contact", contact.as_str());
-        }
-        if let Some(country) = self.country {
-            text.set("", "country", country.code());
-        }
-
-        for (key, path) in [
-            ("charter", files.charters()),
-            ("feed_key", files.directory.join("feed.key")),
-            ("pepper", files.pepper()),
-            ("data", files.state.join("data")),
-            ("last_signed", files.state.join("last-signed")),
-            ("content_keys", files.state.join("content-keys")),
-        ] {
-            text.set_path("", key, &files.relative(&path));
-        }
-
-        text.set_path("api", "socket", &files.relative(&files.socket));
-        text.set("api", "restrict_lender_names", true);
-        text.set("api", "strict_input", true);
-        text.set_path(
-            "lookups",
-            "log",
-            &files.relative(&files.state.join("lookups")),
-        );
-
-        if files.is_service {
-            // Only the service's user can use its socket: others call the address, with a token.
-            text.set("api", "listen", API_ADDRESS);
-            text.set_path("api", "tokens", &files.state.join("tokens.toml"));
-        }
-        if let Some(values) = &self.production {
-            for setting in SETTINGS {
-                text.enable(setting.table);
-                text.set(setting.table, setting.key, (setting.value)(values));
-            }
-        }
-        text.text()
+/// Refuses `--production` on macOS, where the store is built without `F_FULLFSYNC`.
+pub(in crate::commands::operator) fn check_system(os: &str) -> Result<(), Failure> {
+    if os == "macos" {
+        return Err(Failure::usage(
+            "--production needs Linux: on macOS, a power cut can lose acknowledged writes. To evaluate Interlock, run: interlock dev",
+        ));
     }
+    Ok(())
 }
 
 fn is_free(files: &NodeFiles) -> Result<(), Failure> {
@@ -442,33 +411,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_production_service_writes_only_to_its_state_directory() {
-        let (files, country) = (NodeFiles::service(), Country::default());
-        let (state, time_zone) = (files.relative(&files.state), "UTC".to_owned());
-        let (id, key) = (
-            "acme".parse().expect("a valid id"),
-            SigningKey::from_seed([1; 32]),
-        );
-        let member = NewMember {
-            line: MemberLine::new(id, "acme.example:7100".to_owned(), key.public()),
-            files,
-            governance: None,
-            local_contact: None,
-            country: Some(country),
-            production: Some(SettingInputs {
-                state,
-                country,
-                time_zone,
-                metrics: METRICS,
-            }),
-            keys: Vec::new(),
-            owner: None,
-        };
-        let config: Config = toml::from_str(&member.configuration()).expect("it is valid");
-        assert!(missing(&config).is_empty());
-        assert_eq!(config.api.listen, API_ADDRESS.parse().ok());
-        for path in [config.api.tokens, config.lookups.map(|it| it.log)] {
-            assert!(path.is_some_and(|it| it.starts_with(crate::service::STATE)));
-        }
+    fn macos_is_for_evaluation_only() {
+        assert!(check_system("linux").is_ok());
+        assert!(check_system("macos").is_err());
     }
 }

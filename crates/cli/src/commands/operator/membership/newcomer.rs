@@ -18,7 +18,7 @@ use super::step::Step;
 use crate::chain::{Chain, write_charters};
 use crate::commands::governance::charter::{must_sign_beside, with_member};
 use crate::commands::operator::config_edit::replace_owned_like;
-use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file, note_waiting};
+use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
 use crate::exit::{Failure, say};
 
 use crate::manual;
@@ -160,13 +160,11 @@ impl<'a> Newcomer<'a> {
                 member,
                 config,
                 files,
-                has_tokens,
                 ..
             } => Step::Joined {
                 member,
                 config,
                 files,
-                has_tokens,
                 is_new: true,
             },
             step => step,
@@ -187,12 +185,11 @@ impl<'a> Newcomer<'a> {
         }
         if self.config.counter.is_none() {
             say(&format!(
-                "warning: the consortium uses a counter from {} on. Add the [counter] table from its operator to {}, or the node refuses application checks",
+                "warning: the consortium uses a counter from {} on, and the node refuses application checks without its operator's table. Run: {} --counter-table FILE",
                 LocalTime(terms.from),
-                config.display()
+                self.files.join_command()
             ));
         }
-        note_waiting(&self.config, &self.known.charters);
     }
 
     /// Verifies the versions that a member has sent.
@@ -215,12 +212,10 @@ impl<'a> Newcomer<'a> {
         // The node would not start without it.
         self.check_key()?;
         let files = self.files.clone();
-        let has_tokens = self.config.api.tokens.is_some();
         Ok(Step::Joined {
             member,
             config: files.config(),
             is_new: false,
-            has_tokens,
             files,
         })
     }

@@ -67,8 +67,9 @@ pub(super) fn keep_peppers(
 mod tests {
     use interlock_node::Config;
     use interlock_node::config::PepperFiles;
+    use interlock_record::Country;
 
-    use super::super::configuration::Configuration;
+    use super::super::configuration::new_configuration;
     use super::*;
     use crate::secret::write_public;
 
@@ -76,7 +77,9 @@ mod tests {
     fn of_several_peppers_each_gets_a_file_that_the_configuration_names() {
         let directory = tempfile::tempdir().expect("a directory of our own");
         let files = NodeFiles::of(directory.path().to_owned());
-        write_public(&files.config(), &Configuration::sample().text()).expect("a new file");
+        let member = "acme".parse().expect("a member id");
+        let config = new_configuration(&files, member, Country::CHINA, "UTC").expect("it is TOML");
+        write_public(&files.config(), &config.to_string()).expect("a new file");
         let peppers = [1, 2].map(|epoch: u8| {
             (
                 PepperKey::scheduled(epoch.into()),

@@ -21,8 +21,6 @@ pub(super) enum Step {
         /// Beside whom the member has to sign the charter that has it, as far as is known; none: it need not.
         signs_beside: Option<String>,
         #[serde(skip)]
-        has_country: bool,
-        #[serde(skip)]
         files: NodeFiles,
     },
     /// The charter names the member: its node can start.
@@ -32,9 +30,6 @@ pub(super) enum Step {
         /// Whether this command has fetched what the node needs.
         #[serde(skip)]
         is_new: bool,
-        /// Whether its API needs tokens.
-        #[serde(skip)]
-        has_tokens: bool,
         #[serde(skip)]
         files: NodeFiles,
     },
@@ -51,7 +46,6 @@ impl fmt::Display for Step {
                 fingerprint,
                 directory,
                 signs_beside,
-                has_country,
                 files,
             } => {
                 let request_file = files.to_give(request);
@@ -78,22 +72,9 @@ impl fmt::Display for Step {
                     )?;
                     writeln!(f, "    {}", files.sign_command(member))?;
                 }
-                if !has_country {
-                    let config = files.config();
-                    writeln!(
-                        f,
-                        "  if you lend outside China, set `country` in {}",
-                        config.display()
-                    )?;
-                }
                 write!(f, "  then run: {}", files.join_command())
             }
-            Self::Joined {
-                member,
-                files,
-                has_tokens,
-                ..
-            } => {
+            Self::Joined { member, files, .. } => {
                 writeln!(
                     f,
                     "{member} is a member: the charter and the pepper are here"
@@ -108,20 +89,17 @@ impl fmt::Display for Step {
                 }
 
                 writeln!(f, "\nnext:\n  {}", files.start_command())?;
-                write!(
+                writeln!(
                     f,
                     "  {} --wait 10m    # until the node has caught up",
                     files.join_command()
                 )?;
-                if *has_tokens {
-                    write!(
-                        f,
-                        "\n  {}\n  {}",
-                        files.token_command(),
-                        files.doctor_command()
-                    )?;
-                }
-                Ok(())
+                write!(
+                    f,
+                    "  {}\n  {}",
+                    files.token_command(),
+                    files.doctor_command()
+                )
             }
             Self::Running { member, level } => write!(f, "{member} {level}"),
         }

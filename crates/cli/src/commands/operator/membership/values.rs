@@ -5,6 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use interlock_record::MemberId;
 pub(super) use interlock_rules::charter::check_text as text;
 use interlock_rules::charter::{Charter, MAX_TEXT_BYTES};
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use crate::manual;
@@ -55,6 +56,17 @@ pub(super) fn time_zone(text: &str) -> Result<String, &'static str> {
         .ok()
         .and_then(|zone| zone.iana_name().map(str::to_owned));
     name.ok_or("expected the name of a time zone, such as Asia/Shanghai")
+}
+
+/// The name of this machine's time zone, unless it is UTC: most servers have that, wherever they lend.
+pub(super) fn local_time_zone() -> Option<String> {
+    let zone = TimeZone::system();
+    let is_utc =
+        zone.to_offset(Timestamp::MIN).is_zero() && zone.following(Timestamp::MIN).next().is_none();
+    if is_utc {
+        return None;
+    }
+    time_zone(zone.iana_name()?).ok()
 }
 
 /// The id of a member that none of the charter has.

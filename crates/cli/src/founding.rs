@@ -1,70 +1,91 @@
-//! What it takes to found a consortium on this machine: the program itself, started anew as its members would, and
-//! addresses on loopback.
+//! Founds a consortium on this machine, with addresses on loopback, and starts further copies of the program.
 
 pub(crate) mod console;
 pub(crate) mod nodes;
 
+use std::fs::DirBuilder;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
+use interlock_record::{Country, SigningKey};
 use tokio::process::Command;
 
+use crate::commands::FirstCharter;
+use crate::secret::{new_secret, write_public, write_secret};
+
 /// Creates `policy.toml`, `pepper.key` and `charter.toml` in `directory`, and a subdirectory with a feed key for
-/// each member. `options` are passed to `charter init`. Each member is an id and the terms that follow its key
-/// there, such as `,quota=5/1h`.
+/// each member. Each member is an id and the terms that follow its key in `charter init --member`, such as
+/// `,quota=5/1h`. Unlike that command, it accepts every valid policy, so that scenarios can show faulty ones.
 ///
 /// # Errors
 /// When a file exists or cannot be written, or the charter is refused.
-pub(crate) async fn found(
+pub(crate) fn found(
     directory: &Path,
-    policy_text: &str,
-    options: &[&str],
+    first: FirstCharter,
+    policy: &str,
     members: &[(&str, String)],
 ) -> anyhow::Result<()> {
     let addresses = free_ports(members.len())?
         .into_iter()
         .map(|port| (host(), port).into());
-    found_at(addresses, directory, policy_text, options, members).await
+    found_at(addresses, directory, first, policy, members)
 }
 
 /// As [`found`], with an address for each member.
 ///
 /// # Errors
 /// As [`found`].
-pub(crate) async fn found_at(
+pub(crate) fn found_at(
     addresses: impl Iterator<Item = SocketAddr>,
     directory: &Path,
-    policy_text: &str,
-    options: &[&str],
+    mut first: FirstCharter,
+    policy: &str,
     members: &[(&str, String)],
 ) -> anyhow::Result<()> {
-    let path = |name: &str| directory.join(name).display().to_string();
-    let [policy, pepper, charter] = ["policy.toml", "pepper.key", "charter.toml"].map(path);
-    interlock(&["key", "generate", "--pepper", &pepper]).await?;
-    std::fs::write(&policy, policy_text).with_context(|| format!("cannot write {policy}"))?;
-    let mut lines = Vec::new();
+    let pepper = new_secret()?;
+    write_secret(&directory.join("pepper.key"), &pepper)?;
+    let policy_file = directory.join("policy.toml");
+    std::fs::write(&policy_file, policy)
+        .with_context(|| format!("cannot write {}", policy_file.display()))?;
+
     for ((member, terms), address) in members.iter().zip(addresses) {
-        let key = interlock(&["key", "generate", "--out", &path(member)]).await?;
-        lines.push(format!("{member}={address}={}{terms}", key.trim()));
+        let home = directory.join(member);
+        DirBuilder::new()
+            .mode(0o700)
+            .create(&home)
+            .with_context(|| format!("cannot make the directory {}", home.display()))?;
+        let seed = new_secret()?;
+        write_secret(&home.join("feed.key"), &seed)?;
+
+        let key = SigningKey::from_seed(*seed).public();
+        let line = format!("{member}={address}={key}{terms}");
+        first
+            .members
+            .push(line.parse().map_err(anyhow::Error::msg)?);
     }
-    let mut words = vec![
-        "charter", "init", "--policy", &policy, "--pepper", &pepper, "--out", &charter,
-    ];
-    words.extend(options);
-    words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
-    interlock(&words).await.map(drop)
+
+    let charter = first.with_policy(policy, &pepper)?;
+    write_public(&directory.join("charter.toml"), &charter.text)
 }
 
-/// Writes the `node.toml` of a member that [`found`] created, with these further settings.
+/// Writes the `node.toml` of a member that [`found`] created: the required keys, and these further settings.
 ///
 /// # Errors
 /// When it cannot be written.
-pub(crate) fn configure(directory: &Path, member: &str, settings: &str) -> anyhow::Result<()> {
+pub(crate) fn configure(
+    directory: &Path,
+    member: &str,
+    country: Country,
+    time_zone: &str,
+    settings: &str,
+) -> anyhow::Result<()> {
     let path = directory.join(member).join("node.toml");
     let config = format!(
         "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
-         pepper = \"../pepper.key\"\ndata = \"data\"\n{settings}"
+         pepper = \"../pepper.key\"\ndata = \"data\"\n\
+         country = \"{country}\"\ntime_zone = \"{time_zone}\"\n{settings}"
     );
     std::fs::write(&path, config).with_context(|| format!("cannot write {}", path.display()))
 }

@@ -78,7 +78,7 @@ mod ci {
                 let (shown, _) = block.split_once("```").expect("the block ends");
                 format!(
                     r#"```console
-$ interlock dev --production --listen $address >log 2>&1 & sandbox=$!
+$ interlock dev --listen $address >log 2>&1 & sandbox=$!
 ```
 ```console retry
 $ grep -c INTERLOCK_TOKEN= log
@@ -176,7 +176,7 @@ fn both_readmes_show_the_answer_to_a_check() {
     let address = crate::support::process::reserve_address();
     let page = format!(
         r#"```console
-$ interlock dev --production --listen {address} >log 2>&1 &
+$ interlock dev --listen {address} >log 2>&1 &
 ```
 ```console retry
 $ grep -q '^Ctrl-C' log

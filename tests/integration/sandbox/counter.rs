@@ -1,10 +1,11 @@
-//! `interlock dev --counter`.
+//! The sandbox's counter.
 
 use std::process::Output;
 
 use serde_json::{Value, json};
 
 use super::Sandbox;
+use crate::support::commands::CONSENT;
 use crate::support::node::program;
 
 const RING: &str = "--id-number 999999199001010104 --device dev-ring";
@@ -12,7 +13,7 @@ const OWES: &str = "--id-number 999999199001010091";
 const UNKNOWN: &str = "--id-number 999999199001010120";
 
 async fn start() -> Sandbox {
-    Sandbox::start(&["--counter", "--listen", "127.0.0.1:0", "-o", "json"]).await
+    Sandbox::start(&["--listen", "127.0.0.1:0", "-o", "json"]).await
 }
 
 impl Sandbox {
@@ -60,7 +61,7 @@ fn assert_counter_failure(output: &Output) {
 async fn a_ring_is_checked_explained_and_disputed() {
     let sandbox = start().await;
     let checked = sandbox.json(&format!(
-        "activity check {RING} --phone +99900000099 --case-ref A"
+        "activity check {RING} --phone +99900000099 --case-ref A {CONSENT}"
     ));
     assert_eq!(
         [&checked["apply"], &checked["decided_by"]],
@@ -79,7 +80,7 @@ async fn a_ring_is_checked_explained_and_disputed() {
     let ring = json!({"people": 29, "lenders": 4, "defaulted": 8, "capped": false});
     assert_eq!([counts("device 1"), counts("phone 1")], [ring, Value::Null]);
 
-    let explain = format!("explain {RING}");
+    let explain = format!("explain {RING} {CONSENT}");
     assert_eq!(
         sandbox.json(&explain)["counter"]["last_check"]["measure"],
         "REVIEW"
@@ -106,7 +107,8 @@ async fn a_ring_is_checked_explained_and_disputed() {
 #[tokio::test]
 async fn unknown_counts_are_opt_in_and_never_zero() {
     let sandbox = start().await;
-    let check = format!("activity check {UNKNOWN} --case-ref A --allow-unrecorded --attributes");
+    let check =
+        format!("activity check {UNKNOWN} --case-ref A --allow-unrecorded --attributes {CONSENT}");
     assert_counter_failure(&sandbox.run(&check));
     let checked = sandbox.json(&format!("{check} --allow-unknown-counts"));
     let fields = [
@@ -121,15 +123,15 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
         json!([null, null, true, false, false])
     );
 
-    let lookup = format!("lookup --person {OWES} --attributes");
+    let lookup = format!("lookup --person {OWES} --attributes {CONSENT}");
     assert!(sandbox.json(&lookup)["person"]["attributes"].is_null());
     let lookup = format!("{lookup} --allow-unknown-activity");
     let attributes = &sandbox.json(&lookup)["person"]["attributes"];
     assert!(attributes["running_loans"].is_null() && attributes["activity_unknown"] == true);
     sandbox.assert_prints(&lookup, "running loans unknown");
-    assert!(sandbox.json(&format!("explain {OWES}"))["seen"].is_null());
+    assert!(sandbox.json(&format!("explain {OWES} {CONSENT}"))["seen"].is_null());
     sandbox.assert_prints(
-        &format!("explain {OWES}"),
+        &format!("explain {OWES} {CONSENT}"),
         "applications and loans are unknown",
     );
     sandbox.assert_prints(
@@ -137,7 +139,9 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
         "loans in this name: unknown",
     );
 
-    let checked = sandbox.json(&format!("activity check {OWES} --case-ref B --attributes"));
+    let checked = sandbox.json(&format!(
+        "activity check {OWES} --case-ref B --attributes {CONSENT}"
+    ));
     assert_eq!(
         [
             &checked["seen"]["loans"],
@@ -145,19 +149,23 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
         ],
         [3, 3]
     );
-    assert_eq!(checked["activities"][0]["measure"], "REDUCE_LIMIT");
+    let rules = checked["activities"].as_array().expect("a list");
+    assert!(
+        rules.iter().any(|it| it["measure"] == "REVIEW"),
+        "{rules:?}"
+    );
     sandbox.end().await;
 }
 
 #[tokio::test]
 async fn a_drawdown_is_checked_once_the_customer_has_a_loan() {
     let sandbox = start().await;
-    let check = format!("loan check L-1 {OWES}");
+    let check = format!("loan check L-1 {OWES} {CONSENT}");
     sandbox.assert_prints(&check, "NO_SUCH_ENTRY");
     sandbox.json(&format!(
         "activity record --kind GRANTED --case-ref L-1 {OWES}"
     ));
-    sandbox.assert_prints(&check, "apply REDUCE_LIMIT");
-    assert_counter_failure(&sandbox.run(&format!("loan check L-1 {UNKNOWN}")));
+    sandbox.assert_prints(&check, "apply REVIEW");
+    assert_counter_failure(&sandbox.run(&format!("loan check L-1 {UNKNOWN} {CONSENT}")));
     sandbox.end().await;
 }

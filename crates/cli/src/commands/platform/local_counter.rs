@@ -7,12 +7,15 @@ use anyhow::Context as _;
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
 use interlock_node::system::clock::Clock;
-use interlock_record::SigningKey;
+use interlock_record::{SigningKey, Time};
+use interlock_rules::charter::CounterTerms;
 
-use crate::secret::{Secret, new_secret, read_secret, write_secret};
+use crate::secret::{new_secret, read_secret, write_secret};
 
 /// High enough for a backend's load test.
 const DAILY_BUDGET: u64 = 1_000_000_000;
+
+const KEY_FILE: &str = "counter.key";
 
 /// A running counter. Dropping it stops it and discards its entries.
 pub(super) struct LocalCounter {
@@ -22,16 +25,32 @@ pub(super) struct LocalCounter {
 }
 
 impl LocalCounter {
+    /// Creates the lenders' counter key in `directory`, and returns the terms for their first charter.
+    ///
+    /// # Errors
+    /// When the key cannot be written.
+    pub(super) fn create_key(directory: &Path, from: Time) -> anyhow::Result<CounterTerms> {
+        let key = new_secret()?;
+        write_secret(&directory.join(KEY_FILE), &key)?;
+        Ok(CounterTerms {
+            key_check: CounterKey::new(&key).check(),
+            from,
+        })
+    }
+
     /// Starts the counter of the consortium that [`found`](crate::founding::found) has created in
-    /// `directory`, and keeps the keys there. After a restart, the nodes send their entries again.
+    /// `directory`, and keeps its key there. After a restart, the nodes send their entries again.
     ///
     /// # Errors
     /// When the charter or a key cannot be read, or no loopback port is free.
     pub(super) async fn start(directory: &Path, clock: Clock) -> anyhow::Result<Self> {
         let signing_key = directory.join("counter-signing.key");
         let is_restart = signing_key.exists();
-        let signer = SigningKey::from_seed(*read_or_create(&signing_key)?);
-        let secret = read_or_create(&directory.join("counter.key"))?;
+        if !is_restart {
+            write_secret(&signing_key, &new_secret()?)?;
+        }
+        let signer = SigningKey::from_seed(*read_secret(&signing_key)?);
+        let secret = read_secret(&directory.join(KEY_FILE))?;
         let public_key = signer.public();
         let options = Options {
             charter: interlock_files::read_to_string(&directory.join("charter.toml"))
@@ -54,7 +73,7 @@ impl LocalCounter {
         // The default timeout is too short for a busy development machine.
         let settings = format!(
             "\n[counter]\naddresses = [\"{}\"]\npublic_key = \"{public_key}\"\n\
-             key = \"../counter.key\"\ntimeout = \"30s\"\n",
+             key = \"../{KEY_FILE}\"\ntimeout = \"30s\"\n",
             running.addresses[0]
         );
         Ok(Self {
@@ -62,11 +81,4 @@ impl LocalCounter {
             settings,
         })
     }
-}
-
-fn read_or_create(path: &Path) -> anyhow::Result<Secret> {
-    if !path.exists() {
-        write_secret(path, &new_secret()?)?;
-    }
-    read_secret(path)
 }

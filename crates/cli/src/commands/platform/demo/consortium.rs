@@ -8,9 +8,12 @@ use anyhow::{Context as _, ensure};
 use interlock_client::{Client, Options};
 use interlock_node::system::clock::Clock;
 use interlock_node::{Config, LoadedConfig};
+use interlock_record::{Country, Time};
+use interlock_wire::v1;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
+use crate::commands::FirstCharter;
 use crate::commands::platform::local_counter::LocalCounter;
 use crate::commands::simulation::policy::show::Sample;
 use crate::founding::nodes::Nodes;
@@ -18,6 +21,11 @@ use crate::founding::{configure, found};
 
 /// The lenders.
 pub(super) const LENDERS: [&str; 5] = ["lender-1", "lender-2", "lender-3", "lender-4", "lender-5"];
+
+/// The time zone of all lenders.
+pub(super) const TIME_ZONE: &str = "Asia/Shanghai";
+/// The reference to every synthetic notice and consent.
+pub(super) const REFERENCE: &str = "demo";
 
 /// The policy that the manual recommends for so few lenders.
 const POLICY: Sample = Sample::Cautious;
@@ -42,18 +50,16 @@ pub(super) struct Members {
 }
 
 impl Consortium {
-    /// Founds it. `terms` are appended to each `--member` of `charter init`.
-    pub(super) async fn found(terms: &PerLender) -> anyhow::Result<Self> {
+    /// Founds it, with a counter that starts at `start`. `terms` are appended to each `--member` of `charter init`.
+    pub(super) fn found(terms: &PerLender, start: Time) -> anyhow::Result<Self> {
         let directory = tempfile::Builder::new().prefix("interlock-demo-").tempdir();
         let directory = directory.context("cannot make a directory for the demo")?;
         let members: Vec<_> = LENDERS.into_iter().zip(terms.clone()).collect();
-        found(
-            directory.path(),
-            POLICY.text(),
-            &["--name", "demo"],
-            &members,
-        )
-        .await?;
+        let first = FirstCharter {
+            counter: Some(LocalCounter::create_key(directory.path(), start)?),
+            ..FirstCharter::named("demo")
+        };
+        found(directory.path(), first, POLICY.text(), &members)?;
         Ok(Self { directory })
     }
 
@@ -95,11 +101,7 @@ impl Consortium {
 
     fn materials(&self, member: &str, settings: &str) -> anyhow::Result<LoadedConfig> {
         let directory = self.directory.path();
-        configure(
-            directory,
-            member,
-            &format!("api.socket = \"api.sock\"\n{settings}"),
-        )?;
+        configure(directory, member, Country::CHINA, TIME_ZONE, settings)?;
         Config::load_file(&directory.join(member).join("node.toml"))?.materials()
     }
 
@@ -132,21 +134,26 @@ impl Consortium {
     }
 }
 
-/// Whether a node signs, and has connections with all others.
+/// Whether a node signs, is not degraded, and has connections with all others.
 async fn is_connected(client: &Client) -> bool {
-    let Ok(status) = client.status().await else {
+    let Ok(status) = client.call(&v1::GetStatusRequest {}).await else {
         return false;
     };
     let Ok(peers) = client.peers().await else {
         return false;
     };
-    status.not_signing.is_none() && peers.peers.iter().all(|peer| peer.dialled && peer.heard)
+    status.not_signing.is_empty()
+        && status.readiness.is_some_and(|it| it.ready)
+        && peers.peers.iter().all(|peer| peer.dialled && peer.heard)
 }
 
 impl Members {
     /// A member's node, as `--node` takes it.
     pub(super) fn address(&self, member: &str) -> String {
-        format!("unix:{}", self.path(member).join("api.sock").display())
+        format!(
+            "unix:{}",
+            self.path(member).join("interlock.sock").display()
+        )
     }
 
     /// A file that goes with the demo.

@@ -15,6 +15,7 @@ use interlock_node::system::clock::Clock;
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;
 use super::local_runtime::{self, stop_signal};
+use crate::clock::now;
 use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
@@ -56,18 +57,15 @@ impl Demo {
     }
 
     async fn show(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let mut stop = pin!(stop_signal()?);
+        let stop = pin!(stop_signal()?);
         let language = self.lang.unwrap_or_else(language::of_environment);
         if self.console {
             console::run(language, self.seed, stop, output).await?;
             return Ok(Exit::Done);
         }
-        let defaults = PerLender::default();
-        let consortium = tokio::select! {
-            biased;
-            () = &mut stop => return Ok(Exit::Interrupted),
-            founded = Consortium::found(&defaults) => founded?,
-        };
+        // The last part replays six months of flags in seconds.
+        let terms: PerLender = std::array::from_fn(|_| ",quota=none".to_owned());
+        let consortium = Consortium::found(&terms, now())?;
         let counter = consortium.start_counter(Clock::system()).await?;
         let settings: PerLender = std::array::from_fn(|_| counter.settings.clone());
         let tell = async |members: &Members| self.tell(members, language, output).await;

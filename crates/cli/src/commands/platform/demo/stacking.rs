@@ -9,7 +9,7 @@ use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1::{self, LoanResult, LoanStatus};
 use tokio::time::{sleep, timeout};
 
-use super::consortium::{LENDERS, Members};
+use super::consortium::{LENDERS, Members, REFERENCE};
 use super::story::{INDENT, event_column, measure_column};
 use crate::clock::now;
 use crate::output::Output;
@@ -121,15 +121,14 @@ async fn check_once_counted(
             ..Default::default()
         }),
         loan: LOAN.to_owned(),
+        purpose: "drawdown".to_owned(),
+        consent: REFERENCE.to_owned(),
         ..Default::default()
     };
     loop {
         let answer = lender.call(&request).await?;
-        if answer
-            .counts
-            .as_ref()
-            .is_some_and(|counts| counts.loans == loans)
-        {
+        let is_counted = answer.counts.as_ref().is_some_and(|it| it.loans == loans);
+        if is_counted && answer.complete {
             return Ok(answer);
         }
         sleep(POLL).await;

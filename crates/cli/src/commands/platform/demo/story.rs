@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 use tonic::Streaming;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::consortium::{LENDERS, Members};
+use super::consortium::{LENDERS, Members, REFERENCE};
 use crate::output::Output;
 use crate::table::padded;
 use crate::term::wire;
@@ -142,7 +142,8 @@ impl<'a> Story<'a> {
             reason: reason.into(),
             severity: severity.into(),
             confidence,
-            applied_measure: wire(Measure::Lock),
+            applied_measure: Some(wire(Measure::Lock)),
+            notice_ref: REFERENCE.to_owned(),
             ..Default::default()
         };
         let request = v1::RaiseFlagsRequest {

@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use interlock_client::{identifier, random_key};
-use interlock_wire::v1::{self, ActivityKind};
+use interlock_wire::v1;
 use tokio::time::sleep;
 
 use super::flags::warn;
-use super::home::Mode;
 use super::identifiers::Cause;
 use super::lenders::Lenders;
 use crate::clock::now;
@@ -16,7 +15,7 @@ use crate::clock::now;
 const REPEAT_EVERY: Duration = Duration::from_secs(12 * 3_600);
 
 impl Lenders {
-    /// Records them. Those that count only for a short time get a new case number when they are repeated.
+    /// Records them, with a new case number when they are repeated.
     ///
     /// # Errors
     /// When a node does not take them in time.
@@ -47,24 +46,16 @@ impl Lenders {
 
     /// What a lender has seen, of each identifier.
     fn drafts_of(&self, lender: usize) -> Vec<v1::ActivityDraft> {
-        let date = format!("{:.10}", now());
         let hour = format!("{:.13}", now());
         let seen = self.identifiers.iter().filter_map(|row| match row.cause {
-            Cause::Activities(kind, lenders) if lender < lenders => {
-                let case_ref = match (self.mode, kind) {
-                    (Mode::Production, _) => hour.as_str(),
-                    (Mode::Lenient, ActivityKind::Granted) => "loan",
-                    (Mode::Lenient, _) => date.as_str(),
-                };
-                Some((kind, row, case_ref))
-            }
+            Cause::Activities(kind, lenders) if lender < lenders => Some((kind, row, &hour)),
             _ => None,
         });
         let drafts = seen.flat_map(|(kind, row, case_ref)| {
             row.each().map(move |(id_type, text)| v1::ActivityDraft {
                 subject: Some(identifier(id_type, text)),
                 kind: kind.into(),
-                case_ref: case_ref.to_owned(),
+                case_ref: case_ref.clone(),
                 ..Default::default()
             })
         });

@@ -1,4 +1,4 @@
-//! The loan book of a production sandbox, so that its list of loans at risk has rows from the start.
+//! The loan book of the sandbox, so that its list of loans at risk has rows from the start.
 //!
 //! Every loan is current and old, so that it changes no outcome that the sandbox promises.
 

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use super::flags::warn;
 use super::home::OWN_MEMBER;
 use super::identifiers::Cause;
-use super::lenders::Lenders;
+use super::lenders::{Lenders, REFERENCE};
 use crate::clock::now;
 
 /// The simulated lender that has the other loan.
@@ -26,22 +26,18 @@ const LOAN_AGE: Span = Span::from_days(180);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 impl Lenders {
-    /// Reports the simulated loan, if the sandbox has this borrower.
+    /// Reports the simulated loan.
     ///
     /// # Errors
     /// When the lender's node does not accept it in time.
     pub(super) async fn lend_to_defaulter(&self) -> anyhow::Result<()> {
-        if let Some(borrower) = self.defaulter() {
-            self.update_loan(&borrower, None).await?;
-        }
+        self.update_loan(&self.defaulter(), None).await?;
         Ok(())
     }
 
     /// Keeps that loan overdue for as long as the developer's is.
     pub(super) async fn follow_defaulter(&self) {
-        let Some(borrower) = self.defaulter() else {
-            return;
-        };
+        let borrower = self.defaulter();
         let mut reported = None;
         loop {
             let updated = self.update_loan(&borrower, reported).await;
@@ -50,12 +46,13 @@ impl Lenders {
         }
     }
 
-    fn defaulter(&self) -> Option<Subject> {
+    fn defaulter(&self) -> Subject {
         let row = self
             .identifiers
             .iter()
-            .find(|row| row.cause == Cause::SecondDefault)?;
-        Some(identifier(IdType::IdNumber, row.id_number))
+            .find(|row| row.cause == Cause::SecondDefault)
+            .expect("the sandbox has this borrower");
+        identifier(IdType::IdNumber, row.id_number)
     }
 
     /// Reports the loan if its status has changed, and returns that status.
@@ -82,6 +79,7 @@ impl Lenders {
             report.set_status(LoanStatus::Overdue);
             report.set_applied_measure(Measure::Lock);
             report.days_overdue = DAYS_OVERDUE;
+            REFERENCE.clone_into(&mut report.notice_ref);
         }
         let status = report.status();
         if reported != Some(status) {

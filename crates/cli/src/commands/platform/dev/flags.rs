@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use interlock_client::{identifier, random_key};
+use interlock_client::view::ErrorReason;
+use interlock_client::{Error, identifier, random_key};
 use interlock_wire::v1::{self, Measure, WithdrawCause};
 use tokio::time::sleep;
 
-use super::home::OWN_MEMBER;
+use super::home::{LENDERS, OWN_MEMBER};
 use super::identifiers::{ALTERNATING, Cause, Identifiers, StandingFlag};
-use super::lenders::Lenders;
+use super::lenders::{Lenders, REFERENCE};
 
 /// How long a lock that comes and goes is in force.
 const LOCKED: Duration = Duration::from_secs(10);
@@ -32,8 +33,14 @@ impl Lenders {
                 Cause::Flags(flags) | Cause::Alternating(flags) => drafts(row, lender, flags),
                 _ => Vec::new(),
             });
-            self.raise(lender, flags.collect(), "sandbox/1".to_owned())
+            match self
+                .raise(lender, flags.collect(), "sandbox/1".to_owned())
                 .await
+            {
+                // A sandbox from 0.6.0 or earlier has these flags without a notice.
+                Err(error) if is_key_reused(&error) => Ok(()),
+                raised => raised.map(drop),
+            }
         };
         tokio::try_join!(raise(0), raise(1))?;
         self.raise_alternating().await
@@ -117,7 +124,7 @@ impl Lenders {
                 released_by,
                 ..
             } = held;
-            if released_by.iter().any(|by| by == self.names[lender]) {
+            if released_by.iter().any(|by| by == LENDERS[lender]) {
                 continue;
             }
             let idempotency_key = format!("accept/{sequence}");
@@ -131,6 +138,11 @@ impl Lenders {
         }
         Ok(())
     }
+}
+
+fn is_key_reused(error: &anyhow::Error) -> bool {
+    let reason = error.downcast_ref().and_then(Error::reason);
+    reason == Some(&ErrorReason::IdempotencyKeyReused)
 }
 
 /// What was done; logs why not.
@@ -150,7 +162,8 @@ fn drafts(row: &Identifiers, lender: usize, flags: &[StandingFlag]) -> Vec<v1::F
             reason,
             severity,
             confidence: 100,
-            applied_measure: Measure::Lock.into(),
+            applied_measure: Some(Measure::Lock.into()),
+            notice_ref: REFERENCE.to_owned(),
             ..Default::default()
         })
     };

@@ -6,44 +6,38 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use interlock_node::system::clock::Clock;
-use interlock_record::Country;
+use interlock_record::{Country, Span};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
 use toml_edit::DocumentMut;
 
 use super::super::local_counter::LocalCounter;
-use super::identifiers::{COUNTER_IDENTIFIERS, Cause, DEFAULTER, IDENTIFIERS, Identifiers};
-use crate::commands::operator::production;
+use super::identifiers::{Cause, Identifiers};
+use crate::clock::now;
+use crate::commands::FirstCharter;
+use crate::commands::operator::recommended_tables;
 use crate::commands::simulation::policy::show::Sample;
 use crate::exit::{Exit, Failure};
 use crate::file::within_toml_limits;
 use crate::founding::{configure, found};
-use crate::secret::{new_secret, write_secret};
 
 /// The member whose node the developer calls.
 pub(super) const OWN_MEMBER: &str = "you";
 /// The simulated ones.
-const LENDERS: [&str; 4] = ["lender-1", "lender-2", "lender-3", "lender-4"];
+pub(super) const LENDERS: [&str; 4] = ["lender-1", "lender-2", "lender-3", "lender-4"];
 
 /// Where commands look for a node by themselves.
 const DEFAULT_LISTEN: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 7200);
 
-/// The consortium's policy.
-const POLICY: &str = include_str!("policy.toml");
 /// How far apart the clocks of members may be: all of them have the same.
-const MAX_CLOCK_SKEW: &str = "1ms";
+const MAX_CLOCK_SKEW: Span = Span::from_millis(1);
 /// How many flags the developer's node may raise before the breaker holds them.
 const QUOTA: &str = "500/10s";
-
-/// The policy and settings that a sandbox is founded with.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Mode {
-    /// The sandbox's own policy, and a node's defaults.
-    Lenient,
-    /// The policy `fast`, the production settings, and a counter that the charter names.
-    Production,
-}
+/// Above the 720 flags an hour that lock `dev-opens` again and again.
+const LENDER_QUOTA: &str = "5000/1h";
 
 /// A directory with a whole consortium.
 pub(super) struct Home {
@@ -55,8 +49,9 @@ pub(super) struct Home {
     /// Whether the consortium was founded just now.
     pub is_new: bool,
     pub country: Country,
-    pub mode: Mode,
-    counter: Option<LocalCounter>,
+    pub time_zone: String,
+    /// False only for a sandbox that 0.6.0 or earlier created without `--production`.
+    pub has_counter: bool,
 }
 
 impl Home {
@@ -64,11 +59,10 @@ impl Home {
     ///
     /// # Errors
     /// When it cannot be written or holds something else, or the address is in use.
-    pub(super) async fn open(
+    pub(super) fn open(
         directory: Option<PathBuf>,
         listen: Option<SocketAddr>,
         country: Option<Country>,
-        mode: Mode,
     ) -> anyhow::Result<Self> {
         if let Some(listen) = listen.filter(|listen| !listen.ip().is_loopback()) {
             let message = format!(
@@ -94,28 +88,24 @@ impl Home {
             temporary,
             listen: DEFAULT_LISTEN,
             is_new: false,
-            country: country.unwrap_or_default(),
-            mode,
-            counter: None,
+            country: country.unwrap_or(Country::CHINA),
+            time_zone: zone_name(&TimeZone::system()),
+            has_counter: true,
         };
 
         if home.config(OWN_MEMBER).exists() {
+            let charter: toml::Table = read_toml(&home.path("charter.toml"))?.parse()?;
+            home.has_counter = charter.contains_key("counter");
+            home.add_required_keys()?;
             let config = interlock_node::Config::load_file(&home.config(OWN_MEMBER));
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-            home.country = config.country();
+            home.country = config.country;
+            home.time_zone = zone_name(&config.time_zone);
             if country.is_some_and(|country| country != home.country) {
                 let message = format!(
                     "--country: this sandbox is in {}: name a new directory",
                     home.country
                 );
-                return Err(Failure::usage(message).into());
-            }
-
-            if home.charter()?.contains_key("counter") {
-                home.mode = Mode::Production;
-            } else if mode == Mode::Production {
-                let message =
-                    "--production: this sandbox was created without it: name a new directory";
                 return Err(Failure::usage(message).into());
             }
 
@@ -136,7 +126,7 @@ impl Home {
         }
 
         home.listen = available(listen.unwrap_or(DEFAULT_LISTEN))?;
-        home.found().await?;
+        home.found()?;
         home.is_new = true;
         Ok(home)
     }
@@ -145,7 +135,7 @@ impl Home {
     ///
     /// # Errors
     /// When the counter does not start, or a configuration cannot be written.
-    pub(super) async fn start_counter(&mut self) -> anyhow::Result<()> {
+    pub(super) async fn start_counter(&self) -> anyhow::Result<LocalCounter> {
         let counter = LocalCounter::start(&self.directory, Clock::system()).await?;
         let settings: DocumentMut = counter.settings.parse()?;
         for member in LENDERS.into_iter().chain([OWN_MEMBER]) {
@@ -158,12 +148,7 @@ impl Home {
             table["addresses"] = settings["counter"]["addresses"].clone();
             std::fs::write(path, config.to_string())?;
         }
-        self.counter = Some(counter);
-        Ok(())
-    }
-
-    pub(super) const fn has_counter(&self) -> bool {
-        self.counter.is_some()
+        Ok(counter)
     }
 
     /// A file of the consortium's.
@@ -171,45 +156,11 @@ impl Home {
         self.directory.join(name)
     }
 
-    /// The simulated lenders. A stored sandbox may have fewer.
-    pub(super) fn lenders(&self) -> Vec<&'static str> {
+    /// The simulated lenders. A sandbox without a counter may have fewer.
+    pub(super) fn lenders(&self) -> impl Iterator<Item = &'static str> {
         LENDERS
             .into_iter()
             .filter(|lender| self.config(lender).exists())
-            .collect()
-    }
-
-    /// The identifiers that its charter and its lenders know.
-    ///
-    /// # Errors
-    /// When the charter cannot be read.
-    pub(super) fn identifiers(&self) -> anyhow::Result<Vec<Identifiers>> {
-        if self.has_counter() {
-            let rows = IDENTIFIERS.into_iter().map(Identifiers::with_counter);
-            let mut rows: Vec<_> = rows.chain(COUNTER_IDENTIFIERS).collect();
-            if self.mode == Mode::Production {
-                rows = rows
-                    .into_iter()
-                    .map(Identifiers::under_fast_policy)
-                    .collect();
-                rows.push(DEFAULTER);
-            }
-            return Ok(rows
-                .into_iter()
-                .map(|row| row.in_country(self.country))
-                .collect());
-        }
-        let charter = self.charter()?;
-        let rules = charter
-            .get("rules")
-            .and_then(toml::Value::as_integer)
-            .unwrap_or_default();
-        let rules = u32::try_from(rules).unwrap_or_default();
-        let lenders = self.lenders().len();
-        let rows = IDENTIFIERS.iter().filter(|row| row.is_brought_by(lenders));
-        Ok(rows
-            .map(|row| row.under(rules).in_country(self.country))
-            .collect())
     }
 
     /// The configuration of a member's node.
@@ -235,45 +186,66 @@ impl Home {
         self.temporary.is_none()
     }
 
-    fn charter(&self) -> anyhow::Result<toml::Table> {
-        Ok(read_toml(&self.path("charter.toml"))?.parse()?)
+    /// Adds the country and the time zone where 0.6.0 or earlier left them out.
+    fn add_required_keys(&self) -> anyhow::Result<()> {
+        for member in self.lenders().chain([OWN_MEMBER]) {
+            let path = self.config(member);
+            let mut config: DocumentMut = read_toml(&path)?.parse()?;
+            for (key, text) in [("country", "CN"), ("time_zone", &self.time_zone)] {
+                config.entry(key).or_insert(toml_edit::value(text));
+            }
+            std::fs::write(path, config.to_string())?;
+        }
+        Ok(())
     }
 
     /// Makes keys, pepper, charter and configurations. That of the developer's node is the last file.
-    async fn found(&self) -> anyhow::Result<()> {
+    fn found(&self) -> anyhow::Result<()> {
         let terms =
             format!(",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}");
-        let mut members = LENDERS.map(|lender| (lender, String::new())).to_vec();
+        let mut members = LENDERS
+            .map(|lender| (lender, format!(",quota={LENDER_QUOTA}")))
+            .to_vec();
         members.push((OWN_MEMBER, terms));
-        let mut options = vec!["--name", "sandbox", "--max-clock-skew", MAX_CLOCK_SKEW];
-        let counter_key = self.path("counter.key").display().to_string();
-        let policy = match self.mode {
-            Mode::Lenient => POLICY,
-            Mode::Production => {
-                write_secret(counter_key.as_ref(), &new_secret()?)?;
-                options.extend(["--counter-key", &counter_key]);
-                Sample::Fast.text()
-            }
+        let first = FirstCharter {
+            counter: Some(LocalCounter::create_key(&self.directory, now())?),
+            max_clock_skew: Some(MAX_CLOCK_SKEW),
+            ..FirstCharter::named("sandbox")
         };
-        found(&self.directory, policy, &options, &members).await?;
+        found(&self.directory, first, Sample::Fast.text(), &members)?;
         std::fs::write(self.path("placeholders.txt"), placeholders(self.country))?;
-        let country = match self.country {
-            Country::CHINA => String::new(),
-            other => format!("country = \"{other}\"\n"),
+
+        let configure = |member, settings: &str| {
+            configure(
+                &self.directory,
+                member,
+                self.country,
+                &self.time_zone,
+                settings,
+            )
         };
-        let api = format!("{country}\n[api]\nsocket = \"api.sock\"\n");
+        let api = "\n[api]\nsocket = \"api.sock\"\n";
         for lender in LENDERS {
-            configure(&self.directory, lender, &api)?;
+            configure(lender, api)?;
         }
         let settings = format!(
-            "placeholders = \"../placeholders.txt\"\n{api}listen = \"{}\"\ntokens = \"tokens.toml\"\n",
-            self.listen
+            "placeholders = \"../placeholders.txt\"\n{api}listen = \"{}\"\n{}",
+            self.listen,
+            recommended_tables()
         );
-        let mut settings: DocumentMut = settings.parse()?;
-        if self.mode == Mode::Production {
-            production::apply_to_sandbox(&mut settings, self.country);
-        }
-        configure(&self.directory, OWN_MEMBER, &settings.to_string())
+        configure(OWN_MEMBER, &settings)
+    }
+}
+
+/// A time zone's name. One without a name, such as `TZ=CST-8`, gets that of its current offset in whole hours.
+fn zone_name(zone: &TimeZone) -> String {
+    if let Some(name) = zone.iana_name() {
+        return name.to_owned();
+    }
+    match zone.to_offset(Timestamp::now()).seconds() / 3_600 {
+        0 => "UTC".to_owned(),
+        // These names have the opposite sign.
+        hours => format!("Etc/GMT{:+}", -hours),
     }
 }
 
@@ -308,11 +280,11 @@ fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
 
 /// The list of identifiers that the developer's node takes for nobody's.
 fn placeholders(country: Country) -> String {
-    let rows = IDENTIFIERS
-        .iter()
-        .filter(|row| row.cause == Cause::Placeholder);
+    let rows = Identifiers::all(country);
     let lines = rows
-        .flat_map(|row| row.in_country(country).each())
+        .iter()
+        .filter(|row| row.cause == Cause::Placeholder)
+        .flat_map(Identifiers::each)
         .map(|(id_type, text)| format!("{id_type} {text}"));
     lines.collect::<Vec<_>>().join("\n")
 }

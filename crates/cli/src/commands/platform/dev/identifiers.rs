@@ -11,7 +11,6 @@ pub(super) struct Identifiers {
     pub device: &'static str,
     pub id_number: &'static str,
     pub phone: &'static str,
-    /// None: the sandbox's charter has older rules, or the row has no passport.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passport: Option<&'static str>,
     /// What happens, for people. It begins with the measure of a look-up.
@@ -64,7 +63,7 @@ const fn flag(lender: usize, reason: Reason, severity: Severity) -> StandingFlag
 pub(super) const ALTERNATING: StandingFlag = flag(1, Reason::Overdue, Severity::Critical);
 
 /// All of them, in the order in which they are shown.
-pub(super) const IDENTIFIERS: [Identifiers; 9] = [
+const IDENTIFIERS: [Identifiers; 13] = [
     Identifiers {
         device: "dev-locked",
         id_number: "999999199001010016",
@@ -81,7 +80,7 @@ pub(super) const IDENTIFIERS: [Identifiers; 9] = [
         id_number: "999999199001010024",
         phone: "+99900000002",
         passport: Some("UTO 100000002"),
-        outcome: "REVIEW; LOCK if you flag it, too",
+        outcome: "REVIEW; LOCK if you report a default",
         cause: Cause::Flags(&[flag(0, Reason::Overdue, Severity::High)]),
     },
     Identifiers {
@@ -89,15 +88,15 @@ pub(super) const IDENTIFIERS: [Identifiers; 9] = [
         id_number: "999999199001010032",
         phone: "+99900000003",
         passport: Some("UTO 100000003"),
-        outcome: "LOCK, after 10 s NONE, and so on",
-        cause: Cause::Alternating(&[flag(0, Reason::FraudSuspected, Severity::Low)]),
+        outcome: "LOCK, after 10 s REVIEW, and so on",
+        cause: Cause::Alternating(&[flag(0, Reason::FraudSuspected, Severity::High)]),
     },
     Identifiers {
-        device: "dev-waits",
+        device: "dev-reduced",
         id_number: "999999199001010040",
         phone: "+99900000004",
         passport: Some("UTO 100000004"),
-        outcome: "ZERO_LIMIT; FREEZE if confirmed",
+        outcome: "REDUCE_LIMIT",
         cause: Cause::Flags(&[
             flag(0, Reason::Overdue, Severity::High),
             flag(1, Reason::FraudSuspected, Severity::Medium),
@@ -132,7 +131,7 @@ pub(super) const IDENTIFIERS: [Identifiers; 9] = [
         id_number: "999999199001010083",
         phone: "+99900000008",
         passport: Some("UTO 100000008"),
-        outcome: "OBSERVE; REVIEW if it applies",
+        outcome: "NONE; REVIEW if it applies",
         cause: Cause::Activities(ActivityKind::Applied, 4),
     },
     Identifiers {
@@ -140,13 +139,9 @@ pub(super) const IDENTIFIERS: [Identifiers; 9] = [
         id_number: "999999199001010091",
         phone: "+99900000009",
         passport: Some("UTO 100000009"),
-        outcome: "REDUCE_LIMIT: it has 3 loans",
+        outcome: "NONE; REVIEW if it applies",
         cause: Cause::Activities(ActivityKind::Granted, 3),
     },
-];
-
-/// The further rows of a sandbox with a counter.
-pub(super) const COUNTER_IDENTIFIERS: [Identifiers; 3] = [
     Identifiers {
         device: "dev-ring",
         id_number: "999999199001010104",
@@ -177,73 +172,21 @@ pub(super) const COUNTER_IDENTIFIERS: [Identifiers; 3] = [
         outcome: "NONE; a check finds no counter",
         cause: Cause::Uncounted,
     },
+    Identifiers {
+        device: "dev-defaults",
+        id_number: "999999199001010139",
+        phone: "+99900000013",
+        passport: None,
+        outcome: "NONE; LOCK if you report a default",
+        cause: Cause::SecondDefault,
+    },
 ];
 
-/// The further row of a production sandbox.
-pub(super) const DEFAULTER: Identifiers = Identifiers {
-    device: "dev-defaults",
-    id_number: "999999199001010139",
-    phone: "+99900000013",
-    passport: None,
-    outcome: "NONE; LOCK if you report a default",
-    cause: Cause::SecondDefault,
-};
-
 impl Identifiers {
-    /// The row under the policy `fast`, whose thresholds differ from those of the sandbox's own.
-    pub(super) fn under_fast_policy(self) -> Self {
-        const SUSPECTED: &[StandingFlag] = &[flag(0, Reason::FraudSuspected, Severity::High)];
-        match self.device {
-            "dev-review" => Self {
-                outcome: "REVIEW; LOCK if you report a default",
-                ..self
-            },
-            "dev-opens" => Self {
-                outcome: "LOCK, after 10 s REVIEW, and so on",
-                cause: Cause::Alternating(SUSPECTED),
-                ..self
-            },
-            "dev-waits" => Self {
-                device: "dev-reduced",
-                outcome: "REDUCE_LIMIT",
-                ..self
-            },
-            "dev-owes" => Self {
-                outcome: "NONE; REVIEW if it applies",
-                ..self
-            },
-            _ => self,
-        }
-    }
-
-    /// With a counter, applications and loans affect only checks.
-    pub(super) const fn with_counter(self) -> Self {
-        let outcome = match self.cause {
-            Cause::Activities(ActivityKind::Granted, _) => "NONE; REDUCE_LIMIT if it applies",
-            Cause::Activities(..) => "NONE; REVIEW if it applies",
-            _ => self.outcome,
-        };
-        Self { outcome, ..self }
-    }
-
-    /// Whether this many simulated lenders can bring it about.
-    pub(super) const fn is_brought_by(&self, lenders: usize) -> bool {
-        !matches!(self.cause, Cause::Activities(_, needed) if needed > lenders)
-    }
-
-    /// Those that a charter with these rules knows.
-    pub(super) fn under(self, rules: u32) -> Self {
-        let is_known = rules >= IdType::Passport.since_rules();
-        Self {
-            passport: if is_known { self.passport } else { None },
-            ..self
-        }
-    }
-
-    /// With an identity number in a country's format. Not every format has numbers that nobody can have.
-    pub(super) fn in_country(self, country: Country) -> Self {
+    /// All rows, with identity numbers in a country's format. Not every format has numbers that nobody can have.
+    pub(super) fn all(country: Country) -> Vec<Self> {
         if country == Country::CHINA {
-            return self;
+            return IDENTIFIERS.to_vec();
         }
         let candidates = (1..10_000).map(|serial: u32| match country {
             Country::INDONESIA => format!("999999010190{serial:04}"),
@@ -253,19 +196,12 @@ impl Identifiers {
             _ => format!("9999900{serial:04}"),
         });
         let valid = candidates.filter(|it| normalise_in(country, IdType::IdNumber, it, 1).is_ok());
-        let mut rows = IDENTIFIERS
-            .iter()
-            .chain(&COUNTER_IDENTIFIERS)
-            .chain([&DEFAULTER])
-            .zip(valid);
-        let (_, number) = rows
-            .find(|(row, _)| row.phone == self.phone)
-            .expect("every row is listed");
         // A few dozen are made at the start, and used until the process ends.
-        Self {
+        let numbered = |(row, number): (Self, String)| Self {
             id_number: number.leak(),
-            ..self
-        }
+            ..row
+        };
+        IDENTIFIERS.into_iter().zip(valid).map(numbered).collect()
     }
 
     /// Each with its kind.
@@ -290,12 +226,8 @@ mod tests {
     #[test]
     fn every_country_has_a_number_for_the_last_row() {
         for country in Country::with_schemes().chain("PH".parse().ok()) {
-            let id = normalise_in(
-                country,
-                IdType::IdNumber,
-                DEFAULTER.in_country(country).id_number,
-                1,
-            );
+            let last = Identifiers::all(country)[IDENTIFIERS.len() - 1];
+            let id = normalise_in(country, IdType::IdNumber, last.id_number, 1);
             assert!(
                 id.is_ok_and(|id| !Placeholders::default().contains(&id)),
                 "{country}"
@@ -306,11 +238,7 @@ mod tests {
     #[test]
     fn all_are_valid_and_different() {
         let known = Placeholders::default();
-        let all = IDENTIFIERS
-            .iter()
-            .chain(&COUNTER_IDENTIFIERS)
-            .chain([&DEFAULTER])
-            .flat_map(Identifiers::each);
+        let all = IDENTIFIERS.iter().flat_map(Identifiers::each);
         let mut seen = std::collections::BTreeSet::new();
         for (id_type, text) in all {
             let id = normalise(id_type, text, id_type.since_rules())

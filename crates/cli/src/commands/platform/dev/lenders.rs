@@ -8,24 +8,27 @@ use interlock_record::IdType;
 use interlock_wire::v1::{self, Subject};
 use tokio::time::{Instant, sleep};
 
-use super::home::{Home, Mode, OWN_MEMBER};
+use super::home::{Home, LENDERS, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
 use super::nodes::connect;
 
 /// How long the sandbox may take until it is ready.
 const START_LIMIT: Duration = Duration::from_secs(30);
+/// How long the developer's node may stay degraded after its start.
+const READY_LIMIT: Duration = Duration::from_secs(5);
 /// How often a condition is looked at.
 const POLL: Duration = Duration::from_millis(10);
+
+/// The reference to every synthetic notice and consent.
+pub(super) const REFERENCE: &str = "sandbox";
 
 /// The simulated lenders.
 #[derive(Debug)]
 pub(super) struct Lenders {
-    pub names: Vec<&'static str>,
-    /// The ways to their nodes.
+    /// The ways to their nodes, in the order of [`LENDERS`].
     pub nodes: Vec<Client>,
     /// The identifiers with fixed outcomes, some of whom they flag.
     pub identifiers: Vec<Identifiers>,
-    pub mode: Mode,
 }
 
 impl Lenders {
@@ -45,17 +48,17 @@ impl Lenders {
             }
         };
         reached(OWN_MEMBER).await?;
-        let names = home.lenders();
-        let mut nodes = Vec::with_capacity(names.len());
-        for name in &names {
+        let mut nodes = Vec::new();
+        for name in home.lenders() {
             nodes.push(reached(name).await?);
         }
-        Ok(Self {
-            names,
-            nodes,
-            identifiers: home.identifiers()?,
-            mode: home.mode,
-        })
+        // The outcomes depend on the counter and on its policy.
+        let identifiers = if home.has_counter {
+            Identifiers::all(home.country)
+        } else {
+            Vec::new()
+        };
+        Ok(Self { nodes, identifiers })
     }
 
     /// Writes at a lender's node, which may not sign yet.
@@ -75,8 +78,7 @@ impl Lenders {
                     sleep(POLL).await;
                 }
                 Err(error) => {
-                    return Err(error)
-                        .with_context(|| format!("{} cannot write", self.names[lender]));
+                    return Err(error).with_context(|| format!("{} cannot write", LENDERS[lender]));
                 }
             }
         }
@@ -87,9 +89,7 @@ impl Lenders {
     /// # Errors
     /// When it does not in time.
     pub(super) async fn wait_for_measures(&self, home: &Home) -> anyhow::Result<()> {
-        if self.mode == Mode::Production
-            && let Some(bystander) = self.nodes.last()
-        {
+        if let Some(bystander) = self.nodes.last() {
             // Polling the developer's node from the start would fill its look-up log.
             self.wait_at(bystander).await?;
         }
@@ -104,22 +104,16 @@ impl Lenders {
                 Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..)
             )
         });
+        // The policy limits devices and phones to REVIEW.
         let named: Vec<(&str, Subject)> = brought
-            .flat_map(|row| {
-                // The policy `fast` limits devices and phones to REVIEW.
-                row.each()
-                    .filter(|(id_type, _)| {
-                        self.mode == Mode::Lenient || *id_type == IdType::IdNumber
-                    })
-                    .map(|(id_type, text)| (row.outcome, identifier(id_type, text)))
-            })
+            .map(|row| (row.outcome, identifier(IdType::IdNumber, row.id_number)))
             .collect();
 
         let subjects = named.iter().map(|(_, subject)| subject.clone()).collect();
         let request = v1::LookupRequest {
             subjects,
             purpose: "sandbox start-up".to_owned(),
-            consent: "sandbox".to_owned(),
+            consent: REFERENCE.to_owned(),
             ..Default::default()
         };
 
@@ -139,6 +133,19 @@ impl Lenders {
         }
     }
 
+    /// Brings the outcomes about. Returns the ids of the flags that come and go.
+    ///
+    /// # Errors
+    /// When a node does not accept that in time.
+    pub(super) async fn begin(&self, is_new: bool) -> anyhow::Result<Vec<Vec<u8>>> {
+        self.record_activities().await?;
+        if is_new {
+            self.share_identifiers().await?;
+        }
+        self.lend_to_defaulter().await?;
+        self.raise_flags().await
+    }
+
     /// Goes on for ever, whatever a node refuses for a time.
     pub(super) async fn go_on(&self, alternating: Vec<Vec<u8>>) {
         tokio::join!(
@@ -149,4 +156,22 @@ impl Lenders {
             self.follow_defaulter(),
         );
     }
+}
+
+/// Waits until the developer's node is not degraded, because its checks would give REVIEW. One that
+/// stays degraded, as after the loss of its store, is left for the developer to examine.
+///
+/// # Errors
+/// When the node does not answer.
+pub(super) async fn wait_until_ready(home: &Home) -> anyhow::Result<()> {
+    let node = connect(home, OWN_MEMBER).await?;
+    let give_up = Instant::now() + READY_LIMIT;
+    while Instant::now() < give_up {
+        let status = node.call(&v1::GetStatusRequest {}).await?;
+        if status.readiness.is_some_and(|it| it.ready) {
+            break;
+        }
+        sleep(POLL).await;
+    }
+    Ok(())
 }

@@ -21,35 +21,36 @@ use clap::Args;
 use interlock_record::Country;
 
 use super::local_runtime::{self, stop_signal};
-use crate::exit::Exit;
+use crate::exit::{Exit, say};
 use crate::founding::console;
 use crate::output::Output;
-use home::{Home, Mode};
+use home::Home;
 use lenders::Lenders;
 use report::Report;
 use tokens::Tokens;
 
+const NO_COUNTER: &str = "warning: an earlier release created this sandbox without a counter. Its data is here, but the simulated lenders are idle, and checks fail with COUNTER_UNAVAILABLE. For a full sandbox, name a new directory";
+
 /// Start a sandbox: your own node, simulated lenders, identifiers with fixed outcomes.
 ///
-/// Prints the API address, a token, a sign-in link for the web console, the test identifiers and
-/// commands to try. All data is synthetic; the simulated lenders are real nodes in this process.
-/// Stop it with Ctrl-C.
+/// Prints the API address, tokens for a backend and two people, sign-in links for the web console,
+/// the test identifiers and a check to try. It has a counter, the policy `fast` and this machine's
+/// time zone. All data is synthetic; the simulated lenders are real nodes in this process. Stop it
+/// with Ctrl-C.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
-  interlock dev --production                    # the recommended set-up
-  interlock dev --counter                       # with a counter, a fraud ring and a family
-  interlock dev --dir sandbox                   # keeps its data and token across restarts
+  interlock dev
+  interlock dev --dir sandbox                   # keeps its data and tokens across restarts
   interlock dev --listen 127.0.0.1:0 -o json    # for tests: any free port, with JSON output
 
 JSON: {\"address\",\"token\",\"socket\",\"console\",
-  \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}
-  With --production, also \"people\":[{\"name\",\"token\",\"console\"}]")]
+  \"people\":[{\"name\",\"token\",\"console\"}],
+  \"identifiers\":[{\"device\",\"id_number\",\"phone\",\"passport\",\"outcome\"}]}")]
 pub(crate) struct Dev {
-    /// Use the recommended set-up: production settings, the policy `fast` and a counter. Prints tokens
-    /// for a backend and two people. A sandbox in --dir keeps this choice.
-    #[arg(long)]
-    production: bool,
+    /// Has no effect: every sandbox has the recommended set-up.
+    #[arg(long = "production", hide = true)]
+    _production: bool,
     /// Loopback address for the API; port 0 picks a free port. Default: the address last used with
     /// --dir, otherwise 127.0.0.1:7200, where commands look for a node.
     #[arg(long, value_name = "ADDR")]
@@ -57,10 +58,6 @@ pub(crate) struct Dev {
     /// Keep the sandbox's data in this directory. Default: a temporary directory, removed on exit.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Count applications and loans at a counter, which runs in memory. Checks then also count the
-    /// users of phones, cards and devices, and look-ups show no activity.
-    #[arg(long, conflicts_with = "dir")]
-    counter: bool,
     /// The nodes' country, such as ID or KE. The test identity numbers then have its format. Default:
     /// the country last used with --dir, otherwise CN.
     #[arg(long, value_name = "CODE")]
@@ -74,19 +71,13 @@ impl Dev {
 
     async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut stop = pin!(stop_signal()?);
-        let mode = if self.production {
-            Mode::Production
+        let home = Home::open(self.dir, self.listen, self.country)?;
+        let counter = if home.has_counter {
+            Some(home.start_counter().await?)
         } else {
-            Mode::Lenient
+            say(NO_COUNTER);
+            None
         };
-        let mut home = tokio::select! {
-            biased;
-            () = &mut stop => return Ok(Exit::Done),
-            home = Home::open(self.dir, self.listen, self.country, mode) => home?,
-        };
-        if self.counter || home.mode == Mode::Production {
-            home.start_counter().await?;
-        }
         let mut nodes = nodes::start(&home)?;
         let ended = tokio::select! {
             biased;
@@ -96,6 +87,7 @@ impl Dev {
         };
         // The directory goes after the nodes.
         nodes.stop().await;
+        drop(counter);
         drop(home);
         ended.map(|()| Exit::Done)
     }
@@ -105,27 +97,26 @@ impl Dev {
 async fn simulate(home: &Home, output: &mut Output) -> anyhow::Error {
     let begin = async {
         let lenders = Lenders::connect(home).await?;
-        lenders.record_activities().await?;
-        if home.is_new {
-            lenders.share_identifiers().await?;
-        }
-        lenders.lend_to_defaulter().await?;
-        let alternating = lenders.raise_flags().await?;
+        let alternating = if home.has_counter {
+            Some(lenders.begin(home.is_new).await?)
+        } else {
+            None
+        };
         let console = console::bind(&home.url(), None).await?;
         let tokens = Tokens::of(home).await?;
         // Later the developer may have changed them.
         if home.is_new {
             lenders.wait_for_measures(home).await?;
-        }
-        if home.is_new && home.mode == Mode::Production {
             book::report(home, &tokens.backend).await?;
         }
+        lenders::wait_until_ready(home).await?;
         output.result(&Report::new(home, &lenders, tokens, &console))?;
         output.flush()?;
         anyhow::Ok((lenders, alternating, console))
     };
     match begin.await {
-        Ok((lenders, alternating, console)) => tokio::select! {
+        Ok((_, None, console)) => console::serve(console).await,
+        Ok((lenders, Some(alternating), console)) => tokio::select! {
             () = lenders.go_on(alternating) => anyhow!("the simulated lenders have ended"),
             error = console::serve(console) => error,
         },

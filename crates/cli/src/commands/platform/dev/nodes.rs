@@ -8,7 +8,7 @@ use interlock_node::{Config, LoadedConfig, Sandbox};
 use interlock_record::{Country, Pepper, SubjectTag, normalise_in, tag};
 
 use super::home::{Home, OWN_MEMBER};
-use super::identifiers::{COUNTER_IDENTIFIERS, Cause, IDENTIFIERS};
+use super::identifiers::{Cause, Identifiers};
 use crate::exit::Failure;
 use crate::founding::nodes::Nodes;
 use crate::secret::read_secret;
@@ -43,12 +43,10 @@ fn materials(home: &Home, member: &str) -> anyhow::Result<LoadedConfig> {
 
 /// What goes wrong with look-ups at the developer's own node.
 fn faults(pepper: &Pepper, country: Country) -> Sandbox {
+    let rows = Identifiers::all(country);
     let subjects = |cause: Cause| -> BTreeSet<SubjectTag> {
-        let caused = IDENTIFIERS
-            .iter()
-            .chain(&COUNTER_IDENTIFIERS)
-            .filter(|row| row.cause == cause);
-        let ids = caused.flat_map(|row| row.in_country(country).each());
+        let caused = rows.iter().filter(|row| row.cause == cause);
+        let ids = caused.flat_map(Identifiers::each);
         ids.filter_map(|(id_type, text)| {
             normalise_in(country, id_type, text, id_type.since_rules()).ok()
         })

@@ -5,7 +5,7 @@ use interlock_record::IdType;
 use interlock_wire::{timestamp, v1};
 
 use super::identifiers::Cause;
-use super::lenders::Lenders;
+use super::lenders::{Lenders, REFERENCE};
 use crate::clock::now;
 
 impl Lenders {
@@ -33,6 +33,8 @@ impl Lenders {
                         customer: String::new(),
                     }),
                     case_ref: format!("A-{number}"),
+                    purpose: "loan application".to_owned(),
+                    consent: REFERENCE.to_owned(),
                     ..Default::default()
                 };
                 self.write(lender, &check).await?;
@@ -54,6 +56,7 @@ fn write_off(number: usize, document: v1::Subject) -> v1::ReportLoansRequest {
         granted_at: at,
         status: v1::LoanStatus::WrittenOff.into(),
         applied_measure: Some(v1::Measure::Lock.into()),
+        notice_ref: REFERENCE.to_owned(),
         record_activity: true,
         ..Default::default()
     };

@@ -4,7 +4,7 @@ use std::io::Write as _;
 
 use interlock_wire::v1::{self, Role};
 
-use super::home::{Home, Mode, OWN_MEMBER};
+use super::home::{Home, OWN_MEMBER};
 use super::nodes::connect;
 use crate::secret::create_private_file;
 
@@ -14,7 +14,6 @@ const BACKEND_ROLES: &[Role] = &[Role::Lookup, Role::Apply, Role::Flag, Role::Wa
 
 /// The tokens of the developer's node.
 pub(super) struct Tokens {
-    /// In a lenient sandbox, this is the only token, and has every role.
     pub backend: String,
     /// Each person's name and token.
     pub people: Vec<(&'static str, String)>,
@@ -29,26 +28,27 @@ impl Tokens {
         let all_roles: Vec<Role> = (1..)
             .map_while(|number| Role::try_from(number).ok())
             .collect();
-        let backend = match home.mode {
-            Mode::Lenient => request("sandbox", &all_roles),
-            Mode::Production => v1::CreateTokenRequest {
-                backend: true,
-                ..request("backend", BACKEND_ROLES)
-            },
+        let backend = v1::CreateTokenRequest {
+            backend: true,
+            ..request("backend", BACKEND_ROLES)
         };
-        let backend = read_or_create(home, "token", &backend).await?;
+        // Without a counter, the file `token` holds an unmarked token, which cannot write.
+        let file = if home.has_counter {
+            "token"
+        } else {
+            "backend.token"
+        };
+        let backend = read_or_create(home, file, &backend).await?;
         let mut people = Vec::new();
-        if home.mode == Mode::Production {
-            for name in PEOPLE {
-                let person = v1::CreateTokenRequest {
-                    person: name.to_owned(),
-                    ..request(name, &all_roles)
-                };
-                people.push((
-                    name,
-                    read_or_create(home, &format!("{name}.token"), &person).await?,
-                ));
-            }
+        for name in PEOPLE {
+            let person = v1::CreateTokenRequest {
+                person: name.to_owned(),
+                ..request(name, &all_roles)
+            };
+            people.push((
+                name,
+                read_or_create(home, &format!("{name}.token"), &person).await?,
+            ));
         }
         Ok(Self { backend, people })
     }

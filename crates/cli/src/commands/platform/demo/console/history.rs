@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, ensure};
-use interlock_client::{Client, timestamp};
+use interlock_client::{Client, Error, random_key, timestamp};
 use interlock_i18n::{Language, msg};
 use interlock_node::system::clock::SteppedClock;
 use interlock_record::{Span, Time};
@@ -11,12 +11,11 @@ use interlock_trials::dice::Dice;
 use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus, Measure};
 use tokio::task::JoinSet;
 
-use super::TIME_ZONE;
 use super::cohorts::{Event, Party, RING_DEVICE};
 use super::people::{self, Person};
 use super::staff::Staff;
 use crate::clock::now;
-use crate::commands::platform::demo::consortium::{LENDERS, Members};
+use crate::commands::platform::demo::consortium::{LENDERS, Members, REFERENCE, TIME_ZONE};
 
 /// When the consortium starts, in days ago: before every step of every cohort.
 const FIRST_DAY: u16 = 128;
@@ -139,18 +138,20 @@ impl History {
         (lender, at): (usize, Time),
         batch: &Batch,
     ) -> anyhow::Result<u64> {
-        let mut client = members.clients[lender].clone();
+        let backend = &members.clients[lender];
+        let mut employee = backend.clone();
         if lender == staff.colleague.lender {
-            client = client.with_token(&staff.colleague.token)?;
+            employee = employee.with_token(&staff.colleague.token)?;
         }
-        let mut sequence = self.report_loans(&client, (lender, at), batch).await?;
+        let mut sequence = self.report_loans(backend, (lender, at), batch).await?;
         for &(person, event) in batch {
             let acted = match event {
                 Event::Confirm | Event::Exempt | Event::Override => self
-                    .review(&client, staff, at, person, event)
+                    .review(&employee, staff, at, person, event)
                     .await
                     .map(|()| 0),
-                _ => self.publish(&client, lender, person, event).await,
+                Event::Flag(..) => self.publish(backend, staff, lender, person, event).await,
+                _ => self.publish(&employee, staff, lender, person, event).await,
             };
             let acted = acted.with_context(|| format!("{}: {event:?}", LENDERS[lender]))?;
             sequence = sequence.max(acted);
@@ -187,6 +188,7 @@ impl History {
                     .map(|it| it.to_string())
                     .unwrap_or_default(),
                 applied_measure: (days_overdue > 0).then_some(applied.into()),
+                notice_ref: REFERENCE.to_owned(),
                 ..Default::default()
             };
             Some((index, report))
@@ -223,6 +225,7 @@ impl History {
     async fn publish(
         &mut self,
         client: &Client,
+        staff: &Staff,
         lender: usize,
         index: usize,
         event: Event,
@@ -251,7 +254,8 @@ impl History {
                     reason: reason.into(),
                     severity: severity.into(),
                     confidence: 90,
-                    applied_measure: Measure::Lock.into(),
+                    applied_measure: Some(Measure::Lock.into()),
+                    notice_ref: REFERENCE.to_owned(),
                     case_ref: person.loan(lender),
                     ..Default::default()
                 }];
@@ -278,8 +282,13 @@ impl History {
                     why,
                     borrower,
                     ground,
+                    idempotency_key: random_key()?,
                     ..Default::default()
                 };
+                if let Err(error) = client.call(&request).await {
+                    self.approve(client, staff, error).await?;
+                }
+                // The repetition returns the record, whether or not it needed approval.
                 client.call(&request).await?
             }
             Event::Resolve(outcome) => {
@@ -357,19 +366,22 @@ impl History {
             }
         };
 
-        let Err(error) = done else { return Ok(()) };
-        let id = error.pending_approval().ok_or(error)?;
-        if event == Event::Exempt {
-            let why = msg!(demo_why_approve).text(self.language);
-            let approver = client.with_token(&staff.reviewer.token)?;
-            approver
-                .call(&v1::ApproveRequest {
-                    id,
-                    why,
-                    ..Default::default()
-                })
-                .await?;
+        match done {
+            Ok(_) => Ok(()),
+            Err(error) if event == Event::Override && error.pending_approval().is_some() => Ok(()),
+            Err(error) => self.approve(client, staff, error).await,
         }
+    }
+
+    /// Has the reviewer approve the request for which `error` waits. Any other error is returned.
+    async fn approve(&self, client: &Client, staff: &Staff, error: Error) -> anyhow::Result<()> {
+        let request = v1::ApproveRequest {
+            id: error.pending_approval().ok_or(error)?,
+            why: msg!(demo_why_approve).text(self.language),
+            ..Default::default()
+        };
+        let reviewer = client.with_token(&staff.reviewer.token)?;
+        reviewer.call(&request).await?;
         Ok(())
     }
 

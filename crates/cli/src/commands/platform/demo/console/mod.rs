@@ -27,8 +27,6 @@ use crate::clock::now;
 use crate::founding::console;
 use crate::output::Output;
 
-/// The time zone of all lenders.
-const TIME_ZONE: &str = "Asia/Shanghai";
 /// Each lender's own changes to the policy, so that it has a review queue while locks remain automatic.
 const OVERLAY: &str = r#"
 version = 1
@@ -54,15 +52,10 @@ pub(super) async fn run(
         output.flush()?;
     }
 
-    let terms = terms(language);
-    let consortium = tokio::select! {
-        biased;
-        () = &mut stop => return Ok(()),
-        founded = Consortium::found(&terms) => founded?,
-    };
+    let mut history = History::new(language, seed, now())?;
+    let consortium = Consortium::found(&terms(language), history.start())?;
     consortium.write_for_each("overlay.toml", OVERLAY)?;
 
-    let mut history = History::new(language, seed, now())?;
     let clock = Clock::standing_at(history.start());
     let counter = consortium.start_counter(clock.clone()).await?;
     let counter_clock = clock.stepped().expect("a standing clock can be moved");
@@ -150,11 +143,7 @@ fn terms(language: Language) -> PerLender {
 }
 
 fn settings(more: &str) -> PerLender {
-    std::array::from_fn(|_| {
-        format!(
-            "time_zone = \"{TIME_ZONE}\"\napi.tokens = \"tokens.toml\"\nlookups.log = \"lookups\"\nlocal.four_eyes = true\nlocal.overlay = \"overlay.toml\"\n{more}"
-        )
-    })
+    std::array::from_fn(|_| format!("local.overlay = \"overlay.toml\"\n{more}"))
 }
 
 /// Periodic tasks would run for every simulated minute, so they are off.

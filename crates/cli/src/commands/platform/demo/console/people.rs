@@ -8,7 +8,7 @@ use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 
 use super::cohorts::{COHORTS, CheckedLoan, Cohort, Omission, Party};
-use crate::commands::platform::demo::consortium::LENDERS;
+use crate::commands::platform::demo::consortium::{LENDERS, REFERENCE};
 
 /// A customer of the first lender.
 pub(super) struct Person {
@@ -130,6 +130,7 @@ impl Person {
             }),
             case_ref: self.loan(lender).replace("LN", "AP"),
             purpose: msg!(ui_purpose, purpose = "APPLICATION").text(Language::English),
+            consent: REFERENCE.to_owned(),
             ..Default::default()
         }
     }

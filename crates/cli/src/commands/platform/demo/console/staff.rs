@@ -39,6 +39,7 @@ impl Staff {
         let create = async |name: &'static str, lender: usize, roles: &[Role], about| {
             let request = v1::CreateTokenRequest {
                 name: name.to_owned(),
+                person: name.to_owned(),
                 roles: roles.iter().copied().map(i32::from).collect(),
                 ..Default::default()
             };

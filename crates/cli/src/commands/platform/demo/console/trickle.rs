@@ -9,7 +9,7 @@ use interlock_wire::v1::{self, Measure, Reason, Severity, WithdrawCause};
 use tokio::time::sleep;
 
 use super::people::Person;
-use crate::commands::platform::demo::consortium::Members;
+use crate::commands::platform::demo::consortium::{Members, REFERENCE};
 
 /// The time between two steps. A cascade takes five such pauses.
 const PAUSE: Duration = Duration::from_secs(4);
@@ -53,7 +53,8 @@ async fn raise(lender: &Client, person: &Person, severity: Severity) -> anyhow::
         reason: Reason::Overdue.into(),
         severity: severity.into(),
         confidence: 100,
-        applied_measure: Measure::Lock.into(),
+        applied_measure: Some(Measure::Lock.into()),
+        notice_ref: REFERENCE.to_owned(),
         ..Default::default()
     };
     let request = v1::RaiseFlagsRequest {

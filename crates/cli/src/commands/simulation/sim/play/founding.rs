@@ -1,14 +1,15 @@
-//! The consortium of a play: keys, pepper, charter and a configuration for each node, made with the
-//! program itself, as members would.
+//! The consortium of a play: keys, pepper, charter and a configuration for each node.
 
 use std::net::Ipv4Addr;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_record::Country;
 use interlock_sim::cascade::{Play, Scenario};
 
-use super::policies::Governors;
+use super::policies::{Governors, without_activity};
+use crate::commands::FirstCharter;
 use crate::founding;
 
 /// How often nodes do of themselves what would put records of its own between those of the play.
@@ -27,7 +28,7 @@ pub(super) struct Member {
 ///
 /// # Errors
 /// When it cannot be written, or the scenario's policy is none for a charter.
-pub(super) async fn found(
+pub(super) fn found(
     scenario: &Scenario,
     play: &Play,
     directory: &Path,
@@ -37,15 +38,15 @@ pub(super) async fn found(
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
 
     let breaker = scenario.platforms.breaker.as_ref();
-    let release_k = breaker.map(|breaker| breaker.release_k.to_string());
-    let mut options = vec!["--name", "play"];
-    options.extend(
-        release_k
-            .iter()
-            .flat_map(|release_k| ["--release-k", release_k]),
-    );
+    let first = FirstCharter {
+        release_k: breaker.map(|breaker| breaker.release_k),
+        ..FirstCharter::named("play")
+    };
 
-    let quota = breaker.map(|it| format!(",quota={}/{}", it.quota.flags, it.quota.window));
+    let quota = breaker.map_or_else(
+        || "none".to_owned(),
+        |it| format!("{}/{}", it.quota.flags, it.quota.window),
+    );
     let governed = scenario.later_policies().next().is_some();
     let mut governors = Governors::default();
     let ids: Vec<_> = (0..scenario.platforms.count)
@@ -58,15 +59,15 @@ pub(super) async fn found(
         } else {
             String::new()
         };
-        entries.push((id.as_str(), quota.clone().unwrap_or_default() + &governance));
+        entries.push((id.as_str(), format!(",quota={quota}{governance}")));
     }
 
-    let policy = scenario.policy_text();
+    let policy = without_activity(scenario.policy_text())?;
     match ports.map(|ports| ports.map(|port| (Ipv4Addr::LOCALHOST, port).into())) {
         Some(addresses) => {
-            founding::found_at(addresses, directory, policy, &options, &entries).await?;
+            founding::found_at(addresses, directory, first, &policy, &entries)?;
         }
-        None => founding::found(directory, policy, &options, &entries).await?,
+        None => founding::found(directory, first, &policy, &entries)?,
     }
     if governed {
         governors.follow_up(scenario, &directory.join("charter.toml"))?;
@@ -80,14 +81,14 @@ pub(super) async fn found(
         };
         let mut settings = format!(
             "seen_every = \"{NEVER}\"\nretention_every = \"{NEVER}\"\n\
-             [clock]\nstands_at = \"{}\"\n[api]\nsocket = \"interlock.sock\"\n",
+             [clock]\nstands_at = \"{}\"\n",
             scenario.start
         );
         if let Some(overlay) = overlay {
             std::fs::write(member.home.join("overlay.toml"), overlay)?;
             settings.push_str("[local]\noverlay = \"overlay.toml\"\n");
         }
-        founding::configure(directory, &member.name, &settings)?;
+        founding::configure(directory, &member.name, Country::CHINA, "UTC", &settings)?;
         members.push(member);
     }
     Ok(members)

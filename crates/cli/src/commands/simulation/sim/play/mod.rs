@@ -85,7 +85,7 @@ impl SimPlay {
         let made = made.context("cannot make a directory for the nodes")?;
         let own = made.as_ref().map(|made| made.path().to_owned());
         let home = self.dir.or(own).unwrap_or_default();
-        let members = found(&scenario, &play, &home, ports).await?;
+        let members = found(&scenario, &play, &home, ports)?;
         let mut nodes = Nodes::start(members).await?;
         let (said, journals) = match perform(&scenario, &play, &nodes, output).await {
             Ok(done) => done,

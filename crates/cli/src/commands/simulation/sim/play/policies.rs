@@ -6,11 +6,18 @@ use anyhow::Context as _;
 use interlock_record::{MemberId, PublicKey, SigningKey};
 use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter, file::ChainFile};
 use interlock_sim::cascade::Scenario;
-use toml_edit::value;
+use toml_edit::{DocumentMut, value};
 
 use crate::commands::governance::charter::NextDocument;
 use crate::exit::Failure;
 use crate::secret::fill_random;
+
+/// A play has no applications or loans, and so no counter, which activity rules would need.
+pub(super) fn without_activity(policy: &str) -> anyhow::Result<String> {
+    let mut policy: DocumentMut = policy.parse()?;
+    policy.remove("activity");
+    Ok(policy.to_string())
+}
 
 /// The members' governance keys.
 #[derive(Debug, Default)]
@@ -47,7 +54,7 @@ impl Governors {
             let mut next = NextDocument::after(&newest)?;
             next.set("issued_at", value(scenario.start.to_string()));
             next.set("effective_from", value(from.to_string()));
-            next.set_policy(policy)?;
+            next.set_policy(&without_activity(policy)?)?;
             let document = next.text();
             let charter = Charter::parse(file, &document).map_err(|error| {
                 Failure::bad_input(format!(

@@ -19,6 +19,8 @@ use crate::view::{time, timestamp};
 
 /// Every node signs in its member's first feed.
 const FEED: u32 = 1;
+/// The purpose, consent and notice of everything in a play.
+const REFERENCE: &str = "simulation";
 /// The stable reason for which a node does not say what would mean nothing: a second objection, an answer to
 /// none.
 const NO_SUCH_DISPUTE: ErrorReason = ErrorReason::NoSuchDispute;
@@ -110,6 +112,8 @@ impl<'a> Stage<'a> {
     pub(super) async fn look_up(&self, borrower: u32) -> Result<Vec<Measure>, Failure> {
         let request = v1::LookupRequest {
             subjects: vec![subject(tag(borrower))],
+            purpose: REFERENCE.to_owned(),
+            consent: REFERENCE.to_owned(),
             ..Default::default()
         };
         let mut measures = Vec::new();
@@ -233,11 +237,13 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
                 reason: wire(flag.reason),
                 severity: wire(flag.severity),
                 confidence: flag.confidence.into(),
-                applied_measure: wire(flag.applied_measure),
+                applied_measure: Some(wire(flag.applied_measure)),
+                notice_ref: REFERENCE.to_owned(),
                 observed_at: Some(timestamp(flag.observed_at)),
                 expires_at: flag.expires_at.map(timestamp),
                 rule_version: flag.rule_version.clone().unwrap_or_default(),
-                case_ref: flag.case_ref.clone().unwrap_or_default(),
+                // Without a case number, a node refuses a flag that lowers an earlier one.
+                case_ref: flag.case_ref.as_deref().unwrap_or(REFERENCE).to_owned(),
                 derived_from: said.all(&flag.derived_from),
                 ..v1::FlagDraft::default()
             };
@@ -292,6 +298,7 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
                 kind: wire(cure.kind),
                 idempotency_key,
                 case_ref: cure.case_ref.clone().unwrap_or_default(),
+                all_cases: cure.case_ref.is_none(),
                 borrower: None,
             };
             node.call(&request).await

@@ -1,4 +1,4 @@
-//! `interlock dev --production`: its settings, its tokens, and the outcomes that it prints.
+//! The sandbox's settings, its tokens, and the outcomes that it prints.
 
 use std::process::Command;
 
@@ -10,14 +10,14 @@ use crate::support::node::program;
 use crate::support::process::reserve_address;
 
 const CONSENT: &str = "--purpose loan --consent K-1";
-const DEFAULT: &str = "--status OVERDUE --days-overdue 90 --applied-measure LOCK";
+pub(super) const DEFAULT: &str = "--status OVERDUE --days-overdue 90 --applied-measure LOCK";
 
 fn text(value: &Value) -> &str {
     value.as_str().expect("a string")
 }
 
 /// Runs a command with the backend's token, and returns its JSON or its error.
-fn call(facts: &Value, words: &str) -> Result<Value, String> {
+pub(super) fn call(facts: &Value, words: &str) -> Result<Value, String> {
     let mut command = program();
     command.env("INTERLOCK_NODE", text(&facts["address"]));
     command.env("INTERLOCK_TOKEN", text(&facts["token"]));
@@ -32,7 +32,7 @@ fn call(facts: &Value, words: &str) -> Result<Value, String> {
     Ok(serde_json::from_slice(&output.stdout).expect("JSON"))
 }
 
-async fn wait_for_measure(facts: &Value, person: &str, measure: &str) {
+pub(super) async fn wait_for_measure(facts: &Value, person: &str, measure: &str) {
     eventually(&format!("{person} gets {measure}"), async || {
         let found = call(facts, &format!("lookup --person {person} {CONSENT}"))?;
         if found["person"]["apply"] == measure {
@@ -46,7 +46,7 @@ async fn wait_for_measure(facts: &Value, person: &str, measure: &str) {
 
 #[tokio::test]
 async fn every_printed_outcome_is_true() {
-    let words = ["--production", "--listen", "127.0.0.1:0", "-o", "json"];
+    let words = ["--listen", "127.0.0.1:0", "-o", "json"];
     let sandbox = Sandbox::start(&words).await;
     let facts = &sandbox.facts();
     for row in facts["identifiers"].as_array().expect("a list") {
@@ -100,7 +100,9 @@ async fn every_printed_outcome_is_true() {
             "{device}"
         );
     }
-    sandbox.end().await;
+    let left = sandbox.end().await;
+    let files = std::fs::read_dir(left.path()).expect("it is ours").count();
+    assert_eq!(files, 2, "only its output is left");
 }
 
 #[tokio::test]
@@ -172,8 +174,7 @@ async fn it_is_strict_and_keeps_its_tokens_and_counts_across_a_restart() {
 
 #[tokio::test]
 async fn the_suggested_commands_and_links_work_in_another_country() {
-    let sandbox =
-        Sandbox::start(&["--production", "--country", "ID", "--listen", "127.0.0.1:0"]).await;
+    let sandbox = Sandbox::start(&["--country", "ID", "--listen", "127.0.0.1:0"]).await;
     let mut script = vec![r#"interlock() { "$0" "$@"; }"#];
     let lines = || sandbox.printed.lines().map(str::trim);
     script.extend(lines().filter(|it| it.starts_with("export ") || it.starts_with("interlock ")));

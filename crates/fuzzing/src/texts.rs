@@ -14,7 +14,7 @@ use interlock_rules::evidence::jsonl::{EvidenceFile, SubjectEvidence};
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_rules::policy::{Policy, Schedule};
 use interlock_sim::events::{self, Event, Events, FlagContent, Op, PlayedEvent, Purpose, Reading};
-use interlock_tables::UtcOffset;
+use interlock_tables::Zone;
 use interlock_text::FileError;
 use interlock_wire::signer::{MAX_LINE_BYTES, SignerRequest, SignerResponse, read_line};
 
@@ -199,7 +199,7 @@ pub fn played_events(bytes: &[u8]) {
     for purpose in purposes.into_iter().chain([Purpose::LookingAt]) {
         let reading = Reading {
             said,
-            offset: UtcOffset::default(),
+            zone: &Zone::UTC,
             purpose,
         };
         let events = match events::read("it", bytes.to_vec(), &reading) {

@@ -472,6 +472,10 @@ impl Service {
     fn get_caller(&self, _: Request<v1::GetCallerRequest>) -> Answer<v1::GetCallerResponse> {
         Ok(Response::new(v1::GetCallerResponse {
             country: "CN".to_owned(),
+            source: Some(v1::ReportSource {
+                time_zone: "Asia/Shanghai".to_owned(),
+                ..Default::default()
+            }),
             ..Default::default()
         }))
     }

@@ -130,3 +130,16 @@ async fn nothing_is_sent_of_a_file_with_a_mistake() {
     );
     assert_eq!(shared.memory().publishes, 0);
 }
+
+#[tokio::test]
+async fn a_time_without_an_offset_is_in_the_nodes_time_zone() {
+    let node = FakeNode::start(&Shared::default(), "a").await;
+    let events = "time,issuer,op,subject\n2026-01-01 08:00,a,add,s1\n";
+    for (options, zone) in [
+        (&[][..], "Asia/Shanghai"),
+        (&["--utc-offset=+07:00"], "+07:00"),
+    ] {
+        let ended = replay(&[("a", &node)], events, options).await;
+        ended.failed(0, &format!("taken as {zone}"));
+    }
+}

@@ -200,7 +200,7 @@ fn what_a_file_leaves_open_is_told() {
     let told: Vec<&str> = ended.stderr.lines().collect();
     assert_eq!((ended.code, told.len()), (Some(0), 2), "{ended:?}");
     assert!(told[0].contains("7 flags do not say everything: taken as reason FRAUD_SUSPECTED"));
-    assert!(told[1].contains("9 times have no offset from UTC: taken as +00:00"));
+    assert!(told[1].contains("9 times have no offset from UTC: taken as UTC"));
 }
 
 #[test]

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Country, IdType, MemberId, Time, find_identifier, normalise, normalise_in};
 use interlock_tables::{
-    ChineseTerms, Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, UtcOffset, moment,
-    term, whole_number,
+    ChineseTerms, Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, Zone, moment, term,
+    whole_number,
 };
 
 use super::{FlagContent, Op};
@@ -44,8 +44,8 @@ pub struct EventFile {
 pub struct Reading<'a> {
     /// What a flag says where its line does not.
     pub said: FlagContent,
-    /// How far times without an offset are ahead of UTC.
-    pub offset: UtcOffset,
+    /// The time zone of times without an offset.
+    pub zone: &'a Zone,
     /// What for.
     pub purpose: Purpose<'a>,
 }
@@ -291,7 +291,7 @@ impl Reader<'_> {
         };
 
         let time = row.required(TIME)?;
-        let time = moment(&time, self.reading.offset).map_err(|error| format!("time: {error}"))?;
+        let time = moment(&time, self.reading.zone).map_err(|error| format!("time: {error}"))?;
         self.without_offset += u64::from(!time.has_offset);
         let batch = match (self.reading.purpose, row.text(BATCH)) {
             (Purpose::LookingAt, Ok(Some(text))) => whole_number(&text)
@@ -415,7 +415,7 @@ impl Reader<'_> {
             assumptions.push(format!(
                 "{} no offset from UTC: taken as {} (--utc-offset says otherwise)",
                 agreeing(self.without_offset, "time has", "times have"),
-                self.reading.offset
+                self.reading.zone
             ));
         }
         assumptions

@@ -9,6 +9,7 @@ use interlock_record::{Measure, MemberId};
 use interlock_rules::policy::{Confirm, MeasurePolicy, Policy, Rule, Schedule};
 use interlock_sim::events::{Purpose, Reading};
 use interlock_sim::log_evidence::{Copying, Counts, LogEvidence, Outcome};
+use interlock_tables::Zone;
 use serde::Serialize;
 
 use crate::commands::simulation::policy::schedule;
@@ -91,12 +92,12 @@ impl Evaluate {
 
         let policies = schedule(&self.policies)?;
         let said = self.said.said();
-        let offset = self.said.utc_offset;
+        let zone = self.said.utc_offset.map_or(Zone::UTC, Zone::from);
         let events = read_and_tell(
             &self.file,
             &Reading {
                 said,
-                offset,
+                zone: &zone,
                 purpose: Purpose::LookingAt,
             },
         )?;

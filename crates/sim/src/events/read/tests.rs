@@ -15,10 +15,12 @@ fn issuers() -> BTreeSet<String> {
     ["a".to_owned()].into()
 }
 
+static UTC: Zone = Zone::UTC;
+
 fn reading(purpose: Purpose<'_>) -> Reading<'_> {
     Reading {
         said: SAID,
-        offset: UtcOffset::default(),
+        zone: &UTC,
         purpose,
     }
 }

@@ -7,7 +7,7 @@ use interlock_client::Client;
 use interlock_sim::events::{Events, Op, Purpose, Reading};
 use interlock_sim::independence::Observed;
 use interlock_sim::plain::SAID;
-use interlock_tables::UtcOffset;
+use interlock_tables::Zone;
 use interlock_wire::v1;
 
 use crate::commands::simulation::replay::events;
@@ -89,12 +89,11 @@ impl Seen {
 /// With file and line for the first event that is not understood.
 pub(super) fn read(path: &Path) -> anyhow::Result<Events> {
     // What flags say plays no part.
-    let offset = UtcOffset::default();
     Ok(events::read(
         path,
         &Reading {
             said: SAID,
-            offset,
+            zone: &Zone::UTC,
             purpose: Purpose::LookingAt,
         },
     )?

@@ -26,14 +26,10 @@ pub(crate) struct SaidArgs {
     /// The measure that the issuers applied themselves.
     #[arg(long, value_name = "MEASURE", ignore_case = true, default_value = "LOCK", value_parser = term::<Measure>())]
     applied_measure: Measure,
-    /// UTC offset for times that have none, such as +08:00 for Beijing.
-    #[arg(
-        long,
-        value_name = "OFFSET",
-        allow_hyphen_values = true,
-        default_value = "+00:00"
-    )]
-    pub(crate) utc_offset: UtcOffset,
+    /// UTC offset for times that have none, such as +08:00 for Beijing. Default: for a replay, the
+    /// nodes' time zone, and otherwise UTC.
+    #[arg(long, value_name = "OFFSET", allow_hyphen_values = true)]
+    pub(crate) utc_offset: Option<UtcOffset>,
 }
 
 impl SaidArgs {
@@ -101,7 +97,7 @@ mod tests {
         };
         let reading = Reading {
             said,
-            offset: UtcOffset::default(),
+            zone: &interlock_tables::Zone::UTC,
             purpose: Purpose::LookingAt,
         };
         assert_eq!(

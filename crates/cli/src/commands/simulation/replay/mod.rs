@@ -17,8 +17,10 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_client::{Client, NodeAddress, random_key};
+use interlock_import::NodeContext;
 use interlock_record::{Country, IdType, Span, Time, WithdrawCause};
 use interlock_sim::events::{Events, Purpose, Reading};
+use interlock_tables::Zone;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
@@ -32,6 +34,10 @@ use report::Report;
 use settle::Settling;
 use speed::{Pace, Speed};
 
+/// The case number, notice, purpose and consent of everything that a replay sends. With a case
+/// number, a later flag can lower an earlier one.
+const REFERENCE: &str = "replay";
+
 /// Replay an event file through running nodes and compare their decisions.
 ///
 /// The file is CSV (optionally gzipped) or XLSX. Its header names the columns time, issuer, op and
@@ -42,7 +48,7 @@ use speed::{Pace, Speed};
 /// order, one acknowledged batch at a time. Nothing is sent unless the whole file is valid.
 ///
 /// Events are treated as current: their timestamps set only the order and, with --speed N, the
-/// pace.
+/// pace. It is for trial nodes: every case number, notice, purpose and consent is `replay`.
 ///
 /// Finishes when all nodes have the same records and every announced measure is in force. Exits
 /// with code 0 if all nodes agree, 1 if they do not, and 7 if --settle-limit is exceeded.
@@ -87,16 +93,28 @@ impl Replay {
         let said = self.said.said();
         let mapped = map.keys().cloned().collect();
         // A file's mistakes are reported even if a node is unavailable.
-        let asked = self.countries(&map).await;
-        let countries = asked.as_deref().unwrap_or(&[Country::CHINA]);
+        let asked = self.contexts(&map).await;
+        let contexts = asked.as_deref().unwrap_or_default();
+        let mut countries: Vec<Country> = contexts.iter().map(|it| it.country).collect();
+        countries.sort_by_key(|it| it.code());
+        countries.dedup();
+        if countries.is_empty() {
+            countries.push(Country::CHINA);
+        }
+        let zone = match (self.said.utc_offset, contexts.first()) {
+            (Some(offset), _) => offset.into(),
+            (None, Some(node)) => node.zone.clone(),
+            (None, None) => Zone::UTC,
+        };
+
         let purpose = Purpose::Sending {
             id_type: self.id_type,
             issuers: &mapped,
-            countries,
+            countries: &countries,
         };
         let reading = Reading {
             said,
-            offset: self.said.utc_offset,
+            zone: &zone,
             purpose,
         };
         let events = events::read_and_tell(&self.file, &reading).inspect_err(|_| {
@@ -145,19 +163,14 @@ impl Replay {
         self.id_type.unwrap_or(IdType::Device)
     }
 
-    /// The distinct countries of the nodes.
-    async fn countries(&self, map: &map::NodeMap) -> Result<Vec<Country>, Failure> {
-        let mut countries = Vec::new();
+    /// The country and time zone of each node.
+    async fn contexts(&self, map: &map::NodeMap) -> Result<Vec<NodeContext>, Failure> {
+        let mut contexts = Vec::new();
         for address in map.values().collect::<BTreeSet<_>>() {
-            let country = connect(address, duration(self.timeout))
-                .await?
-                .country()
-                .await?;
-            if !countries.contains(&country) {
-                countries.push(country);
-            }
+            let node = connect(address, duration(self.timeout)).await?;
+            contexts.push(NodeContext::of(&node).await?);
         }
-        Ok(countries)
+        Ok(contexts)
     }
 
     /// Reaches every node and begins to watch it.

@@ -14,6 +14,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::{Code, Status};
 
+use super::REFERENCE;
 use super::speed::Pace;
 use crate::term::wire;
 use crate::view::timestamp;
@@ -197,8 +198,8 @@ impl Player {
             subject: Some(identifier(self.settings.id_type, event.subject.clone())),
             kind: wire(CureKind::Repaid),
             idempotency_key: self.key(event.line, ""),
-            case_ref: String::new(),
-            borrower: None,
+            all_cases: true,
+            ..Default::default()
         };
         let requests: Vec<v1::RaiseCureRequest> = batch.iter().map(request).collect();
         self.sent.cures += requests.len() as u64;
@@ -234,7 +235,9 @@ impl Player {
             reason: wire(event.said.reason),
             severity: wire(event.said.severity),
             confidence: event.said.confidence.into(),
-            applied_measure: wire(event.said.measure),
+            applied_measure: Some(wire(event.said.measure)),
+            case_ref: REFERENCE.to_owned(),
+            notice_ref: REFERENCE.to_owned(),
             observed_at: (observed_at == ObservedAt::Event).then(|| timestamp(event.at)),
             ..Default::default()
         }

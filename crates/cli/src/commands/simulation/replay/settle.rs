@@ -11,6 +11,7 @@ use interlock_wire::v1::{Decision, LookupRequest, LookupResponse, Subject, Subje
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+use super::REFERENCE;
 use super::observer::Observer;
 use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
@@ -174,6 +175,8 @@ impl Settling<'_> {
             |subject: &&str| -> Subject { identifier(self.id_type, (*subject).to_owned()) };
         LookupRequest {
             subjects: chunk.iter().map(subject).collect(),
+            purpose: REFERENCE.to_owned(),
+            consent: REFERENCE.to_owned(),
             ..Default::default()
         }
     }

@@ -10,7 +10,7 @@ use interlock_sim::events::{Purpose, Reading};
 use interlock_sim::log_evidence::{Copying, LogEvidence};
 use interlock_sim::plain::SAID;
 use interlock_sim::validate::{COPIER, Case, Effort, Expected, Means, Row, SOURCE, figure};
-use interlock_tables::UtcOffset;
+use interlock_tables::Zone;
 use serde::Serialize;
 
 use super::source::cores;
@@ -123,12 +123,11 @@ impl Validate {
 
 /// The log with the copier as a member like any other, and as one that copies.
 fn read_log(path: &Path) -> anyhow::Result<(LogEvidence, LogEvidence)> {
-    let offset = UtcOffset::default();
     let events = read(
         path,
         &Reading {
             said: SAID,
-            offset,
+            zone: &Zone::UTC,
             purpose: Purpose::LookingAt,
         },
     )?

@@ -1,5 +1,5 @@
 # A trial consortium of three members, each with a node and a web console: docs/guides/containers.md
-# For synthetic data only: one volume holds the keys of all members.
+# For synthetic data only: one volume holds the keys of all members. It has no counter, so they share only flags.
 #
 #   member   console                 API              for other members
 #   acme     http://127.0.0.1:7301   127.0.0.1:7201   127.0.0.1:7111
@@ -28,7 +28,8 @@ x-settings: &settings
   INTERLOCK__DATA: /var/lib/interlock/data
   INTERLOCK__LAST_SIGNED: /var/lib/interlock/last-signed
   INTERLOCK__API__SOCKET: /run/interlock/interlock.sock
-  INTERLOCK__API__TOKENS: /var/lib/interlock/tokens.toml
+  INTERLOCK__COUNTRY: CN
+  INTERLOCK__TIME_ZONE: Asia/Shanghai
 
 x-console: &console
   <<: *container

@@ -1,7 +1,7 @@
-# The part of scripts/devnet that runs one member as a cluster; to be sourced by it.
-# shellcheck shell=bash disable=SC2154 # dir and pids are those of scripts/devnet
+# The part of scripts/devnet that needs PostgreSQL: one member as a cluster, and the counter; to be sourced by it.
+# shellcheck shell=bash disable=SC2154 # dir, pids and counter are those of scripts/devnet
 
-cluster_homes=() postgres_pid='' haproxy_pid='' cluster_api='' cluster_database=''
+cluster_homes=() postgres_pid='' haproxy_pid='' counter_pid='' cluster_api='' database=''
 
 # start_postgres PORT: its data is in DIR/postgres.
 start_postgres() {
@@ -31,7 +31,25 @@ start_postgres() {
             || { tail -n 5 "$dir/postgres.log" >&2; die "PostgreSQL does not start"; }
         sleep 0.1
     done
-    cluster_database=postgresql://interlock@127.0.0.1:$1/postgres
+    database=postgresql://interlock@127.0.0.1:$1/postgres
+}
+
+# start_counter PORT: its files are in DIR/counter.
+start_counter() {
+    local home=$dir/counter
+    mkdir -p "$home"
+    install -m 600 "$dir/postgres/password" "$home/postgres.password"
+    cat >"$home/counter.toml" <<END
+charter = "../charter.toml"
+signing_key = "signing.key"
+listen = "127.0.0.1:$1"
+database = "$database"
+password_file = "postgres.password"
+END
+    "$INTERLOCK" counter init --config "$home/counter.toml" >"$home/table.toml" 2>>"$home/counter.log" \
+        || { tail -n 5 "$home/counter.log" >&2; die "interlock counter init failed"; }
+    "$INTERLOCK" counter run --config "$home/counter.toml" 2>>"$home/counter.log" &
+    counter_pid=$!
 }
 
 # has_leader HOME
@@ -45,7 +63,6 @@ start_cluster() {
     cluster_api=127.0.0.1:$3
     # The shipped configuration, with this machine's addresses and user.
     local edits=(-e '/^ *\(user\|group\) /d' -e "s/bind :7100/bind 127.0.0.1:$2/" -e "s/bind :7200/bind $cluster_api/")
-    start_postgres $(($3 + 1))
     config=$(cat "$first/node.toml")
     for name in a b c; do
         home=$first command=init
@@ -53,19 +70,23 @@ start_cluster() {
             home=$first.$name command=join metrics=''
             mkdir -p "$home"
             install -m 600 "$first"/{charter.toml,feed.key,pepper.key} "$home/"
+            [ "$counter" = no ] || install -m 600 "$first/counter.key" "$home/"
         fi
         install -m 600 "$dir/postgres/password" "$home/postgres.password"
         metrics=${metrics:-$((at + 3))}
         cat >"$home/node.toml" <<END
 listen = "127.0.0.1:$at"
-$(sed "s/^#listen = .127.0.0.1:7200./listen = \"127.0.0.1:$((at + 1))\"/" <<<"$config")
+$config
+
+[api]
+listen = "127.0.0.1:$((at + 1))"
 
 [metrics]
 listen = "127.0.0.1:$metrics"
 
 [cluster]
 name = "$name"
-database = "$cluster_database"
+database = "$database"
 password_file = "postgres.password"
 listen = "127.0.0.1:$((at + 2))"
 END
@@ -88,28 +109,37 @@ END
 
 haproxy_answers() {
     kill -0 $haproxy_pid 2>/dev/null || { tail -n 5 "$dir/haproxy.log" >&2; die "HAProxy ended"; }
-    "$INTERLOCK" node status --node "http://$cluster_api" >/dev/null 2>&1
+    INTERLOCK_TOKEN=$(<"$dir/token") "$INTERLOCK" node status --node "http://$cluster_api" >/dev/null 2>&1
 }
 
-await_cluster() { await "${cluster_homes[0]}" "is not reached through HAProxy" haproxy_answers; }
+# Creates DIR/token, a backend's token for the cluster's TCP addresses, and waits until it works through HAProxy.
+await_cluster() {
+    local sockets
+    sockets=$(printf 'unix:%s/interlock.sock,' "${cluster_homes[@]}")
+    [ -s "$dir/token" ] || (umask 077 && "$INTERLOCK" token create --name devnet --backend \
+        --role lookup,apply,flag,watch,operate --node "${sockets%,}" >"$dir/token" 2>>"$dir/token.log") \
+        || { tail -n 5 "$dir/token.log" >&2; die "cannot create a token"; }
+    await "${cluster_homes[0]}" "is not reached through HAProxy" haproxy_answers
+}
 
 describe_cluster() {
     local home
     say "${cluster_homes[0]##*/} is a cluster (interlock cluster status)"
-    say "  HAProxy     --node http://$cluster_api"
+    say "  HAProxy     --node http://$cluster_api, with the token in $dir/token"
     for home in "${cluster_homes[@]}"; do
         say "  process ${pids[$home]}  --node unix:$home/interlock.sock"
     done
-    say "  PostgreSQL  $cluster_database, process $postgres_pid, password in $dir/postgres/password"
+    say "  PostgreSQL  $database, process $postgres_pid, password in $dir/postgres/password"
 }
 
 # Waits for the nodes, which release their lease as they stop.
-stop_cluster_servers() {
+stop_servers() {
     # If a signal has interrupted `wait` just as a node ended, bash may wait for that node forever.
     local pid
     for pid in "${pids[@]}"; do
         while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
     done
     [ -z "$haproxy_pid" ] || kill "$haproxy_pid" 2>/dev/null || true
+    [ -z "$counter_pid" ] || kill "$counter_pid" 2>/dev/null || true
     [ -z "$postgres_pid" ] || kill -INT "$postgres_pid" 2>/dev/null || true
 }

@@ -24,7 +24,7 @@ pub struct ExplanationView {
     pub transitions: Vec<TransitionView>,
     /// The policy's rules about applications and loans.
     pub activities: Vec<ActivityView>,
-    /// How many lenders have seen the subject. `None` with a counter, which only a check asks.
+    /// The activity in the feeds. `None` with a counter, and if the consortium shares only flags.
     #[serde(rename = "seen")]
     pub counts: Option<SeenView>,
     /// Set if this member uses a counter.
@@ -61,10 +61,7 @@ impl From<v1::ExplainResponse> for ExplanationView {
             measures: response.measures.into_iter().map(Into::into).collect(),
             transitions: response.transitions.into_iter().map(Into::into).collect(),
             activities: response.activities.into_iter().map(Into::into).collect(),
-            counts: response
-                .counter
-                .is_none()
-                .then(|| response.counts.unwrap_or_default().into()),
+            counts: response.counts.map(Into::into),
             counter: response.counter.map(|it| Box::new(it.into())),
             split_evidence: response.split_evidence,
             local: response

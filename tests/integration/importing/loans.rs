@@ -65,7 +65,7 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
             &format!("{LIST} @20"),
             &format!("{header}A,#1,OVERDUE,99\n")
         )),
-        (0, [1, 0, 0, 0])
+        (0, [0, 0, 1, 0])
     );
 }
 

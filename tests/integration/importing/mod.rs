@@ -48,12 +48,12 @@ fn with_notices(command: &str, table: &str) -> String {
         return table.to_owned();
     }
     let mut cells = std::iter::once(",notice_ref").chain(std::iter::repeat(",N-1"));
-    let mut line = |line: &str| {
+    let line = |line: &str| {
         let is_row = line.contains(',');
         let cell = is_row.then(|| cells.next()).flatten().unwrap_or_default();
         format!("{line}{cell}\n")
     };
-    table.lines().map(&mut line).collect()
+    table.lines().map(line).collect()
 }
 
 /// Writes a confirmed map with these entries, and returns the option that names it.

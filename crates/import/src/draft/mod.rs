@@ -119,7 +119,6 @@ pub struct DraftColumn {
 
 /// One value of a coded column.
 #[derive(Debug, Clone)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct DraftCode {
     /// The value.
     pub value: String,

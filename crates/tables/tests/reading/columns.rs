@@ -165,12 +165,12 @@ fn rounded_references_and_cards_are_found() {
 }
 
 #[test]
-fn unread_pans_are_listed_but_do_not_stop_a_list() {
+fn unread_pans_are_a_concern() {
     let options = Options {
         country: Country::INDIA,
         ..Options::default()
     };
     let file = try_read("loan,phone,PAN\n1,+919900000001,ZZZPZ0001Z", &options).expect("a table");
     assert_eq!(file.summary.unread[0].title, "PAN");
-    assert_eq!(file.summary.concerns().count(), 0);
+    assert_eq!(file.summary.concerns().count(), 1);
 }

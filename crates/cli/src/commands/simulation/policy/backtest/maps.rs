@@ -285,7 +285,7 @@ impl ListReader {
 }
 
 /// What a list that was refused for lack of a map leaves to be guessed.
-fn guesses<T>(result: &Result<T, Error>) -> Option<&Guesses> {
+const fn guesses<T>(result: &Result<T, Error>) -> Option<&Guesses> {
     match result {
         Err(Error::MapRequired { guesses, .. }) => Some(guesses),
         _ => None,

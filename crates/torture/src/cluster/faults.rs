@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_test_support::relay::Link;
-use interlock_wire::v1::DegradedReason;
 use interlock_wire::v1::review_client::ReviewClient;
+use interlock_wire::v1::{DegradedReason, Measure};
 use rustix::process::Signal;
 use tokio::time::{Instant, sleep};
 use tonic::Code;
@@ -186,7 +186,7 @@ impl Injector<'_> {
         Ok(())
     }
 
-    /// Without the database, every node refuses writes and marks its answers as degraded.
+    /// Without the database, every node refuses writes, marks its answers as degraded, and has applicants reviewed.
     async fn check_outage(&self) -> anyhow::Result<()> {
         for node in self.deployment.nodes() {
             let name = &node.name;
@@ -214,8 +214,9 @@ impl Injector<'_> {
             )
             .await?;
             let answer = apply(node).await?;
+            let is_reviewed = answer.apply() == Measure::Review && !answer.complete;
             ensure!(
-                answer.recorded == Some(false) && is_degraded(answer.freshness.as_ref()),
+                is_reviewed && is_degraded(answer.freshness.as_ref()),
                 "{name} answers an application without the database: {answer:?}"
             );
         }

@@ -148,11 +148,11 @@ class SandboxTest {
   @Test
   void aLoanWithoutConsentIsReportedAndNotCounted() throws Exception {
     use(Database.POSTGRES);
-    String customer = open(190, "dev-190");
-    Sql.transaction(database, sql -> LoanBook.add(sql, "L-190", customer, day(-730).millis()));
+    String customer = open(210, "dev-210");
+    Sql.transaction(database, sql -> LoanBook.add(sql, "L-210", customer, day(-730).millis()));
     Sql.transaction(database, sql -> sql.update("UPDATE loan SET has_consent = FALSE"));
     assertEquals(0, NightlyJob.run(node, database, today));
-    assertFalse(node.getLoans(List.of("L-190")).get("L-190").isRunning());
+    assertFalse(node.getLoans(List.of("L-210")).get("L-210").isRunning());
   }
 
   private static void awaitDefaulter(LoanBook book, Measure measure, int loans) throws Exception {

@@ -17,10 +17,8 @@ use crate::support::process::reserve_address;
 use crate::support::tokens::{create, with_token};
 use issuer::{ISSUER, Issuer, now};
 
-pub(crate) const OVERRIDE: &str =
-    "review override --device d-1 --measure LOCK --until 1d --by desk --why theft";
 /// An override that needs no second person.
-const MILD_OVERRIDE: &str =
+const OVERRIDE: &str =
     "review override --device d-1 --measure REVIEW --until 1d --by desk --why theft";
 
 fn configured(issuer: &Issuer) -> Consortium {
@@ -65,13 +63,9 @@ async fn groups_give_roles_and_the_audit_log_names_the_person() {
         ("sso/李娜", "李娜", false)
     );
     assert!(shown.roles().eq([Role::Watch, Role::Review]));
-    cli(acme, &token, MILD_OVERRIDE).expect("a reviewer may override");
+    cli(acme, &token, OVERRIDE).expect("a reviewer may override");
     assert_eq!(audit_log(acme).await[0].by, "sso/李娜: desk");
-    let refused = cli(
-        acme,
-        &issuer.token(&json!({"groups": "desk"})),
-        MILD_OVERRIDE,
-    );
+    let refused = cli(acme, &issuer.token(&json!({"groups": "desk"})), OVERRIDE);
     assert!(
         refused
             .expect_err("a clerk may not")
@@ -215,7 +209,7 @@ async fn a_provider_that_never_answers_does_not_affect_backends() {
     consortium.nodes[0].edit("node.toml", "keys_file = \"keys.json\"", &url);
     let acme = start(&mut consortium).await;
     let backend = create(acme, "loans", &["--role", "review", "--backend"]);
-    cli(acme, &backend, MILD_OVERRIDE).expect("stored tokens need no provider");
+    cli(acme, &backend, OVERRIDE).expect("stored tokens need no provider");
     assert!(consortium.nodes[0].terminate().await.success());
 }
 

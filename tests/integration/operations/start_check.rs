@@ -109,7 +109,11 @@ async fn a_store_without_a_country_marker_is_chinese() {
     acme.set("country", "ID");
     let (code, lines) = checked(acme);
     assert_eq!(code, Some(0));
-    assert_eq!(count(&lines, "warning: ", "from CHN to IDN"), 1, "{lines:#?}");
+    assert_eq!(
+        count(&lines, "warning: ", "from CHN to IDN"),
+        1,
+        "{lines:#?}"
+    );
 }
 
 #[tokio::test]

@@ -5,8 +5,8 @@ use serde_json::json;
 
 use crate::cluster::fixture::Cluster;
 use crate::eventually;
+use crate::sso::caller;
 use crate::sso::issuer::Issuer;
-use crate::sso::{OVERRIDE, caller};
 use crate::support::approvals::owner;
 use crate::support::commands::{audit_log, cli};
 use crate::support::consortium::Consortium;
@@ -23,7 +23,9 @@ async fn a_forwarded_call_names_its_person_and_marks_reach_every_node() {
     cluster.form().await;
     let (_, [follower, _]) = cluster.roles().await;
     let follower = &cluster.nodes[follower];
-    cli(follower, &issuer.token(&json!({})), OVERRIDE).expect("the leader runs it");
+    let overriding =
+        "review override --device d-1 --measure REVIEW --until 1d --by desk --why theft";
+    cli(follower, &issuer.token(&json!({})), overriding).expect("the leader runs it");
     assert_eq!(
         audit_log(follower).await.last().expect("an entry").by,
         "sso/李娜: desk"

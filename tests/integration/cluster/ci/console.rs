@@ -38,7 +38,7 @@ async fn staff_look_up_and_explain_while_the_database_is_down() {
         .map(|it| format!("http://{}", it.api))
         .collect();
     let console = ConsoleSession::start(&consortium, &nodes.join(","), &token).await;
-    let found = console.post("/borrower", "q=13912345678&purpose=ENQUIRY");
+    let found = console.post("/borrower", "q=13912345678&purpose=ENQUIRY&consent=K-1");
     assert_eq!(found.status, 303, "{found:?}");
     for (path, text) in [
         ("/", "You can still look up"),

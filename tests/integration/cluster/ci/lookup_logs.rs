@@ -151,6 +151,7 @@ async fn a_case_and_its_preview_are_one_lookup_at_any_node() -> anyhow::Result<(
             v1::GetCaseRequest {
                 borrower,
                 purpose,
+                consent: "K-1".to_owned(),
                 ..Default::default()
             },
             &token,
@@ -173,6 +174,7 @@ async fn a_case_and_its_preview_are_one_lookup_at_any_node() -> anyhow::Result<(
         let preview = v1::PreviewActionRequest {
             action,
             purpose,
+            consent: "K-1".to_owned(),
             ..Default::default()
         };
         client.preview_action(with_token(preview, &token)).await?;

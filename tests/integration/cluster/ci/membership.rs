@@ -52,7 +52,7 @@ impl Backend {
         };
         let token = run("token create --name loans --backend --role lookup,watch,flag");
         let customers = node.path("customers.csv");
-        std::fs::write(&customers, "customer,device\nC-1,dev-1\n").expect("file is writable");
+        std::fs::write(&customers, "reference,device\nC-1,dev-1\n").expect("file is writable");
         run(&format!("customers import {}", word(&customers)));
         run("review override --device dev-1 --measure REVIEW --until 30d --by li --why test");
         let cursor = node.status().await.cursor;

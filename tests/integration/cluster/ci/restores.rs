@@ -85,7 +85,7 @@ async fn a_stale_node_waits_for_the_others_and_nothing_is_lost() {
     );
 
     a.start();
-    let writes = "reports on 1 loan and these audit entries: 1 OVERRIDDEN, 1 TOKEN_REVOKED";
+    let writes = "reports on 1 loan and these audit entries: 2 APPROVAL_BYPASSED, 1 OVERRIDDEN, 1 TOKEN_REVOKED";
     a.reports("its writes", |it| it.diverged.contains(writes))
         .await;
     b.reports("that it has none", |it| {
@@ -180,7 +180,8 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
         .await;
     let of_b = b
         .reports("its writes", |it| {
-            it.diverged.contains("entries: 1 TOKEN_CREATED.")
+            it.diverged
+                .contains("entries: 8 APPROVAL_BYPASSED, 1 TOKEN_CREATED.")
         })
         .await;
     assert!(
@@ -217,6 +218,7 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
         audit
             .iter()
             .map(|entry| &entry["act"])
+            .filter(|act| *act != "APPROVAL_BYPASSED")
             .eq(["OVERRIDDEN", "TOKEN_REVOKED"]),
         "{joined}"
     );
@@ -287,7 +289,7 @@ async fn discard(lost: &str) -> Value {
         .ask(&REPORT_LOAN.replace("L-1", "shared"))
         .success();
     let list = cluster.nodes[0].path("customers.csv");
-    std::fs::write(&list, "customer,device\nC-1,dev-1\n").expect("the directory is writable");
+    std::fs::write(&list, "reference,device\nC-1,dev-1\n").expect("the directory is writable");
     cluster.nodes[0]
         .online(&["customers", "import", word(&list)])
         .success();

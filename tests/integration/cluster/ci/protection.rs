@@ -33,7 +33,8 @@ async fn every_node_shows_what_one_standby_has_seen() {
     back_up(standby).await;
 
     let other = &cluster.nodes[second];
-    let console = ConsoleSession::start(&consortium, &other.api(), &token).await;
+    let clerk = create(other, "li", &["--person", "li", "--role", "lookup"]);
+    let console = ConsoleSession::start(&consortium, &other.api(), &clerk).await;
     let expected = [
         ("FAILING_CALLS", 1),
         ("REFUSED_REPORTS", 1),

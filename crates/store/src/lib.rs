@@ -47,7 +47,7 @@ pub use measure::{ColumnSizes, count_reads, measure_columns};
 pub use options::DEFAULT_CACHE_BYTES;
 pub use private::protect;
 pub use purge::Purged;
-pub use repair::{Checked, Repaired, check, repair, stored_charters};
+pub use repair::{Checked, Repaired, check, has_used_counter, repair, stored_charters};
 pub use replication::discard;
 pub use scratch::ScratchLedger;
 pub use tag_filter::TagFilterBuilder;

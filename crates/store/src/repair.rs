@@ -9,7 +9,7 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as 
 use std::path::{Path, PathBuf};
 
 use interlock_engine::ledger::rows::{CharterRow, StoredRow};
-use interlock_engine::ledger::{Column, MetaKey};
+use interlock_engine::ledger::{Column, Feature, MetaKey};
 use interlock_record::Time;
 use interlock_rules::charter::SignedCharter;
 use interlock_types::loss::LossRow;
@@ -101,14 +101,7 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
     if !path.join(CURRENT).exists() {
         return Ok(Vec::new());
     }
-    // Without the other columns, neither their files nor their logged rows are loaded.
-    let columns = [Column::Charters.name()];
-    let db = DB::open_cf_for_read_only(&crate::database_options(), path, columns, false).map_err(
-        |source| StoreError::Open {
-            path: path.to_owned(),
-            source,
-        },
-    )?;
+    let db = open_column(path, Column::Charters)?;
     let handle = db
         .cf_handle(Column::Charters.name())
         .ok_or_else(|| lacks_column(path))?;
@@ -123,6 +116,38 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
                 .map_err(StoreError::Unreadable)
         })
         .collect()
+}
+
+/// Whether the store at `path` has used a counter. A node may be running on it.
+///
+/// # Errors
+/// [`StoreError`].
+pub fn has_used_counter(path: &Path) -> Result<bool, StoreError> {
+    if !path.join(CURRENT).exists() {
+        return Ok(false);
+    }
+    let db = open_column(path, Column::Meta)?;
+    let handle = db
+        .cf_handle(Column::Meta.name())
+        .ok_or_else(|| lacks_column(path))?;
+    let format = db
+        .get_cf(handle, MetaKey::Format.bytes())
+        .map_err(|source| StoreError::Open {
+            path: path.to_owned(),
+            source,
+        })?;
+    let format = format.and_then(|bytes| bytes.try_into().ok());
+    Ok(format.is_some_and(|bytes| Feature::Counter.is_in(u32::from_be_bytes(bytes))))
+}
+
+/// Opens one column for reading. Neither the files nor the logged rows of the others are loaded.
+fn open_column(path: &Path, column: Column) -> Result<DB, StoreError> {
+    DB::open_cf_for_read_only(&crate::database_options(), path, [column.name()], false).map_err(
+        |source| StoreError::Open {
+            path: path.to_owned(),
+            source,
+        },
+    )
 }
 
 /// Keeps others from opening the store. RocksDB locks the same file. The lock ends when the file is

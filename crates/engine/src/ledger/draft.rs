@@ -85,7 +85,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Writes a row's bytes.
-    pub(crate) fn put_bytes(&mut self, column: Column, key: Vec<u8>, value: Vec<u8>) {
+    pub fn put_bytes(&mut self, column: Column, key: Vec<u8>, value: Vec<u8>) {
         self.changes.set(column, &key, Some(value));
     }
 

@@ -31,15 +31,16 @@ pub use member::loans::{
 };
 pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
 pub use member::outbox::unreadable::unreadable_writes;
-pub use member::outbox::{counter_disputes, outbox_barrier};
+pub use member::outbox::{counter_disputes, lacks_counter, outbox_barrier};
 pub use member::trim::MAX_TRIMMED_PER_STEP;
 pub use member::writes::UndoPage;
 pub use publish::import_claims::UndoScope;
 pub use publish::preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
-    SigningPrecondition, StoredActivity, activities_of_case, case_number, is_restart_blocked,
-    may_have_number, notice_ref, numbered_activities, own_case_number,
+    SigningPrecondition, StoredActivity, activities_of_case, activity_case, case_number,
+    is_restart_blocked, may_have_number, notice_ref, numbered_activities, own_case_number,
+    seal_case_number,
 };
 pub(crate) use replication::accept::corrupt_charter;
 pub use replication::accept::{CharterReader, MAX_BRANCH_RECORDS, latest_held, signed_charters};
@@ -73,7 +74,7 @@ pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, ContentAnswer, CountedLoan,
     CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
     EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause, Ending,
-    IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
+    FlagRefusal, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
     LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, OBSERVED_WHEN_SIGNED, Oversight,
     PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused, Published, PullEnd, QuotaUse,
     REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed, StatementOutcome, Step,
@@ -516,7 +517,8 @@ impl Replica {
         self.follow_counter_terms(work)
     }
 
-    /// Decides whether the rest of this step shares activity through a counter.
+    /// Decides whether the rest of this step queues activity for a counter. If the charter needs one that
+    /// this member cannot use yet, the activity waits in the outbox.
     fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let settings = &mut self.decisions.settings;
         let charters = &self.feeds.charters;
@@ -526,7 +528,9 @@ impl Replica {
             settings.counter_use = CounterUse::Permanent;
             outbox::start_using_counter(&self.feeds, work)?;
         }
-        settings.uses_counter = has_switched || charters.counter_at(work.now).is_some();
+        settings.uses_counter = has_switched
+            || charters.counter_at(work.now).is_some()
+            || lacks_counter(charters, work.now);
         work.uses_counter = settings.uses_counter;
         Ok(())
     }

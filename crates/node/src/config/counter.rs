@@ -1,4 +1,4 @@
-//! The `[counter]` table: applications and loans go to the consortium's counter instead of the feeds.
+//! The `[counter]` table: how to reach the counter through which applications and loans are shared.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -6,12 +6,15 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
 use interlock_engine::local::CounterUse;
+use interlock_engine::replica::lacks_counter;
 use interlock_record::{PublicKey, Span};
+use interlock_rules::charter::Charters;
 use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
 use interlock_wire::v1::{IdType, SharedIdentifier};
 use serde::Deserialize;
 
 use super::{Config, NeedsOperator};
+use crate::system::clock::now;
 
 /// Clients try another node after 300 ms.
 const TIMEOUT: Duration = Duration::from_millis(200);
@@ -32,9 +35,6 @@ pub struct CounterConfig {
     pub public_key: PublicKey,
     /// The file with the lenders' counter key, which the counter's operator must never get.
     pub key: PathBuf,
-    /// Whether to keep using the feeds until the charter's starting time. Default: false.
-    #[serde(default)]
-    pub wait_for_charter: bool,
     /// How long a check waits for the counter. Default: 200ms.
     pub timeout: Option<Span>,
     /// From how many other users of a phone, card or device a check gives REVIEW; 0 for never. Default: 6.
@@ -105,22 +105,42 @@ impl Config {
             .with_file_name(format!("{}.uses-counter", self.member))
     }
 
-    pub(super) fn counter_use(&self) -> CounterUse {
-        match &self.counter {
-            None => CounterUse::Unconfigured,
-            Some(counter) if counter.wait_for_charter && !self.counter_marker().exists() => {
-                CounterUse::AwaitsCharter
-            }
-            Some(_) => CounterUse::Permanent,
+    pub(super) fn counter_use(&self, charters: &Charters) -> CounterUse {
+        // A counter that the consortium was founded with needs no confirmed clock.
+        let has_started =
+            charters.chain()[0].counter.is_some() && charters.counter_at(now()).is_some();
+        if self.counter.is_none() {
+            CounterUse::Unconfigured
+        } else if has_started || self.counter_marker().exists() {
+            CounterUse::Permanent
+        } else {
+            CounterUse::AwaitsCharter
         }
     }
 
-    /// Remembers that the node uses a counter, or refuses to start without the one that it has used.
+    /// Fails if checks would fail, now or under a scheduled version, because activity rules lack a counter.
+    ///
+    /// # Errors
+    /// [`LACKS_COUNTER`], or the store cannot be read.
+    pub fn check_activity_rules(&self, charters: &Charters) -> anyhow::Result<()> {
+        let now = now();
+        let scheduled = charters
+            .scheduled()
+            .iter()
+            .filter_map(|it| it.effective_from);
+        let mut times = scheduled.filter(|from| *from > now).chain([now]);
+        ensure!(
+            !times.any(|at| lacks_counter(charters, at))
+                || self.counter_marker().exists()
+                || interlock_store::has_used_counter(&self.data)?,
+            LACKS_COUNTER
+        );
+        Ok(())
+    }
+
+    /// Refuses to start without the counter that the node has used.
     pub(crate) fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
         let marker = self.counter_marker();
-        if self.counter_use() == CounterUse::Permanent && !marker.exists() {
-            create_counter_marker(&marker)?;
-        }
         ensure!(
             self.counter.is_some() || !(marker.exists() || Feature::Counter.is_used_by(store)?),
             NeedsOperator(MISSING_COUNTER.to_owned())
@@ -137,4 +157,7 @@ pub(crate) fn create_counter_marker(marker: &Path) -> anyhow::Result<()> {
 }
 
 /// The error of a node that has lost its `[counter]`.
-pub const MISSING_COUNTER: &str = "this member uses a counter, but the node's configuration has no [counter]: add it, because applications and loans would otherwise go to every member";
+pub const MISSING_COUNTER: &str = "this member uses a counter, but the node's configuration has no [counter]: add it, because checks need the counter";
+
+/// The error of a node whose policy has activity rules, but which has no counter to apply them.
+pub const LACKS_COUNTER: &str = "the policy has activity rules, but the charter has started no counter, so checks fail and loans wait: either switch to a counter (docs/guides/switch-to-a-counter.md), or vote the [[activity]] rules out of the policy. If you are upgrading, do that on 0.6.0 first";

@@ -104,7 +104,7 @@ impl Roster for OnlyCounter {
 }
 
 impl CounterContext {
-    /// `None` if the member shares through the feeds.
+    /// `None` if the member uses no counter.
     pub(crate) fn counter_status(&self) -> Option<v1::CounterStatus> {
         let health = match self.counter() {
             Ok(Some(counter)) => {
@@ -120,11 +120,10 @@ impl CounterContext {
                     .and_then(|usage| sent.and(Ok(usage)))
             }
             Ok(None) if self.awaits_counter_start() => return None,
-            Ok(None) => Err(self.configured.as_ref().map(|_| {
-                unavailable(
-                    "the cluster's leader has no [counter], and still shares through the feeds",
-                )
-            })?),
+            Ok(None) => Err(self
+                .configured
+                .as_ref()
+                .map(|_| unavailable("the cluster's leader has no [counter]"))?),
             Err(missing) => Err(missing),
         };
 

@@ -1,4 +1,4 @@
-//! Whether this member shares activity through a counter or through the feeds.
+//! Whether this member uses a counter. Without one, it shares no applications or loans.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use interlock_engine::ledger::Feature;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::CounterUse;
+use interlock_engine::replica::lacks_counter;
 use interlock_rules::charter::CounterTerms;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
@@ -18,7 +19,7 @@ const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no 
 const WRONG_KEY: &str = "this node's counter.key is not the one that the charter names: remove it, run `interlock key fetch-counter-key`, and restart the node";
 
 impl CounterContext {
-    /// The counter, if this member shares its activity through one instead of the feeds.
+    /// The counter, if the charter has started one or this member has used one before.
     ///
     /// # Errors
     /// When the charter or its cluster requires one, but this node lacks the settings.
@@ -55,6 +56,17 @@ impl CounterContext {
         !matches!(self.counter(), Ok(None))
     }
 
+    /// Whether the policy has activity rules that no counter applies. Checks then fail.
+    pub(crate) fn lacks_counter(&self) -> bool {
+        !self.uses_counter() && lacks_counter(&self.charters.now(), self.now())
+    }
+
+    /// Whether explanations count activity in the feeds. Where members share only flags,
+    /// counts of zero would mislead.
+    pub(crate) fn counts_in_feeds(&self) -> bool {
+        !self.uses_counter() && (self.feeds_have_activity() || self.lacks_counter())
+    }
+
     /// The charter's terms, once their starting time has come.
     pub(super) fn started_counter(&self) -> Option<CounterTerms> {
         self.charters
@@ -63,7 +75,7 @@ impl CounterContext {
             .filter(|it| it.from <= self.now())
     }
 
-    /// Whether this node's own settings leave the time of the switch to the charter.
+    /// Whether this node started with a `[counter]` that it was not yet known to use.
     pub(super) fn awaits_counter_start(&self) -> bool {
         self.settings.counter_use == CounterUse::AwaitsCharter
     }
@@ -89,7 +101,7 @@ impl CounterContext {
         Feature::Activities.is_used_by(&self.store).unwrap_or(true)
     }
 
-    /// Whether this member has left the feeds, but the counter does not have all its activity yet.
+    /// Whether this member uses a counter, but the counter does not have all its activity yet.
     pub(super) fn has_uncounted_activity(&self) -> bool {
         match self.counter() {
             Ok(None) => false,

@@ -106,7 +106,7 @@ pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut 
     }
     tasks.spawn(until_shutdown(
         node.clone(),
-        mark_switch(counter.clone(), marker),
+        mark_switch(node.clone(), counter.clone(), marker),
     ));
 }
 
@@ -117,8 +117,8 @@ async fn until_shutdown(node: CounterContext, task: impl Future<Output = ()>) {
     }
 }
 
-async fn mark_switch(counter: Arc<Counter>, marker: PathBuf) {
-    while !counter.is_active() {
+async fn mark_switch(node: CounterContext, counter: Arc<Counter>, marker: PathBuf) {
+    while !(node.uses_counter() && counter.is_active()) {
         sleep(CHECK_EVERY).await;
     }
     if !marker.exists()

@@ -80,6 +80,11 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
     counter.has_searched_audit_log.store(false, Relaxed);
 
     let send = async {
+        // Loans may already wait, but no counter gets them before the charter has started it.
+        while !node.uses_counter() {
+            sleep(SEND_EVERY).await;
+        }
+
         // Items that were queued before this task started may have been delivered already.
         let mut inherited = OutboxRow::read(&node.store)
             .ok()
@@ -147,8 +152,12 @@ impl Counter {
         is_new
     }
 
-    /// Waits until the counter has everything that is queued now. Only a leader may call this.
+    /// Waits until the counter, if it is in use, has everything that is queued now. Only a leader may call this.
     pub(crate) async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
+        if !node.uses_counter() {
+            return Ok(());
+        }
+
         let mut sent = self.sent.subscribe();
         let outbox =
             OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;

@@ -1,5 +1,5 @@
 //! The `Activities` service, for applications and granted loans, which together are called activity.
-//! It validates requests, and passes them to the feeds or the counter (`sharing.rs`).
+//! It validates requests, and passes them to the counter, if there is one (`sharing.rs`).
 //!
 //! To follow a check, start at `answer_check` in `check.rs`.
 
@@ -297,7 +297,7 @@ pub(super) async fn read_dispute(
         if !node.uses_counter() {
             violations.add(
                 SHARED,
-                "needs a counter: the feeds link nobody to a phone, card or device",
+                "needs a counter: nothing else links anybody to a phone, card or device",
             );
         }
 

@@ -17,8 +17,7 @@ use super::config_args::ConfigArgs;
 use super::fetch_secret::{ask_for, save, signer};
 use super::node::bad_input;
 use crate::cli::block_on;
-use crate::clock::now;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure};
 use crate::file::directory_of;
 use crate::output::Output;
 use crate::secret::Secret;
@@ -84,7 +83,6 @@ impl FetchCounterKey {
                     .find(|it| self.out.is_none() && it.exists());
                 save(&file, &key, like)?;
             }
-            note_waiting(&config, &charters);
 
             let is_saved = file.exists();
             let configured = config.counter.is_some();
@@ -95,15 +93,6 @@ impl FetchCounterKey {
             })?;
             Ok(if is_saved { Exit::Done } else { Exit::No })
         })
-    }
-}
-
-/// Tells a member that has yet to add `[counter]` how not to switch before the others.
-pub(super) fn note_waiting(config: &Config, charters: &Charters) {
-    if config.counter.is_none() && charters.counter().is_some_and(|it| it.from > now()) {
-        say(
-            "note: the counter has not started. If the other members still use the feeds, set wait_for_charter = true in [counter], or your node switches at once",
-        );
     }
 }
 

@@ -10,6 +10,7 @@ pub(crate) mod unreadable;
 use std::collections::BTreeMap;
 
 use interlock_record::{MemberId, Statement, StatementId, SubjectTag, Time, VerifiedRecord};
+use interlock_rules::charter::Charters;
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
@@ -22,6 +23,11 @@ use crate::ledger::{
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
+
+/// Whether the policy at `at` has activity rules, although the charter has started no counter for them.
+pub fn lacks_counter(charters: &Charters, at: Time) -> bool {
+    charters.counter_at(at).is_none() && !charters.policy_at(at).activities.is_empty()
+}
 
 /// Marks the ledger as using a counter, once. Also notes whether the member's feeds may have
 /// activity to move there.
@@ -59,8 +65,8 @@ impl Feeds {
         let body = record.signed().body.iter();
         let mut statements = body.filter_map(|it| Statement::reread(it.statement()?));
 
-        if work.uses_counter
-            && header.feed.member == self.own.member
+        if header.feed.member == self.own.member
+            && Feature::Counter.is_used_by(&work.draft)?
             && header.flags < header.statements
             && !self.charters.is_trustee_feed(self.own)
             && statements.any(|it| matches!(it, Statement::Activity(_)))

@@ -1,7 +1,6 @@
-//! This member's applications and loans: one for each case number, however often it is recorded.
+//! The applications and loans that this member's feeds have from releases that published them.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
 
 use interlock_record::{
     Activity, ActivityKind, MemberId, Outcome, Statement, StatementId, SubjectTag, WithdrawCause,
@@ -15,13 +14,12 @@ use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::evidence::known::{History, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
 use crate::replica::publish::import_claims::UndoScope;
-use crate::replica::step::interface::SaltedDraft;
 
 /// So many bytes tell the cases of one member and subject apart.
 const CASE_BYTES: usize = 16;
 
 /// What others get in the place of the case number of an application or a loan.
-pub(super) fn activity_case(member: MemberId, subject: SubjectTag, case: &str) -> String {
+pub fn activity_case(member: MemberId, subject: SubjectTag, case: &str) -> String {
     let mut hash = Sha256::new();
     hash.update(b"interlock/activity-case/v1\0");
     hash.update(member.as_str());
@@ -29,23 +27,6 @@ pub(super) fn activity_case(member: MemberId, subject: SubjectTag, case: &str) -
     hash.update(subject.0);
     hash.update(case);
     hex(&hash.finalize()[..CASE_BYTES])
-}
-
-/// An activity of this member, by subject, kind and case number.
-pub(crate) type ActivityIdentity = (SubjectTag, ActivityKind, String);
-
-/// The key by which repeats of an activity are recognised. `None` without a case number: it is then unique.
-pub(crate) fn identity_of(activity: &Activity) -> Option<ActivityIdentity> {
-    Some((activity.subject, activity.kind, activity.case_ref.clone()?))
-}
-
-/// The identities of a request's activities.
-pub(crate) fn identities(drafts: &[SaltedDraft]) -> BTreeSet<ActivityIdentity> {
-    let activities = drafts.iter().filter_map(|draft| match &draft.statement {
-        Statement::Activity(activity) => identity_of(activity),
-        _ => None,
-    });
-    activities.collect()
 }
 
 /// An application or a loan of a member.

@@ -21,18 +21,13 @@ use crate::replica::evidence::index::{KnownStatement, known_statement};
 use crate::replica::evidence::known::is_digest;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::cases::{case_number, flag_case_number, hash_of, keep_flag_case};
-use crate::replica::publish::import_claims::note_repeated;
-use crate::replica::publish::reader;
-use crate::replica::publish::skip::{AnswerTarget, SkippedStatement};
-use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::{NoEffect, SaltedDraft, StatementOutcome};
 use crate::replica::step::work::Work;
 
 /// Sealed case numbers, by the salts of their statements.
 pub(crate) type SealedCases = BTreeMap<[u8; SALT_BYTES], Vec<u8>>;
 
 /// Seals a case number, or opens a sealed one. A salt only ever seals one number, so the nonce is constant.
-pub(super) fn sealed(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
+pub fn seal_case_number(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
     let key = hash_of(b"interlock/activity-case-key/v1\0", salt);
     let mut bytes = case.to_vec();
     ChaCha20::new(&key.into(), &Nonce::default()).apply_keystream(&mut bytes);
@@ -42,9 +37,7 @@ pub(super) fn sealed(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
 /// The case numbers of the flags in a record that this node has signed, by index.
 pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Vec<u8>> {
     let case = |entry: &Entry| match entry {
-        Entry::Kept { salt, statement } if !Statement::is_activity_bytes(statement) => {
-            cases.get(salt)
-        }
+        Entry::Kept { salt, statement } if Statement::is_flag_bytes(statement) => cases.get(salt),
         _ => None,
     };
     let mut cases: Vec<_> = record.signed().body.iter().map(case).collect();
@@ -55,90 +48,7 @@ pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Ve
         .collect()
 }
 
-/// Keeps the case numbers of the activities in a record that this node has signed and accepted.
-pub(super) fn keep_cases(
-    record: &VerifiedRecord,
-    ids: &[StatementId],
-    cases: &SealedCases,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    if cases.is_empty() {
-        return Ok(());
-    }
-
-    let header = record.header();
-    let index = work
-        .draft
-        .row::<IndexRow>(&index_key(header.feed, header.sequence))?;
-    let Some(IndexRow { arrival, .. }) = index else {
-        return Ok(());
-    };
-
-    for ((index, entry), id) in (0..).zip(&record.signed().body).zip(ids) {
-        let Entry::Kept { salt, statement } = entry else {
-            continue;
-        };
-        if !Statement::is_activity_bytes(statement) {
-            continue;
-        }
-        let Some(case) = cases.get(salt) else {
-            continue;
-        };
-
-        let key = target_key(*id, arrival, index);
-        if work.draft.get(Column::Targets, &key)?.is_some() {
-            work.draft.put_bytes(Column::Targets, key, case.clone());
-        }
-    }
-    Ok(())
-}
-
-/// Keeps the case numbers of activities that were recorded before and are not written again. After a restore from a
-/// backup the node has only their digests. Also notes who has repeated them.
-pub(super) fn keep_known_cases(
-    drafts: &[SaltedDraft],
-    skipped: &[SkippedStatement],
-    feeds: &Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    for SkippedStatement {
-        index,
-        about,
-        outcome,
-    } in skipped
-    {
-        if let StatementOutcome::NoEffect {
-            why: NoEffect::Recorded,
-            ..
-        } = outcome
-            && let AnswerTarget::Statement(id) = about
-            && let Statement::Activity(Activity {
-                case_ref: Some(case),
-                subject,
-                ..
-            }) = &drafts[*index].statement
-        {
-            keep_known_case(*id, case, work)?;
-
-            let tags = drafts[*index]
-                .borrower
-                .iter()
-                .flat_map(|it| &it.all)
-                .chain([subject]);
-            let history = reader(feeds, work).history(tags.copied())?;
-            let position = history
-                .own_statements()
-                .find(|it| it.id == *id)
-                .map(|it| it.position);
-            if let Some(position) = position {
-                note_repeated(position, work)?;
-            }
-        }
-    }
-    Ok(())
-}
-
-/// Keeps the case number of one such activity, or of a flag that peers have returned.
+/// Keeps the case number of an activity or flag that peers have returned after a restore, with only its digest.
 pub(crate) fn keep_known_case(
     id: StatementId,
     case: &str,
@@ -151,8 +61,11 @@ pub(crate) fn keep_known_case(
         if let Some(Statement::Flag(flag)) = Statement::reread(statement) {
             return keep_flag_case(&flag, &salt, case, work);
         }
-        work.draft
-            .put_bytes(Column::Targets, known.key, sealed(&salt, case.as_bytes()));
+        work.draft.put_bytes(
+            Column::Targets,
+            known.key,
+            seal_case_number(&salt, case.as_bytes()),
+        );
     }
     Ok(())
 }
@@ -256,7 +169,7 @@ fn opened(
     member: MemberId,
     activity: &Activity,
 ) -> Option<String> {
-    let case = String::from_utf8(sealed(salt, note)).ok()?;
+    let case = String::from_utf8(seal_case_number(salt, note)).ok()?;
     let digest = activity_case(member, activity.subject, &case);
     (activity.case_ref.as_ref() == Some(&digest)).then_some(case)
 }

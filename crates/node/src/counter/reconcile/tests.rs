@@ -21,7 +21,6 @@ fn unconnected_counter() -> Counter {
         addresses: Vec::new(),
         public_key: Signer::public(&SigningKey::from_seed([1; 32])),
         key: "counter.key".into(),
-        wait_for_charter: false,
         timeout: None,
         review_people: None,
         review_defaulted: None,

@@ -9,7 +9,7 @@ use interlock_wire::{Violations, v1};
 
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::super::common::diagnostics::{ContainsIdentifier, InvalidItem};
-use super::super::common::requests::{Draft, Validated, non_empty, observation_time};
+use super::super::common::requests::{Draft, Validated, event_time, non_empty};
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;
@@ -96,7 +96,6 @@ pub(super) fn activity(
 
     let kind = violations.check(at("kind"), draft.kind().try_into());
     let given = observed_at(
-        resolver,
         at("observed_at"),
         draft.observed_at.as_ref(),
         latest,
@@ -170,13 +169,12 @@ pub(super) fn check_encoding(
 
 /// Validates the time of an activity. Without one, it is the time at which the statement is signed.
 pub(super) fn observed_at(
-    resolver: &Resolver,
     field: String,
     given: Option<&prost_types::Timestamp>,
     latest: Time,
     violations: &mut Violations,
 ) -> Option<Time> {
-    let time = observation_time(resolver, field.clone(), given, violations)?;
+    let time = event_time(field.clone(), given, violations)?;
     if time.is_some_and(|time| time > latest) {
         violations.add(field, "expected a time that is not in the future");
     }

@@ -1,112 +1,61 @@
-//! Sharing through the feeds: applications and loans are statements, which every member stores and counts.
+//! The service without a counter. Checks answer from flags, and no activity is recorded. What earlier
+//! releases have published in the feeds can be listed, closed and disputed.
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::ImportRow;
-use interlock_engine::local::{Actor, Mode};
-use interlock_engine::replica::{
-    ActivityChange, IdempotencyKey, Repeated, StatementOutcome, subject_evidence,
-};
+use interlock_engine::local::Actor;
+use interlock_engine::replica::{ActivityChange, IdempotencyKey, Repeated, subject_evidence};
 use interlock_record::{
     ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::evidence::is_mistake;
 use interlock_wire::{timestamp, v1};
-use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
+use tonic::Status;
 
-use super::super::borrower::Borrower;
+use super::super::borrower::{Borrower, without_activity};
 use super::super::common::disputes::dispute_counts;
 use super::super::common::person::Origin;
 use super::super::common::requests::Draft;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
 use super::check::{Application, decide_application, read_applicant};
-use super::drawdown::require_loan_in_feeds;
 use super::in_effect;
 use super::keeping::keep_check;
 use super::list::list_own_activity;
 use super::own::{OwnCase, add_withdrawals, kept_applications, kept_drawdowns};
 use super::sharing::{ActivityDispute, Sharing};
 use crate::checks::new_row;
+use crate::config::LACKS_COUNTER;
+use crate::counter::unavailable;
+
+/// Why an application or a loan is not recorded.
+pub(super) const NEEDS_COUNTER: &str = "applications and loans are shared only through a counter, and the charter has started none: report only flags and loans, or switch to a counter (docs/guides/switch-to-a-counter.md)";
 
 /// Implements the service for a member without a counter.
-pub(super) struct FeedSharing<'a>(pub &'a WriteContext);
+pub(super) struct WithoutCounter<'a>(pub &'a WriteContext);
 
 #[tonic::async_trait]
-impl Sharing for FeedSharing<'_> {
+impl Sharing for WithoutCounter<'_> {
     async fn check(
         &self,
-        origin: &Origin,
+        _: &Origin,
         application: Application,
     ) -> Result<v1::CheckApplicationResponse, Status> {
         let node = self.0;
-        let subject = application.activity.subject;
-        let is_simulated = node.settings.mode == Mode::Simulated;
-        let is_drawdown = application.is_drawdown();
-
-        // Record an application first, so that the answer counts it.
-        let mut at = node.now();
-        let mut written = None;
-        let mut not_recorded_reason = String::new();
-        if !is_simulated && is_drawdown {
-            require_loan_in_feeds(node, &application).await?;
-        } else if !is_simulated {
-            let draft = Draft::new(
-                0,
-                Statement::Activity(application.activity.clone()),
-                application.recorded.clone(),
-            );
-            match node.write_drafts(origin, None, &[draft], None).await {
-                Ok((published, _)) => {
-                    at = at.max(published.time);
-                    written = Some(published);
-                }
-                Err(error)
-                    if application.allows_unrecorded && error.code() != Code::InvalidArgument =>
-                {
-                    not_recorded_reason = error.get_details_error_info().ok_or(error)?.reason;
-                }
-                Err(error) => return Err(error),
-            }
+        if node.counter_context.lacks_counter() {
+            return Err(unavailable(LACKS_COUNTER));
         }
 
-        let read = read_applicant(node, &application, at, move |node, evidence, profile| {
-            Some(node.activity_counts(evidence, profile, subject, at))
-        });
-        let (mut read, mut found) = read.await?;
+        let at = node.now();
+        let (mut rows, found) = read_applicant(node, &application, at).await?;
         let response = v1::CheckApplicationResponse {
-            // A simulated node records nothing, and counts the application for this answer only.
-            counts: read.counts.map(|it| v1::ActivityCounts {
-                lenders: it.lenders + u32::from(is_simulated && !is_drawdown),
-                ..it
-            }),
-            attributes: read.attributes.take(),
-            activity: written
-                .iter()
-                .filter_map(|it| it.statements.first())
-                .flat_map(|id| id.0)
-                .collect(),
-            known: written.as_ref().is_some_and(|it| {
-                matches!(it.outcomes.first(), Some(StatementOutcome::NoEffect { .. }))
-            }),
-            recorded: Some(written.is_some()),
-            not_recorded_reason,
-            counts_partial: node.counter_context.counts_are_partial(),
-            ..decide_application(node, &application, read, at)
+            counts_unknown: true,
+            attributes: rows.attributes.take().map(without_activity),
+            ..decide_application(node, &application, rows, at)
         };
-
         let findings = v1::LastCheck {
             at: Some(timestamp(at)),
-            measure: found
-                .met_rules
-                .iter()
-                .map(|it| it.measure)
-                .max()
-                .unwrap_or_default(),
-            counts: response.counts,
-            activities: std::mem::take(&mut found.met_rules),
-            shared_identifiers: Vec::new(),
-            counts_partial: response.counts_partial,
-            drawdown: is_drawdown,
+            drawdown: application.is_drawdown(),
+            ..Default::default()
         };
         let row = new_row(at, Some(&findings), application.activity.observed_at);
         keep_check(node, row, &application, &found, &response);
@@ -115,11 +64,11 @@ impl Sharing for FeedSharing<'_> {
 
     async fn record(
         &self,
-        origin: &Origin,
-        request: Option<IdempotencyKey>,
-        drafts: Vec<Draft>,
+        _: &Origin,
+        _: Option<IdempotencyKey>,
+        _: Vec<Draft>,
     ) -> Reply<v1::PublishResponse> {
-        self.0.publish_drafts(origin, request, drafts, None).await
+        Err(unavailable(NEEDS_COUNTER))
     }
 
     async fn close(

@@ -5,21 +5,20 @@ use interlock_engine::ledger::{Column, LedgerError};
 use interlock_engine::local::{Mode, Profile};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use interlock_rules::evidence::assemble;
-use interlock_rules::timeline::{EvaluationContext, activity_accounts, timeline};
+use interlock_rules::timeline::{EvaluationContext, timeline};
 use interlock_wire::v1;
 use prost::Message as _;
 
 use super::super::ReadContext;
 use super::super::borrower::PersonEvidence;
 use super::check::Application;
+use crate::checks::note_degradation;
 
 /// What the statements in the feeds say about an applicant. It is stored with the check.
 #[derive(Default)]
 pub(super) struct FeedFindings {
     /// The measure that this member's own evidence and manual actions would require, if it is known.
     pub own_measure: Option<Measure>,
-    /// The policy's activity rules that the applicant meets.
-    pub met_rules: Vec<v1::ActivityAccount>,
     /// The ids that the application may have, each with its tag. A repeated check may prefer another tag.
     pub applications: Vec<(StatementId, SubjectTag)>,
 }
@@ -41,18 +40,6 @@ pub(super) fn feed_findings(
 
     for rows in &profile.tags {
         let known = &evidence[&rows.tag];
-        if !known.evidence.activities.is_empty() {
-            let accounts = activity_accounts(&setting, &known.evidence, at);
-            found.met_rules.extend(
-                accounts
-                    .iter()
-                    .filter(|it| it.until.is_some())
-                    .map(v1::ActivityAccount::from),
-            );
-        }
-        found
-            .applications
-            .extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
 
         // What this member would decide alone, from its own statements and its simulated flags.
         let simulated = &rows.stored_local().simulated_flags;
@@ -124,5 +111,6 @@ pub(super) fn keep_check(
         row.summary.own_measure = None;
     }
 
+    note_degradation(&mut row.summary, response);
     node.checks.push(row, now);
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, ImportRow};
-use interlock_engine::local::Mode;
 use interlock_engine::replica::{
     ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
 };
@@ -19,9 +18,11 @@ use super::super::common::responses::measure_number;
 use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
+use super::feeds::NEEDS_COUNTER;
 use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
 use crate::access::Caller;
+use crate::counter::unavailable;
 
 /// A validated change, and the borrower whom it concerns.
 type Change = (Borrower, ActivityChange);
@@ -152,14 +153,18 @@ fn changes_with_loan_identifiers(
 fn insert_invalid(previews: &mut Vec<v1::ActivityPreview>, changes: Vec<Validated<Change>>) {
     for (index, change) in changes.into_iter().enumerate() {
         if let Err(status) = change {
-            let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
-            let preview = v1::ActivityPreview {
-                why,
-                why_diagnostic,
-                ..Default::default()
-            };
-            previews.insert(index, preview);
+            previews.insert(index, refused(status));
         }
+    }
+}
+
+/// The preview of a change that the real call would refuse.
+fn refused(status: Status) -> v1::ActivityPreview {
+    let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
+    v1::ActivityPreview {
+        why,
+        why_diagnostic,
+        ..Default::default()
     }
 }
 
@@ -169,10 +174,12 @@ struct PreviewedActivity {
     tags: Vec<SubjectTag>,
     /// Whether the change would have an effect.
     is_change: bool,
+    /// Whether it would record something, which takes a counter.
+    needs_counter: bool,
 }
 
 impl WriteContext {
-    /// Previews the statements that recording and closing would publish.
+    /// Previews the withdrawals that closing would publish. Nothing can be recorded in the feeds.
     pub(super) async fn preview_in_feeds(
         &self,
         changes: Vec<(Borrower, ActivityChange)>,
@@ -194,10 +201,10 @@ impl WriteContext {
         effect.no_effect |= drafts.is_empty();
         // A refusal is only a warning, because the activities' states are useful even then.
         if !drafts.is_empty()
-            && let Err(refused) = result
+            && let Err(refusal) = result
         {
             effect.warnings.push(v1::EffectWarning {
-                why: refused.to_string(),
+                why: refusal.to_string(),
                 why_diagnostic: None,
                 count: 1,
             });
@@ -212,7 +219,11 @@ impl WriteContext {
                                stored,
                                tags,
                                is_change,
+                               needs_counter,
                            }| {
+                if needs_counter {
+                    return Ok(refused(unavailable(NEEDS_COUNTER)));
+                }
                 let old = announced(&before, &tags, at)?;
                 let new = announced(&after, &tags, at)?;
                 // An item without effect shows the new measure only after an item that changes its borrower.
@@ -251,38 +262,26 @@ fn activity_drafts(
     for (borrower, change) in changes {
         let tags: Vec<_> = node.expand(borrower.clone())?.tags().collect();
         let stored = reader.stored_activity(tags.iter().copied(), &change, undo.as_mut())?;
-        let is_change = match change {
-            ActivityChange::Record(_) if node.settings.mode == Mode::Simulated => false,
-            ActivityChange::Record(activity) => {
-                drafts.push(Draft::new(
-                    drafts.len(),
-                    Statement::Activity(activity),
-                    borrower.identifiers,
-                ));
-                matches!(
-                    stored.state,
-                    ActivityState::Unknown | ActivityState::Withdrawn
-                )
-            }
-            ActivityChange::Close(kind, case_ref, cause) => {
-                let earlier = drafts.len();
-                add_withdrawals(
-                    node,
-                    OwnCase {
-                        borrower,
-                        kind,
-                        case_ref,
-                    },
-                    cause,
-                    &mut drafts,
-                )?;
-                drafts.len() > earlier
-            }
-        };
+        let is_new = matches!(
+            stored.state,
+            ActivityState::Unknown | ActivityState::Withdrawn
+        );
+        let needs_counter = matches!(change, ActivityChange::Record(_)) && is_new && undo.is_none();
+
+        let earlier = drafts.len();
+        if let ActivityChange::Close(kind, case_ref, cause) = change {
+            let case = OwnCase {
+                borrower,
+                kind,
+                case_ref,
+            };
+            add_withdrawals(node, case, cause, &mut drafts)?;
+        }
         items.push(PreviewedActivity {
             stored,
             tags,
-            is_change,
+            is_change: drafts.len() > earlier,
+            needs_counter,
         });
     }
     Ok((items, drafts))

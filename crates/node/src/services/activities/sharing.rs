@@ -13,7 +13,7 @@ use super::super::common::requests::Draft;
 use super::super::{Reply, WriteContext};
 use super::check::Application;
 use super::counter::CounterSharing;
-use super::feeds::FeedSharing;
+use super::feeds::WithoutCounter;
 use super::own::OwnCase;
 
 /// A validated request to dispute.
@@ -27,7 +27,7 @@ pub(in crate::services) struct ActivityDispute {
     pub shared: Vec<u32>,
 }
 
-/// How applications and loans are shared: through the feeds or a counter. All arguments are validated.
+/// The calls about applications and loans, with or without a counter. All arguments are validated.
 #[tonic::async_trait]
 pub(super) trait Sharing: Send + Sync {
     /// Answers an application check or a drawdown check.
@@ -71,14 +71,13 @@ pub(super) trait Sharing: Send + Sync {
 }
 
 impl WriteContext {
-    /// The counter if this member uses one, and otherwise the feeds.
     pub(super) fn sharing(&self) -> Result<Box<dyn Sharing + '_>, Status> {
         Ok(match self.counter()? {
             Some(counter) => Box::new(CounterSharing {
                 node: self,
                 counter,
             }),
-            None => Box::new(FeedSharing(self)),
+            None => Box::new(WithoutCounter(self)),
         })
     }
 }

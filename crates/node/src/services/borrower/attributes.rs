@@ -72,18 +72,28 @@ impl ReadContext {
         };
 
         let setting = EvaluationContext::consortium(&charters);
-        let mut all = v1::Attributes::from(attributes(
+        let all = v1::Attributes::from(attributes(
             &setting,
             &evidence.iter().collect::<Vec<_>>(),
             coverage,
             at,
         ));
-        if self.uses_counter() {
-            all.running_loans = 0;
-            all.applied = Vec::new();
-            all.granted = Vec::new();
-            all.activity_unknown = true;
-        }
-        Ok(Some(all))
+        // Once the members have voted the activity rules out, what the feeds still have is out of date.
+        Ok(Some(if self.counter_context.lacks_counter() {
+            all
+        } else {
+            without_activity(all)
+        }))
+    }
+}
+
+/// Only the attributes that come from flags.
+pub(in crate::services) fn without_activity(all: v1::Attributes) -> v1::Attributes {
+    v1::Attributes {
+        running_loans: 0,
+        applied: Vec::new(),
+        granted: Vec::new(),
+        activity_unknown: true,
+        ..all
     }
 }

@@ -27,6 +27,7 @@ use zeroize::Zeroize as _;
 
 pub(super) use self::applicant::{Applicant, decide_applicant};
 pub(crate) use self::attributes::FirstRecord;
+pub(super) use self::attributes::without_activity;
 pub(super) use self::decision::{PersonDecision, TagDecision, Timing};
 pub(super) use self::links::{add_hashed_placeholders, backdated_tag};
 pub(super) use self::names::Names;

@@ -16,7 +16,8 @@ use crate::term::wire;
 /// has applied to, and the resulting measure without any delay. Retries with the same case number
 /// count as one application.
 ///
-/// With a counter, it also shows how many other people have used each phone, card and device.
+/// It also shows how many other people have used each phone, card and device. In a consortium
+/// without a counter, it answers from flags alone, and neither records nor counts.
 ///
 /// A malformed identifier is reported on stderr and the exit code is 5; the application is still
 /// recorded and answered with the others.
@@ -41,8 +42,8 @@ pub(crate) struct Check {
     journey: String,
     #[command(flatten)]
     threshold: ThresholdArgs,
-    /// Answer even if the node cannot record the application now.
-    #[arg(long)]
+    /// At a node of 0.6.0 without a counter: answer even if it cannot record the application now.
+    #[arg(long, hide = true)]
     allow_unrecorded: bool,
     #[command(flatten)]
     common: CheckArgs,

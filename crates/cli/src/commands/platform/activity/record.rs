@@ -9,12 +9,12 @@ use crate::client::{BorrowerArgs, ReasonedWriteArgs};
 use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::{self, Moment};
+use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 
 /// Record that a borrower applied for or received a loan.
 ///
-/// For an application that needs a decision, use `interlock activity check`, which also records it.
+/// It needs a counter. For an application that needs a decision, use `interlock activity check`, which also records it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -42,7 +42,7 @@ pub(crate) struct Record {
     journey: String,
     /// When it happened, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
-    observed_at: Option<Moment>,
+    observed_at: Option<TypedTime>,
     #[command(flatten)]
     write: ReasonedWriteArgs,
 }
@@ -56,14 +56,13 @@ impl Record {
         for tag in identifiers.filter(|identifier| identifier.id_type == 0) {
             tag.id_type = self.id_type.map_or(0, wire);
         }
+        let observed_at = times::at(self.observed_at, &self.write.node).await?;
         let draft = v1::ActivityDraft {
             subject,
             borrower,
             id_type: self.id_type.map_or(0, wire),
             kind: wire(self.kind),
-            observed_at: self
-                .observed_at
-                .map(|at| timestamp(at.told("--observed-at"))),
+            observed_at: observed_at.map(|at| timestamp(at.told("--observed-at"))),
             case_ref: self.case_ref,
             journey: self.journey,
         };

@@ -44,18 +44,27 @@ impl Switch {
         }
         let mut request = v1::MoveActivityRequest::default();
         let mut moved = MovedActivity::default();
+        let mut lost = 0;
         loop {
             let page = node.call(&request).await?;
             moved.applications += u64::from(page.applications);
             moved.loans += u64::from(page.loans);
             moved.disputes += u64::from(page.disputes);
             moved.skipped += u64::from(page.skipped);
+            lost += u64::from(page.lost);
             if page.next_page_token.is_empty() {
-                output.result(&moved)?;
-                return Ok(Exit::Done);
+                break;
             }
             request.page_token = page.next_page_token;
         }
+
+        output.result(&moved)?;
+        if lost > 0 {
+            say(&format!(
+                "warning: a restore has lost the case number or content of {lost} of your applications and loans, so they were not sent: report your running loans again, and then repeat this command"
+            ));
+        }
+        Ok(Exit::Done)
     }
 }
 

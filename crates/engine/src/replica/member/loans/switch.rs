@@ -80,6 +80,22 @@ impl EvidenceReader<'_> {
         Ok(found)
     }
 
+    /// Whether an activity is open and was signed with a case number that a restore has lost.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn has_lost_number(self, named: &FeedActivityRef) -> Result<bool, LedgerError> {
+        let (None, Some(tag)) = (&named.number, SubjectTag::from_slice(&named.subject)) else {
+            return Ok(false);
+        };
+        let history = self.history([tag])?;
+        let signed = history.own_statements().find(|it| named.id == it.id.0);
+        Ok(signed.is_some_and(|placed| {
+            matches!(&placed.statement, Statement::Activity(it) if it.case_ref.is_some())
+                && history.withdrawals(placed.id).next().is_none()
+        }))
+    }
+
     /// The current state of one activity. `None` if it is erased or void, a later statement of its
     /// case replaces it, or its number is lost.
     ///

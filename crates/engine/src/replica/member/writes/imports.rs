@@ -2,18 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{MAX_STATEMENTS, SALT_BYTES, Span, Statement, Time, hex};
+use interlock_record::{Span, Time, hex};
 use interlock_types::audit::AuditFacts;
 use interlock_types::effects::{EffectRow, ImportFile, ImportKind, MeasureChangeRow};
 
 use super::{Outcome, WriteExecutor};
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{EffectLimit, ImportRow, ImportState, ImportedRecord, PendingChangeRow};
+use crate::ledger::rows::{EffectLimit, ImportRow, ImportState, PendingChangeRow};
 use crate::local::{
     ActionError, Actor, AuditDetail, AuditEntry, MAX_PENDING_APPROVALS, append_audit,
 };
 use crate::replica::member::acts::{audit_after, read_audit};
-use crate::replica::publish::import_claims::note_written;
 use crate::replica::step::interface::{
     IdempotencyKey, LoanResult, Repeated, StatementOutcome, Write, WriteOutcome,
 };
@@ -208,8 +207,7 @@ impl WriteExecutor<'_, '_> {
         };
 
         let sequence = self.feeds.heads.sequence(self.feeds.own);
-        let salts = activity_salts(&write);
-        let records = !salts.is_empty() || matches!(&write, Write::Counter(it) if !it.closes);
+        let records = matches!(&write, Write::Counter(it) if !it.closes);
         let was_unsigned = self.publisher.has_pending_record();
         self.work.affected = Some(BTreeSet::new());
         let outer = std::mem::replace(&mut self.work.draft.audit_context, context);
@@ -238,12 +236,8 @@ impl WriteExecutor<'_, '_> {
         {
             import.measures = total.measures;
         }
-        match &result {
-            Ok(outcome) => self.count_imported(&mut import, outcome, records.then_some(sequence)),
-            Err(_) if self.publisher.has_pending_record() => {
-                self.note_unsigned(&mut import, &salts);
-            }
-            Err(_) => {}
+        if let Ok(outcome) = &result {
+            import.count(outcome, records);
         }
         self.store_import(&import);
         Ok(result)
@@ -304,13 +298,14 @@ impl WriteExecutor<'_, '_> {
         }))
     }
 
-    /// Adds a batch to its import. If it recorded activity, `after` is the feed's head before it.
-    fn count_imported(
-        &mut self,
-        import: &mut ImportRow,
-        changed: &WriteOutcome,
-        after: Option<u64>,
-    ) {
+    pub(super) fn store_import(&mut self, import: &ImportRow) {
+        self.work.draft.put(ImportRow::key(import.id), import);
+    }
+}
+
+impl ImportRow {
+    /// Adds a batch. `records` says that it has recorded activity at the counter.
+    fn count(&mut self, changed: &WriteOutcome, records: bool) {
         let (applied, irreversible) = match changed {
             WriteOutcome::Loans(reported) => {
                 let outcomes = || {
@@ -331,7 +326,7 @@ impl WriteExecutor<'_, '_> {
                     .filter(|it| **it == StatementOutcome::InEffect)
                     .count();
                 // An undo withdraws recorded activity, but cannot bring back what other statements ended.
-                (written, if after.is_some() { 0 } else { written })
+                (written, if records { 0 } else { written })
             }
             WriteOutcome::Customers(changed) => {
                 let count = (changed.added + changed.changed + changed.removed) as usize;
@@ -340,51 +335,10 @@ impl WriteExecutor<'_, '_> {
             _ => return,
         };
 
-        import.applied += applied as u64;
-        import.irreversible += irreversible as u64;
-        if let Some(after) = after {
-            let feed = self.feeds.own.number.0;
-            let last = self.feeds.heads.sequence(self.feeds.own);
-            for sequence in after + 1..=last {
-                let record = ImportedRecord {
-                    feed,
-                    sequence,
-                    ..ImportedRecord::default()
-                };
-                note_written(&record, import.id, self.work);
-                import.records.push(record);
-            }
-        }
+        self.applied += applied as u64;
+        self.irreversible += irreversible as u64;
     }
 
-    /// Notes activities whose signature was lost. They may still become the feed's next records.
-    fn note_unsigned(&self, import: &mut ImportRow, salts: &[u64]) {
-        let feed = self.feeds.own.number.0;
-        let head = self.feeds.heads.sequence(self.feeds.own);
-        // Only the first attempt has reached the signer.
-        if import
-            .records
-            .iter()
-            .all(|it| (it.feed, it.sequence) <= (feed, head))
-        {
-            let sequences = (head + 1..).take(salts.len().div_ceil(MAX_STATEMENTS));
-            import
-                .records
-                .extend(sequences.map(|sequence| ImportedRecord {
-                    feed,
-                    sequence,
-                    salts: salts.to_vec(),
-                    is_repeated: false,
-                }));
-        }
-    }
-
-    pub(super) fn store_import(&mut self, import: &ImportRow) {
-        self.work.draft.put(ImportRow::key(import.id), import);
-    }
-}
-
-impl ImportRow {
     /// The effect of its batches so far, and of further ones.
     fn effect_with(&self, more: &[MeasureChangeRow]) -> EffectRow {
         self.measures.iter().chain(more).copied().collect()
@@ -393,21 +347,6 @@ impl ImportRow {
     fn is_open(&self, now: Time) -> bool {
         self.state() == ImportState::Open && now.minus(OPEN_FOR).micros() < self.started_at
     }
-}
-
-/// The salt prefixes of the activities that a change records.
-fn activity_salts(change: &Write) -> Vec<u64> {
-    let Write::Statements { drafts, .. } = change else {
-        return Vec::new();
-    };
-    let activities = drafts
-        .iter()
-        .filter(|it| matches!(it.statement, Statement::Activity(_)));
-    activities.map(|it| salt_prefix(&it.salt)).collect()
-}
-
-pub(super) fn salt_prefix(salt: &[u8; SALT_BYTES]) -> u64 {
-    u64::from_be_bytes(*salt.first_chunk().expect("a salt has 16 bytes"))
 }
 
 fn owner(author: &Actor) -> String {

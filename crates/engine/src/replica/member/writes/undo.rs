@@ -4,7 +4,6 @@ use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause
 use interlock_types::audit::AuditFacts;
 use interlock_types::effects::ImportKind;
 
-use super::imports::salt_prefix;
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
 use crate::ledger::rows::{ImportRow, ImportState, LoanRow, QueuedWrite, StoredRow as _};
 use crate::ledger::{
@@ -90,8 +89,9 @@ impl EvidenceReader<'_> {
             let Entry::Kept { salt, .. } = entry else {
                 continue;
             };
+            let prefix = u64::from_be_bytes(*salt.first_chunk().expect("a salt has 16 bytes"));
             // If the import's signature was lost, another record may have this sequence number.
-            if !place.salts.is_empty() && !place.salts.contains(&salt_prefix(salt)) {
+            if !place.salts.is_empty() && !place.salts.contains(&prefix) {
                 continue;
             }
             let Some(Statement::Activity(activity)) = entry.statement().and_then(Statement::reread)

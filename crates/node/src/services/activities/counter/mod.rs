@@ -11,12 +11,17 @@ mod erased;
 mod person;
 mod switch;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow};
 use interlock_engine::local::{Actor, Mode};
-use interlock_engine::replica::{ActivityChange, IdempotencyKey, Published, Repeated, Write};
-use interlock_record::{ActivityKind, Statement, WithdrawCause, hex, unhex};
+use interlock_engine::replica::{
+    ActivityChange, IdempotencyKey, OBSERVED_WHEN_SIGNED, Published, Repeated, Write,
+};
+use interlock_record::{
+    Activity, ActivityKind, Statement, SubjectTag, Time, WithdrawCause, hex, unhex,
+};
+use interlock_rules::charter::day_of;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{self, Entry, time};
@@ -31,7 +36,7 @@ pub(in crate::services) use self::entries::{
 pub(in crate::services) use self::erased::counted_loans;
 pub(in crate::services) use self::person::{CountedPerson, counted_disputes, opened_disputes};
 use super::check::Application;
-use super::feeds::FeedSharing;
+use super::feeds::WithoutCounter;
 use super::in_effect;
 use super::own::OwnCase;
 use super::sharing::{ActivityDispute, Sharing};
@@ -83,8 +88,8 @@ impl Sharing for CounterSharing<'_> {
             read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;
         let sender = import.as_ref().map_or(0, sender_of);
 
-        // An activity without a number is identified by the request's token and its index.
         let token = hex(&token(request.as_ref())?);
+        let mut unnumbered = UnnumberedLoans::default();
         let mut entries = Vec::new();
         for Draft {
             index,
@@ -96,10 +101,11 @@ impl Sharing for CounterSharing<'_> {
             let Statement::Activity(activity) = statement else {
                 continue;
             };
-            let draft =
-                counter
-                    .key
-                    .draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
+            let unique = match activity.kind {
+                ActivityKind::Applied => format!("\0{token}/{index}"),
+                ActivityKind::Granted => unnumbered.identify(activity, node.now()),
+            };
+            let draft = counter.key.draft(node.me, activity, borrower, &unique);
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
 
@@ -148,7 +154,7 @@ impl Sharing for CounterSharing<'_> {
 
         // Close what is still in the feeds first. A retry has already done that.
         let is_retry = self.node.is_retry(request.as_ref());
-        let public = FeedSharing(self.node)
+        let public = WithoutCounter(self.node)
             .close(
                 origin,
                 None,
@@ -253,7 +259,7 @@ impl Sharing for CounterSharing<'_> {
         let answer = counter.call(&node.counter_context, operation).await?;
 
         // Also dispute what is still in the feeds.
-        let public = FeedSharing(node)
+        let public = WithoutCounter(node)
             .dispute(origin, None, dispute, person)
             .await?;
 
@@ -333,7 +339,7 @@ impl Sharing for CounterSharing<'_> {
             Some(import) => Some(undo_at_counter(self.node, import).await?),
             None => None,
         };
-        let public = FeedSharing(self.node)
+        let public = WithoutCounter(self.node)
             .preview(changes.clone(), undo)
             .await?
             .previews;
@@ -435,6 +441,25 @@ impl CounterSharing<'_> {
             })
         };
         read_store(move || cases.into_iter().map(ids).collect()).await
+    }
+}
+
+/// How many loans without a number a request has had so far, by borrower and time.
+#[derive(Default)]
+struct UnnumberedLoans(BTreeMap<(SubjectTag, i64), u32>);
+
+impl UnnumberedLoans {
+    /// What stands in for a loan's number: the time of its grant, or else today's date, and its place among the
+    /// request's loans of that borrower and time. So a loan that is sent again is recognised.
+    fn identify(&mut self, loan: &Activity, now: Time) -> String {
+        let when = if loan.observed_at == OBSERVED_WHEN_SIGNED {
+            day_of(now)
+        } else {
+            loan.observed_at.micros()
+        };
+        let count = self.0.entry((loan.subject, when)).or_default();
+        *count += u32::from(loan.case_ref.is_none());
+        format!("\0granted/{when}/{count}")
     }
 }
 

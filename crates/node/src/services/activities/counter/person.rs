@@ -348,7 +348,7 @@ impl CountedPerson {
             .all(|it| part.activities.iter().any(|told| facts(told) == facts(it)));
         // An exemption or simulated mode may have left the applicant without any measure.
         let had_effect = self.last_row(at).and_then(|it| it.summary.measure) > Some(0);
-        (self.uses_counter || (had_effect && !is_told)).then_some(reasons)
+        (self.uses_counter || reasons.degraded || (had_effect && !is_told)).then_some(reasons)
     }
 
     /// Adds what the borrower may see: the reasons, but not how many others have used an identifier.

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, index_key};
 use interlock_engine::replica::{FeedActivity, Input, record_at};
 use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
 use interlock_rules::limits::activity_kept;
@@ -15,6 +15,7 @@ use tonic::Status;
 
 use crate::counter::plan::encoded;
 use crate::counter::{Counter, erased_at, unavailable};
+use crate::services::activities::feeds::NEEDS_COUNTER;
 use crate::services::activities::list::STATEMENTS_PER_PAGE;
 use crate::services::common::person::Origin;
 use crate::services::common::requests::Draft;
@@ -45,9 +46,7 @@ impl WriteContext {
                 "a trustee can only close activity and resolve disputes",
             ));
         }
-        let counter = self
-            .counter()?
-            .ok_or_else(|| unavailable("this member still shares through the feeds"))?;
+        let counter = self.counter()?.ok_or_else(|| unavailable(NEEDS_COUNTER))?;
         // The node needs the tombstones of all deleted entries, or it would record an erased one again.
         if !self.reconcile(counter).await? {
             return Err(unavailable(
@@ -154,8 +153,8 @@ fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, L
     Ok(erased)
 }
 
-/// Reads a page of activities that are not too old to keep. The response has the number of skipped ones
-/// and the next page's token. Blocks.
+/// Reads a page of activities that are not too old to keep. The response has the numbers of skipped and
+/// lost ones, and the next page's token. Blocks.
 fn feed_activities(
     node: &ReadContext,
     from: Position,
@@ -202,9 +201,17 @@ fn feed_activities(
                 }
                 match reader.feed_activity(&named)?.filter(is_kept) {
                     Some(state) => found.push((named, state)),
-                    None => page.skipped += 1,
+                    None => {
+                        page.skipped += 1;
+                        page.lost += u32::from(reader.has_lost_number(&named)?);
+                    }
                 }
             }
+            // Backups omit activity, so these are applications and loans that no peer has returned.
+            let missing = node
+                .store
+                .prefix(Column::Holes, &index_key(feed, sequence))?;
+            page.lost += u32::try_from(missing.len()).unwrap_or(u32::MAX);
             read += u64::from(record.header().statements).max(1);
             done = 0;
         }
@@ -230,7 +237,7 @@ fn needs_entry(state: &FeedActivity) -> bool {
     let was_sent = state
         .loan
         .as_ref()
-        .is_some_and(|it| it.counted.is_some() && it.grant.is_some());
+        .is_some_and(|it| it.counted.is_some() && it.counted().has_run);
     !was_sent && !state.is_retracted && state.end != Some(WithdrawCause::DisputeUpheld)
 }
 

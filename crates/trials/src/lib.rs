@@ -12,6 +12,7 @@ pub mod limits;
 pub mod random_statements;
 
 pub mod checks;
+pub mod feed_activity;
 pub mod network;
 pub mod raw_signer;
 pub mod trial;

@@ -1,6 +1,7 @@
-//! The checks that a lender's node keeps, with a counter and in the feeds.
+//! The checks that a lender's node keeps, with a counter and without one.
 
 use interlock_record::{Span, Time, hex};
+use interlock_test_support::program::complete_policy;
 use interlock_wire::v1::{self, IdType, Measure};
 use prost_types::Timestamp;
 use serde_json::{Value, json};
@@ -189,7 +190,11 @@ async fn a_ring_counts_as_own_evidence_if_the_lender_has_seen_enough_of_it() {
         check(acme, who, &[(IdType::Device, "tablet-8")]).await;
     }
     for (lender, alone) in [(bolt, "NONE"), (acme, "REVIEW")] {
-        report(lender, 11, "WRITTEN_OFF --applied-measure LOCK");
+        report(
+            lender,
+            11,
+            "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1",
+        );
         eventually("the default counts", async || {
             let got = measures(acme, 14, "tablet-8").await;
             if got == json!(["REVIEW", alone]) {
@@ -330,7 +335,9 @@ async fn review_and_preview(consortium: &Consortium, file: &std::path::Path) -> 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
-    let rig = Rig::new(found(2), Backing::Memory).run().await;
+    let policy = complete_policy(POLICY);
+    let consortium = Consortium::found_governed_with(&["acme", "bolt"], &policy, |_| String::new());
+    let rig = Rig::new(consortium, Backing::Memory).run().await;
     let (acme, file) = (rig.node(0), rig.consortium.path("proposed.toml"));
     check(rig.node(1), 1, &[]).await;
     for who in [1, 2] {
@@ -351,7 +358,7 @@ async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
         ),
         ("\"7d\"", "\"3d\"", json!([]), 1),
     ] {
-        std::fs::write(&file, POLICY.replace(from, to)).expect("it is writable");
+        std::fs::write(&file, complete_policy(&POLICY.replace(from, to))).expect("it is writable");
         for answer in review_and_preview(&rig.consortium, &file).await {
             let listed = answer["borrowers"].as_array().expect("a list").iter();
             let listed: Value = listed
@@ -370,8 +377,8 @@ async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave() {
-    let policy =
-        POLICY.replace("CRITICAL = 4", "CRITICAL = 60") + "[[measure.OBSERVE.rule]]\npoints = 10\n";
+    let policy = super::flags_only::policy().replace("CRITICAL = 4", "CRITICAL = 60")
+        + "[[measure.OBSERVE.rule]]\npoints = 10\n";
     let consortium =
         Consortium::found_governed_with(&["acme", "bolt", "cato"], &policy, |_| String::new());
     consortium.nodes[2].reconfigure(|config| config["local"]["simulated"] = true.into());
@@ -380,11 +387,15 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
     a_mistake_loses_all_of_its_checks(acme).await;
     a_mistake_loses_all_of_its_checks(simulating).await;
     for node in [bolt, simulating] {
-        report(node, 1, "WRITTEN_OFF --applied-measure LOCK");
+        report(
+            node,
+            1,
+            "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1",
+        );
     }
     for (node, expected) in [
         (bolt, ["OBSERVE", "OBSERVE"]),
-        (acme, ["REVIEW", "NONE"]),
+        (acme, ["OBSERVE", "NONE"]),
         (simulating, ["NONE", "OBSERVE"]),
     ] {
         consortium.agreed().await;
@@ -394,64 +405,9 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
             json!([expected])
         );
     }
-    eventually(
-        "the account's measure applies, and the letter gives the reason once",
-        async || {
-            let text = letter(acme, 1, None).await;
-            if text.contains("When we checked") {
-                Err(text)
-            } else {
-                Ok(())
-            }
-        },
-    )
-    .await;
-    about(bolt, 1, "activity close --case-ref A-1 --cause ERROR");
-    consortium.agreed().await;
-    let text = letter(acme, 1, None).await;
-    assert!(
-        text.contains("When we checked") && text.contains("at 2 lenders"),
-        "{text}"
-    );
-    assert!(
-        !letter(simulating, 1, None)
-            .await
-            .contains("When we checked")
-    );
-    let explained = about(acme, 1, "explain");
-    assert_eq!(
-        [
-            &explained["seen"]["lenders"],
-            &explained["last_check"]["seen"]["lenders"]
-        ],
-        [1, 2]
-    );
-
-    let file = consortium.path("proposed.toml");
-    for (from, to, note) in [
-        (
-            "\"REVIEW\"",
-            "\"REDUCE_LIMIT\"",
-            "stricter for 1 and milder for 0",
-        ),
-        (
-            "lenders = 2",
-            "lenders = 3",
-            "stricter for 0 and milder for 1",
-        ),
-    ] {
-        std::fs::write(&file, policy.replace(from, to)).expect("it is writable");
-        for answer in review_and_preview(&consortium, &file).await {
-            assert!(answer["caveats"].to_string().contains(note), "{answer}");
-        }
-    }
 
     let signed = "--until 30d --by li --why test";
     about(acme, 1, &format!("review override --measure LOCK {signed}"));
-    assert!(
-        letter(acme, 1, None).await.contains("When we checked"),
-        "a lock hides no reason"
-    );
     about(bolt, 1, &format!("review exempt --greatest NONE {signed}"));
     for (node, measure) in [(acme, "LOCK"), (bolt, "NONE")] {
         try_check(node, application(1, "B-1", &[]))
@@ -463,60 +419,52 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn partial_counts_are_stored_as_partial() {
-    let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(1)
-        .reconfigure(|config| drop(config.remove("counter")));
+    let rig = Rig::with_own_charter(found(2), Backing::Memory);
+    super::mark_switched(rig.node(0));
     let rig = rig.run().await;
-    for node in [rig.node(0), rig.node(1)] {
-        eventually("it notices", async || {
-            node.status()
-                .await
-                .counts_partial
-                .then_some(())
-                .ok_or_else(String::new)
-        })
-        .await;
-        assert_eq!(
-            about(node, 1, "activity check --case-ref A-1")["counts_partial"],
-            true
-        );
-        assert_eq!(
-            exported(node, "A-1", &["complete", "counts_partial"]),
-            json!([[true, true]])
-        );
-        let (person, page) = (crate::importing::person(1), node.path("person.html"));
-        let explained = about(node, 1, "explain");
-        let has_counts = explained["counter"].is_null();
-        assert_eq!(explained["last_check_partial"], true);
-        assert_eq!(explained["counts_partial"] == true, has_counts);
-        for language in [&[][..], &["--lang", "en"]] {
-            let text = run(&[
-                &["explain", "--id-number", &person, "--node", &node.api()],
-                language,
-            ]
-            .concat());
-            assert_eq!(
-                text.matches("may be too low").count(),
-                1 + usize::from(has_counts),
-                "{text}"
-            );
-            assert!(text.contains("last check, "), "{text}");
-        }
-        run(&[
-            "report",
-            "person",
-            "--id-number",
-            &person,
-            "--lang",
-            "en",
-            "--out",
-            word(&page),
-            "--node",
-            &node.api(),
-        ]);
-        let page = std::fs::read_to_string(page).expect("the program wrote it");
-        assert!(page.contains("The answer was incomplete."), "{page}");
+    let node = rig.node(0);
+    eventually("it notices", async || {
+        node.status()
+            .await
+            .counts_partial
+            .then_some(())
+            .ok_or_else(String::new)
+    })
+    .await;
+    assert_eq!(
+        about(node, 1, "activity check --case-ref A-1")["counts_partial"],
+        true
+    );
+    assert_eq!(
+        exported(node, "A-1", &["complete", "counts_partial"]),
+        json!([[true, true]])
+    );
+    let (person, page) = (crate::importing::person(1), node.path("person.html"));
+    let explained = about(node, 1, "explain");
+    assert_eq!(explained["last_check_partial"], true);
+    for language in [&[][..], &["--lang", "en"]] {
+        let text = run(&[
+            &["explain", "--id-number", &person, "--node", &node.api()],
+            language,
+        ]
+        .concat());
+        assert_eq!(text.matches("may be too low").count(), 1, "{text}");
+        assert!(text.contains("last check, "), "{text}");
     }
+    run(&[
+        "report",
+        "person",
+        "--id-number",
+        &person,
+        "--lang",
+        "en",
+        "--out",
+        word(&page),
+        "--node",
+        &node.api(),
+    ]);
+    let page = std::fs::read_to_string(page).expect("the program wrote it");
+    assert!(page.contains("The answer was incomplete."), "{page}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,6 +3,7 @@
 use interlock_client::Complaint;
 use serde_json::Value;
 
+use super::fixture::{applied, granted};
 use super::{Backing, Rig, about, all_sent, check, counts, found};
 use crate::eventually;
 use crate::importing::{day, person};
@@ -14,14 +15,6 @@ use crate::support::node::{Node, program};
 use crate::support::tokens::create;
 
 const DRAWDOWNS: u32 = 12;
-
-/// acme has tokens and strict four eyes. bolt forwards the disputes.
-fn strict(consortium: Consortium) -> Consortium {
-    let settings =
-        "[local]\nfour_eyes = true\nstrict_four_eyes = true\n[api]\ntokens = \"tokens.toml\"";
-    consortium.nodes[0].edit("node.toml", "[api]", settings);
-    consortium
-}
 
 pub(super) fn employee(node: &Node, name: &str) -> String {
     let roles = ["--role", "dispute", "--role", "review", "--role", "flag"];
@@ -84,7 +77,8 @@ async fn complain(acme: &Node, bolt: &Node) -> Complaint {
 
 /// Reports a loan of person 1 as overdue, and returns its flags so far.
 fn default_on(acme: &Node, loan: &str, as_of: &str, days: u32) -> Vec<String> {
-    let state = format!("--status OVERDUE --days-overdue {days} --applied-measure LOCK");
+    let state =
+        format!("--status OVERDUE --days-overdue {days} --applied-measure LOCK --notice-ref N-1");
     about(
         acme,
         1,
@@ -101,7 +95,7 @@ fn text(value: &Value) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_complaint_at_the_counter_is_answered_from_the_command_line() {
-    let rig = Rig::new(strict(found(2)), Backing::Memory).run().await;
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
     let acme = rig.node(0);
     let bolt = rig.node(1);
     draw_down(acme).await;
@@ -113,16 +107,16 @@ async fn a_complaint_at_the_counter_is_answered_from_the_command_line() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_complaint_in_the_feeds_is_answered_from_the_command_line() {
-    let consortium = strict(found(2)).run(2).await;
-    let acme = &consortium.nodes[0];
-    let bolt = &consortium.nodes[1];
-    draw_down(acme).await;
-    eventually("bolt has the loans", async || {
-        let loans = about(bolt, 1, "explain")["seen"]["loans"].take();
-        (loans == DRAWDOWNS).then_some(()).ok_or(loans.to_string())
-    })
-    .await;
-    answer_by_command(acme, bolt).await;
+    let mut consortium = found(2).run(2).await;
+    let mut stored = vec![applied(&person(1), "A-1"), applied(&person(2), "A-2")];
+    stored.extend((1..=DRAWDOWNS).map(|it| granted(&person(1), &format!("D-{it}"))));
+    consortium.nodes[0].store_activity(&stored).await;
+    for loan in ["D-1", "D-2"] {
+        let report = format!("loan report {loan} --as-of 2d --status CURRENT");
+        about(&consortium.nodes[0], 1, &report);
+    }
+    consortium.agreed().await;
+    answer_by_command(&consortium.nodes[0], &consortium.nodes[1]).await;
 }
 
 async fn answer_by_command(acme: &Node, bolt: &Node) {
@@ -209,7 +203,7 @@ async fn answer_by_command(acme: &Node, bolt: &Node) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_console_answers_and_approves_a_complaint() {
-    let rig = Rig::new(strict(found(2)), Backing::Memory).run().await;
+    let rig = Rig::new(found(2), Backing::Memory).run().await;
     let acme = rig.node(0);
     let bolt = rig.node(1);
     draw_down(acme).await;
@@ -283,7 +277,7 @@ async fn flags_are_disputed_by_short_references_and_each_approval_checks_its_eff
     // One CRITICAL flag locks.
     let policy = super::POLICY.replace("points = 100", "points = 4");
     let consortium = Consortium::found_governed_with(&["acme", "bolt"], &policy, |_| String::new());
-    let consortium = strict(consortium).run(2).await;
+    let consortium = consortium.run(2).await;
     let acme = &consortium.nodes[0];
     let bolt = &consortium.nodes[1];
     let [li, wang] = ["li", "wang"].map(|name| employee(acme, name));

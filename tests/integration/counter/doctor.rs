@@ -33,7 +33,8 @@ async fn doctor_counts_running_loans_until_they_are_shared_or_end() {
         .await;
     };
     for loan in ["L-1", "L-2", "L-3"] {
-        report(&format!("{loan} --status CURRENT --as-of 2d"));
+        let arrears = "--days-overdue 1 --applied-measure NONE --notice-ref N-1";
+        report(&format!("{loan} --status OVERDUE --as-of 2d {arrears}"));
     }
     expect(Some("3 of 3")).await;
     report("L-1 --status CURRENT --as-of 1d --record-activity --granted-at 9d");

@@ -1,24 +1,14 @@
-//! A loan whose report has added a document, at the counter and in the feeds.
+//! A loan whose report has added a document.
 
 use interlock_wire::v1::{self, IdType};
 
 use super::{Backing, Rig, check, found, identifier, report};
 use crate::support::approvals::owner;
-use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_loan_is_closed_by_its_first_document_at_the_counter() {
+async fn a_loan_is_closed_by_its_first_document() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
-    close_by_first_document(rig.node(0)).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_loan_is_closed_by_its_first_document_in_the_feeds() {
-    let consortium = found(1).run(1).await;
-    close_by_first_document(&consortium.nodes[0]).await;
-}
-
-async fn close_by_first_document(node: &Node) {
+    let node = rig.node(0);
     for (who, cause) in [(1, "REPAID"), (2, "ERROR")] {
         let passport = format!("USA91023924{who}");
         let loans = async || {
@@ -49,14 +39,7 @@ async fn close_by_first_document(node: &Node) {
         assert_eq!(preview.previews[0].state(), v1::ActivityState::Open);
 
         let close = format!("activity close --cause {cause} {loan}");
-        // In the feeds, ERROR also retracts the statement that the report has replaced.
-        let has_counter = node.status().await.counter.is_some();
-        let closed = if cause == "ERROR" && !has_counter {
-            2
-        } else {
-            1
-        };
-        assert_eq!(node.ask(&close).success()["closed"], closed);
+        assert_eq!(node.ask(&close).success()["closed"], 1);
         assert_eq!(loans().await, 0);
         assert_eq!(node.ask(&close).json["closed"], 0);
     }

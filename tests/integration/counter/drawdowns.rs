@@ -11,6 +11,7 @@ use interlock_wire::v1::{self, IdType, Measure};
 use serde_json::json;
 
 use super::checks::{exported, letter};
+use super::fixture::granted;
 use super::losses::{database, has_copied};
 use super::members::Caller;
 use super::replays::import;
@@ -23,6 +24,7 @@ use crate::eventually;
 use crate::importing::{day, person};
 use crate::program::terminal::{terminal, typing};
 use crate::support::approvals::owner;
+use crate::support::commands::CONSENT;
 use crate::support::consortium::run;
 use crate::support::hostile::reason;
 use crate::support::node::Node;
@@ -34,16 +36,18 @@ on_both_stores! {
 }
 
 /// Names the loan that [`report`] shares.
-fn drawdown(who: usize, more: &[(IdType, &str)]) -> v1::CheckDrawdownRequest {
+pub(super) fn drawdown(who: usize, more: &[(IdType, &str)]) -> v1::CheckDrawdownRequest {
     v1::CheckDrawdownRequest {
         applicant: application(who, "", more).applicant,
         loan: format!("L-{who}"),
+        purpose: "test".to_owned(),
+        consent: "K-1".to_owned(),
         ..Default::default()
     }
 }
 
 /// The answer, or the reason of the refusal.
-async fn ask(
+pub(super) async fn ask(
     node: &Node,
     request: v1::CheckDrawdownRequest,
 ) -> Result<v1::CheckApplicationResponse, String> {
@@ -54,18 +58,10 @@ async fn ask(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_running_shared_loan_is_required_at_the_counter() {
+async fn a_running_shared_loan_is_required() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
-    requires_a_loan(rig.node(0), rig.node(1)).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_running_shared_loan_is_required_in_the_feeds() {
-    let consortium = found(2).run(2).await;
-    requires_a_loan(&consortium.nodes[0], &consortium.nodes[1]).await;
-}
-
-async fn requires_a_loan(acme: &Node, bolt: &Node) {
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
     let phone = [(IdType::Phone, "13912345678")];
     report(acme, 1, "CURRENT --phone 13912345678");
     about(acme, 2, "activity record --kind GRANTED --case-ref L-2");
@@ -84,7 +80,11 @@ async fn requires_a_loan(acme: &Node, bolt: &Node) {
     report(acme, 3, "CURRENT");
     report(acme, 3, "SETTLED");
     let current = format!("--as-of {} --status CURRENT", now());
-    about(acme, 4, &format!("loan report L-4 {current}"));
+    about(
+        acme,
+        4,
+        &format!("loan report L-4 {current} --keep-private"),
+    );
     about(
         acme,
         5,
@@ -145,7 +145,7 @@ async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
     };
     assert_eq!(seen().await, (Measure::None, 1, 0, true));
     let command = format!(
-        "loan check L-1 --id-number {} --passport {PASSPORT}",
+        "loan check L-1 --id-number {} --passport {PASSPORT} {CONSENT}",
         person(1)
     );
     assert!(
@@ -221,6 +221,8 @@ async fn a_terminal_and_a_pipe_name_the_threshold() {
         "L-1",
         "--id-number",
         &borrower,
+        "--purpose=test",
+        "--consent=K-1",
         "--node",
         &api,
     ];
@@ -345,7 +347,7 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
         acme,
         1,
         &format!(
-            "loan report L-2 --status CURRENT --as-of {0} --granted-at {0}",
+            "loan report L-2 --status CURRENT --as-of {0} --granted-at {0} --keep-private",
             now()
         ),
     );
@@ -455,7 +457,9 @@ async fn checks_are_destroyed_with_their_loan_at_the_counter() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn checks_are_destroyed_with_their_loan_in_the_feeds() {
-    let consortium = found(1).run(1).await;
+    let mut consortium = super::flags_only::found(1).run(1).await;
+    let loans = [1, 2, 3, 4, 5].map(|who| granted(&person(who), &format!("L-{who}")));
+    consortium.nodes[0].store_activity(&loans).await;
     a_mistaken_loan_loses_its_checks(&consortium.nodes[0]).await;
 }
 
@@ -503,19 +507,11 @@ async fn a_mistaken_loan_loses_its_checks(node: &Node) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_undo_destroys_checks_at_the_counter() {
+async fn only_undone_loans_lose_their_checks() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     has_copied(rig.node(0)).await;
-    only_undone_loans_lose_their_checks(rig.node(0)).await;
-}
+    let node = rig.node(0);
 
-#[tokio::test(flavor = "multi_thread")]
-async fn an_undo_destroys_checks_in_the_feeds() {
-    let consortium = found(1).run(1).await;
-    only_undone_loans_lose_their_checks(&consortium.nodes[0]).await;
-}
-
-async fn only_undone_loans_lose_their_checks(node: &Node) {
     // A new grant date also withdraws an activity as a mistake.
     report(node, 3, "CURRENT");
     about(node, 3, "loan check L-3");
@@ -562,10 +558,7 @@ async fn only_undone_loans_lose_their_checks(node: &Node) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_node_and_the_counter_log_a_drawdown_check() {
-    let rig = Rig::new(found(1), Backing::Memory);
-    rig.node(0)
-        .reconfigure(|config| config["lookups"]["log"] = "lookups".into());
-    let rig = rig.run().await;
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     report(acme, 1, "CURRENT");
     let request = v1::CheckDrawdownRequest {

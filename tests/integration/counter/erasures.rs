@@ -87,7 +87,11 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
         }
         assert_eq!(counts(acme, who).await.1, 0);
     }
-    let overdue = report(acme, 3, "OVERDUE --days-overdue 40 --applied-measure NONE");
+    let overdue = report(
+        acme,
+        3,
+        "OVERDUE --days-overdue 40 --applied-measure NONE --notice-ref N-1",
+    );
     assert!(
         warns(&overdue),
         "another remark does not hide it: {overdue}"
@@ -108,16 +112,11 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
     .await;
     assert!(found.state() == v1::ActivityState::Ended && warns(&found.why.as_str().into()));
     let file = acme.path("book.csv");
-    let book = format!(
-        "loan,id_number,granted_at,status\nL-4,{},{},CURRENT\n",
-        person(4),
-        day(5)
-    );
-    std::fs::write(&file, book).expect("it is writable");
     for import in [
         "activity import".to_owned(),
         format!("loan import --record-activity --as-of {}", now()),
     ] {
+        super::write_book(&file, 4, &import);
         let output = acme.ask(&format!("{import} {}", file.display()));
         assert!(warns(&format!("{output:?}").into()), "{output:?}");
     }
@@ -227,7 +226,10 @@ async fn resend_to_restored_node(rig: Rig) {
     about(
         rig.node(0),
         7,
-        &format!("loan report L-7 --as-of {} --status CURRENT", now()),
+        &format!(
+            "loan report L-7 --as-of {} --status CURRENT --keep-private",
+            now()
+        ),
     );
     let (file, imported_at) = (rig.node(0).path("book.csv"), now());
     let book = format!(

@@ -6,6 +6,7 @@ use super::{
     Backing, Rig, all_sent, application, counts, document, found, refusal, report, try_check,
 };
 use crate::support::approvals::owner;
+use crate::support::calls::lookup_request;
 
 async fn outage(backing: Backing) {
     let mut rig = Rig::new(found(2), backing).run().await;
@@ -32,7 +33,7 @@ async fn outage(backing: Backing) {
     let lookup = client
         .call(&v1::LookupRequest {
             subjects: vec![document(1)],
-            ..Default::default()
+            ..lookup_request()
         })
         .await
         .expect("it answers");
@@ -58,7 +59,11 @@ async fn outage(backing: Backing) {
     );
     assert!(acme.ask("dispute list").stderr.contains("may be missing"));
     report(acme, 1, "SETTLED");
-    report(acme, 2, "WRITTEN_OFF --applied-measure LOCK");
+    report(
+        acme,
+        2,
+        "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1",
+    );
     assert_eq!(acme.status().await.counter.expect("a counter").unsent, 2);
 
     rig.consortium.nodes[0].kill();
@@ -321,9 +326,9 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn a_leader_without_the_setting_publishes_nothing_once_its_cluster_has_switched() {
-        let mut consortium = found(2);
+        let mut consortium = found(2).naming_counter();
         let mut cluster = Cluster::start(&mut consortium).await;
-        let mut rig = Rig::new(consortium, Backing::Memory);
+        let mut rig = Rig::with_own_charter(consortium, Backing::Memory);
         rig.start_counter().await;
         let (old, [new, _]) = cluster.roles().await;
         rig.connect(&cluster.nodes[new], 0);

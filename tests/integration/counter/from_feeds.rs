@@ -1,35 +1,48 @@
 //! The switch from the feeds keeps counts, journeys and open disputes.
 
-use interlock_record::{StatementId, hex};
+use interlock_record::{MAX_STATEMENTS, StatementId, hex};
 use interlock_wire::v1::{self, Outcome};
 use serde_json::json;
 
 use super::erasures::assert_withdrawn_from_feeds;
+use super::fixture::{StoredActivity, applied, granted};
 use super::losses::erase;
 use super::naming::counts_partial;
 use super::{
-    Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
-    report, resolve, try_check,
+    Backing, Rig, about, all_sent, check, counts, found, mark_switched, open_disputes, report,
+    resolve,
 };
 use crate::importing::person;
+use crate::support::commands::CONSENT;
 use crate::support::doctor::doctor_output;
 use crate::support::governed::word;
 use crate::support::node::Node;
 
 /// The counter runs, but no node uses it.
-async fn through_feeds(rig: Rig) -> Rig {
-    for node in &rig.consortium.nodes {
-        node.reconfigure(|config| drop(config.remove("counter")));
-    }
-    rig.run().await
+async fn before_switch(members: usize, backing: Backing) -> Rig {
+    Rig::with_own_charter(found(members), backing).run().await
+}
+
+/// Gives a member's feed this activity, and waits until all have it.
+async fn store(rig: &mut Rig, member: usize, activities: &[StoredActivity]) -> Vec<Vec<u8>> {
+    let ids = rig.consortium.nodes[member]
+        .store_activity(activities)
+        .await;
+    rig.consortium.agreed().await;
+    ids
+}
+
+fn loan(who: usize) -> StoredActivity {
+    granted(&person(who), &format!("L-{who}"))
 }
 
 async fn use_counter(rig: &mut Rig) {
     rig.consortium.agreed().await;
-    for index in 0..rig.consortium.nodes.len() {
-        rig.connect(rig.node(index), index);
-        rig.consortium.nodes[index].restart().await;
+    for node in &mut rig.consortium.nodes {
+        mark_switched(node);
+        node.restart().await;
     }
+    rig.consortium.connected(rig.consortium.nodes.len()).await;
 }
 
 /// The open disputes at the counter, and those in the feeds.
@@ -40,24 +53,20 @@ async fn queues(node: &Node) -> (Vec<v1::OpenDispute>, Vec<v1::OpenDispute>) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
-    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
-    for node in &rig.consortium.nodes {
-        let request = v1::CheckApplicationRequest {
-            journey: "market-1".into(),
-            ..application(1, "A-1", &[])
-        };
-        try_check(node, request).await.expect("it is answered");
+    let mut rig = before_switch(2, Backing::Memory).await;
+    let application = StoredActivity {
+        journey: Some("market-1".into()),
+        ..applied(&person(1), "A-1")
+    };
+    for member in 0..2 {
+        store(&mut rig, member, std::slice::from_ref(&application)).await;
     }
+    store(&mut rig, 0, &[2, 3, 4, 5, 6, 7].map(loan)).await;
     let acme = rig.node(0);
-    for who in 2..=6 {
-        report(acme, who, "CURRENT");
-    }
+    report(acme, 4, "CURRENT");
     let before_close = interlock_node::system::clock::now();
     report(acme, 3, "SETTLED");
     about(acme, 4, "activity close --case-ref L-4");
-    report(acme, 6, "SETTLED");
-    report(acme, 6, "CURRENT");
-    about(acme, 7, "activity record --kind GRANTED --case-ref L-7");
     report(acme, 7, "SETTLED");
     acme.ask("activity switch")
         .fails_with("COUNTER_UNAVAILABLE");
@@ -69,7 +78,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     let moved = acme.ask("activity switch").success();
     assert_eq!(
         moved,
-        json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 })
+        json!({ "applications": 1, "loans": 4, "disputes": 0, "skipped": 2 })
     );
     assert!(bolt.status().await.awaits_activity_move);
     for is_repeat in [false, true] {
@@ -102,7 +111,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     );
     assert_withdrawn_from_feeds(acme, 1, "A-1").await;
     assert_withdrawn_from_feeds(acme, 2, "L-2").await;
-    assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
+    assert_eq!(acme.ask("activity switch").success()["skipped"], 7);
     counts_partial(acme, false).await;
     let shared = format!(
         "--record-activity --granted-at {}",
@@ -123,11 +132,9 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dispute_that_spans_the_switch_keeps_its_deadline_and_takes_one_answer() {
-    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
-    check(rig.node(0), 1, &[]).await;
+    let mut rig = before_switch(2, Backing::Memory).await;
+    store(&mut rig, 0, &[applied(&person(1), "A-1"), loan(1), loan(2)]).await;
     for who in [1, 2] {
-        report(rig.node(0), who, "CURRENT");
-        rig.consortium.agreed().await;
         about(rig.node(1), who, "activity dispute --ground NOT_MINE");
     }
     use_counter(&mut rig).await;
@@ -162,27 +169,16 @@ async fn a_dispute_that_spans_the_switch_keeps_its_deadline_and_takes_one_answer
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed() {
-    let mut rig = through_feeds(Rig::new(found(1), Backing::Memory)).await;
-    let activities = (0..520).map(|who| v1::ActivityDraft {
-        subject: Some(document(who)),
-        kind: v1::ActivityKind::Granted.into(),
-        ..Default::default()
-    });
-    let request = v1::RecordActivityRequest {
-        activities: activities.collect(),
-        ..Default::default()
+    let mut rig = before_switch(1, Backing::Memory).await;
+    let unnumbered = |who| StoredActivity {
+        case_ref: None,
+        ..loan(who)
     };
-    let recorded = rig
-        .node(0)
-        .activities()
-        .await
-        .record_activity(request)
-        .await;
-    let first = recorded
-        .expect("it is signed")
-        .into_inner()
-        .statements
-        .remove(0);
+    let loans: Vec<_> = (0..520).map(unnumbered).collect();
+    let first = store(&mut rig, 0, &loans[..8]).await.remove(0);
+    for record in loans[8..].chunks(MAX_STATEMENTS) {
+        store(&mut rig, 0, record).await;
+    }
     use_counter(&mut rig).await;
     let acme = rig.node(0);
     let moved = acme.ask("activity switch").success();
@@ -217,8 +213,8 @@ async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_feeds() {
-    let mut rig = through_feeds(Rig::new(found(2), Backing::Memory)).await;
-    check(rig.node(0), 1, &[]).await;
+    let mut rig = before_switch(2, Backing::Memory).await;
+    store(&mut rig, 0, &[applied(&person(1), "A-1")]).await;
     use_counter(&mut rig).await;
     rig.node(0).ask("activity switch").success();
     let id = check(rig.node(0), 1, &[]).await.activity;
@@ -250,10 +246,8 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
-    let new_rig = || Rig::new(found(1), Backing::Memory);
-    assert_list_repays_recorded_loan(&through_feeds(new_rig()).await).await;
-    assert_list_repays_recorded_loan(&new_rig().run().await).await;
+async fn a_list_repays_a_recorded_loan() {
+    assert_list_repays_recorded_loan(&Rig::new(found(1), Backing::Memory).run().await).await;
 }
 
 async fn assert_list_repays_recorded_loan(rig: &Rig) {
@@ -310,7 +304,10 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
         let ask = |command: &str| acme.ask(command).success();
         let is_running = async || {
             all_sent(acme).await;
-            ask(&format!("activity check --case-ref A-0 {passport}"))["seen"]["loans"] == 1
+            ask(&format!(
+                "activity check --case-ref A-0 {passport} {CONSENT}"
+            ))["seen"]["loans"]
+                == 1
         };
         ask(&format!(
             "activity record --kind GRANTED --case-ref L-{who} {passport}"
@@ -326,7 +323,9 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
             );
             let was_running = is_running().await;
             let listed = [" --dry-run", ""].map(|option| {
-                let report = format!("loan report L-{who} --status {status} --as-of {now} {named}");
+                let report = format!(
+                    "loan report L-{who} --status {status} --as-of {now} {named} --keep-private"
+                );
                 ask(&format!("{report}{option}"))
                     .to_string()
                     .contains("WITHDRAWAL")
@@ -343,12 +342,14 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
 mod ci {
     use super::*;
     use crate::counter::stalled_outbox::{resume_during, stall};
+    use crate::released::releases::NEWEST_RELEASE;
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]
     async fn a_check_follows_the_withdrawal_of_its_moved_application() {
-        let mut rig = through_feeds(Rig::new(found(1), Backing::Postgres)).await;
-        let statement = check(rig.node(0), 1, &[]).await.activity;
+        let mut rig = before_switch(1, Backing::Postgres).await;
+        let application = applied(&person(1), "A-1");
+        let statement = store(&mut rig, 0, &[application]).await.remove(0);
         use_counter(&mut rig).await;
         let acme = rig.node(0);
         acme.ask("activity switch").success();
@@ -371,13 +372,14 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and the released program"]
     async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_entry() {
-        let Some(rig) = Rig::with_schema_1(found(2)) else {
+        let Some(released) = NEWEST_RELEASE.program() else {
             return;
         };
-        let mut rig = through_feeds(rig).await;
-        report(rig.node(0), 1, "CURRENT");
-        rig.consortium.agreed().await;
-        rig.connect(rig.node(0), 0);
+        let mut rig = Rig::with_own_charter(found(2), Backing::Postgres);
+        rig.released = Some(released);
+        let mut rig = rig.run().await;
+        store(&mut rig, 0, &[loan(1)]).await;
+        mark_switched(rig.node(0));
         rig.consortium.nodes[0].restart().await;
         let acme = rig.node(0);
         acme.ask("activity switch")
@@ -394,7 +396,7 @@ mod ci {
         assert_eq!(counts(acme, 1).await.1, 0);
         assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
         assert!(acme.status().await.awaits_activity_move);
-        rig.connect(rig.node(1), 1);
+        mark_switched(rig.node(1));
         rig.consortium.nodes[1].restart().await;
         for node in &rig.consortium.nodes {
             counts_partial(node, true).await;

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use interlock_counter::Memory;
 use interlock_record::SigningKey;
 
+use super::fixture::applied;
 use super::losses::{database, has_copied};
 use super::naming::counts_partial;
-use super::{Backing, Rig, all_sent, check, counts, found};
+use super::{Backing, Rig, all_sent, check, counts, found, mark_switched};
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::support::backups::{back_up, restored, start_from_backup};
@@ -137,7 +138,7 @@ async fn an_undo_covers_the_entries_that_are_still_to_be_resent() {
     let file = rig.consortium.path("book.csv");
     std::fs::write(
         &file,
-        format!("loan,id_number,granted_at\n{}", rows.concat()),
+        format!("case_ref,id_number,observed_at\n{}", rows.concat()),
     )
     .expect("it is writable");
     let import = format!("activity import {}", word(&file));
@@ -156,14 +157,12 @@ async fn an_undo_covers_the_entries_that_are_still_to_be_resent() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn activity_that_a_restored_node_gets_back_from_its_peers_awaits_the_move() {
-    let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(0)
-        .reconfigure(|config| drop(config.remove("counter")));
-    let mut rig = rig.run().await;
-    let mut backup = back_up(rig.node(0), "before");
-    check(rig.node(0), 1, &[]).await;
+    let mut rig = Rig::with_own_charter(found(2), Backing::Memory).run().await;
+    let acme = &mut rig.consortium.nodes[0];
+    let mut backup = back_up(acme, "before");
+    acme.store_activity(&[applied(&person(1), "A-1")]).await;
+    mark_switched(acme);
     rig.consortium.agreed().await;
-    rig.connect(rig.node(0), 0);
     for has_moved in [false, true] {
         let acme = &mut rig.consortium.nodes[0];
         acme.terminate().await;
@@ -171,7 +170,12 @@ async fn activity_that_a_restored_node_gets_back_from_its_peers_awaits_the_move(
         acme.signs().await;
         assert_eq!(acme.status().await.awaits_activity_move, !has_moved);
         if !has_moved {
-            acme.ask("activity switch").success();
+            let moved = acme.ask("activity switch");
+            assert!(
+                moved.stderr.contains("or content of 1 of your"),
+                "{moved:?}"
+            );
+            moved.success();
             backup = back_up(acme, "after");
         }
     }

@@ -1,4 +1,4 @@
-//! A counter gives the answers that the feeds give, and shows competitors nothing.
+//! A counter gives the answers that the feeds of 0.6.0 give, and shows competitors nothing.
 
 use interlock_node::system::clock::now;
 use interlock_record::{Span, Time};
@@ -8,12 +8,14 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
+use super::fixture::granted;
 use super::{
     Backing, POLICY, Rig, about, application, borrower, check, counts, document, found,
-    on_both_stores, open_disputes, report, resolve, stores, try_check,
+    mark_switched, on_both_stores, open_disputes, report, resolve, stores, try_check,
 };
 use crate::governance::peppers;
 use crate::importing::{day, person};
+use crate::released::releases::NEWEST_RELEASE;
 use crate::support::approvals::owner;
 use crate::support::consortium::Consortium;
 use crate::support::governed::word;
@@ -27,7 +29,7 @@ on_both_stores! {
         counts_and_links_survive_a_pepper_rotation,
         imports_are_repeatable_and_can_be_undone,
         an_undo_finds_all_batches_of_a_file,
-        undoing_a_repeated_import_leaves_the_first_as_in_the_feeds,
+        undoing_a_repeated_import_leaves_the_first,
         activity_from_before_the_switch_is_closed_but_not_added;
 }
 
@@ -155,6 +157,7 @@ async fn perform(
                 status: [Current, Current, Current, Settled, Sold, ReportedInError][first % 6]
                     .into(),
                 record_activity: second % 4 > 0,
+                keep_private: second % 4 == 0,
                 granted_at: Some(timestamp(start.minus(Span::from_days(3)))),
                 ..Default::default()
             };
@@ -177,7 +180,17 @@ async fn perform(
 }
 
 async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
-    let (rig, feeds) = tokio::join!(Rig::new(found(4), backing).run(), found(4).run(4));
+    let Some(released) = NEWEST_RELEASE.program() else {
+        return;
+    };
+    let mut feeds = found(4);
+    for node in &mut feeds.nodes {
+        node.set("loans.strict", true);
+        node.set("loans.confirm_reinstatement", true);
+        node.set("api.tokens", "tokens.toml");
+        node.start_program(&released);
+    }
+    let (rig, ()) = tokio::join!(Rig::new(found(4), backing).run(), feeds.connected(4));
     let (first, start) = (
         std::env::var("SEED").map_or(0, |it| it.parse().expect("a number")),
         now(),
@@ -230,7 +243,11 @@ async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
     let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(check(acme, 1, &device).await.known);
     assert_eq!(check(bolt, 1, &device).await.apply(), v1::Measure::Review);
-    report(acme, 1, "WRITTEN_OFF --applied-measure LOCK");
+    report(
+        acme,
+        1,
+        "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1",
+    );
     assert_eq!(counts(bolt, 1).await, (2, 1));
     let users = check(bolt, 4, &device).await.shared_identifiers[0].windows[0].counts;
     assert_eq!(
@@ -282,7 +299,7 @@ async fn an_undo_finds_all_batches_of_a_file(backing: Backing) {
     let rows: Vec<_> = (0..1_500)
         .map(|it| format!("L-{it},{},{}", person(it), day(5)))
         .collect();
-    let book = format!("loan,id_number,granted_at\n{}\n", rows.join("\n"));
+    let book = format!("case_ref,id_number,observed_at\n{}\n", rows.join("\n"));
     std::fs::write(&file, book).expect("it is writable");
     let import = |options: &str| {
         rig.node(0)
@@ -296,13 +313,14 @@ async fn an_undo_finds_all_batches_of_a_file(backing: Backing) {
 async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt, file) = (rig.node(0), rig.node(1), rig.consortium.path("book.csv"));
-    let write = |people: std::ops::Range<usize>| {
+    let write = |command: &str, people: std::ops::Range<usize>| {
+        let [number, date] = super::titles(command);
         let rows: Vec<_> = people
             .map(|it| format!("L-{it},{},{},CURRENT", person(it), day(5)))
             .collect();
         std::fs::write(
             &file,
-            format!("loan,id_number,granted_at,status\n{}\n", rows.join("\n")),
+            format!("{number},id_number,{date},status\n{}\n", rows.join("\n")),
         )
         .expect("it is writable");
     };
@@ -310,14 +328,14 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
         acme.ask(&format!("activity import {}{options}", word(&file)))
             .success()
     };
-    write(0..300);
+    write("activity", 0..300);
     assert_eq!([&import("")["recorded"], &import("")["known"]], [300, 300]);
     assert!(!stores(
         bolt,
         &check(acme, 299, &[]).await.identifiers[0].subject
     ));
     about(acme, 0, "activity record --kind GRANTED --case-ref L-0");
-    write(298..302);
+    write("loan", 298..302);
     let list = acme
         .ask(&format!(
             "loan import {} --as-of {} --record-activity",
@@ -331,14 +349,14 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
     );
 
     // The same file gives other rows here, whose undo leaves the loans.
-    write(0..300);
+    write("activity", 0..300);
     acme.ask(&format!(
         "imports undo {}",
         import(" --kind APPLIED")["import"]
     ))
     .success();
     assert_eq!(import(" --undo")["closed"], 297);
-    write(0..302);
+    write("activity", 0..302);
     assert_eq!(import(" --dry-run")["known"], 5);
     acme.ask(&format!("imports undo {}", list["import"]))
         .success();
@@ -353,11 +371,9 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
     );
 }
 
-async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Backing) {
-    let (rig, feeds) = (
-        Rig::new(found(1), backing).run().await,
-        found(1).run(1).await,
-    );
+async fn undoing_a_repeated_import_leaves_the_first(backing: Backing) {
+    let rig = Rig::new(found(1), backing).run().await;
+    let node = rig.node(0);
     let [file, overlapping] = [0..3, 2..4].map(|people| {
         let file = rig.consortium.path(&format!("book-{}.csv", people.start));
         let rows: Vec<_> = people
@@ -365,95 +381,115 @@ async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Bac
             .collect();
         std::fs::write(
             &file,
-            format!("loan,id_number,granted_at\n{}", rows.concat()),
+            format!("case_ref,id_number,observed_at\n{}", rows.concat()),
         )
         .expect("it is writable");
         file
     });
-    for node in [&feeds.nodes[0], rig.node(0)] {
-        let import = |options: &str| {
-            node.ask(&format!("activity import {}{options}", word(&file)))
-                .success()
-        };
-        let first = import("");
-        let mut repeats = Vec::new();
-        for _ in 0..2 {
-            about(node, 0, "activity close --case-ref L-0 --cause ERROR");
-            repeats.push(import(""));
-        }
-        for (undone, left) in [(&repeats[1], 2), (&first, 0)] {
-            node.ask(&format!("imports undo {}", undone["import"]))
-                .success();
-            assert_eq!(import(" --dry-run")["known"], left, "{undone}");
-        }
-
-        // A repeat does not keep a row that another file had too, once both files are undone.
-        let (first, _) = (import(""), import(""));
-        let other = node
-            .ask(&format!("activity import {}", word(&overlapping)))
+    let import = |options: &str| {
+        node.ask(&format!("activity import {}{options}", word(&file)))
+            .success()
+    };
+    let first = import("");
+    let mut repeats = Vec::new();
+    for _ in 0..2 {
+        about(node, 0, "activity close --case-ref L-0 --cause ERROR");
+        repeats.push(import(""));
+    }
+    for (undone, left) in [(&repeats[1], 2), (&first, 0)] {
+        node.ask(&format!("imports undo {}", undone["import"]))
             .success();
-        for (undone, left) in [(first, 1), (other, 0)] {
-            node.ask(&format!("imports undo {}", undone["import"]))
-                .success();
-            assert_eq!(import(" --dry-run")["known"], left, "{undone}");
-        }
+        assert_eq!(import(" --dry-run")["known"], left, "{undone}");
+    }
+
+    // A repeat does not keep a row that another file had too, once both files are undone.
+    let (first, _) = (import(""), import(""));
+    let other = node
+        .ask(&format!("activity import {}", word(&overlapping)))
+        .success();
+    for (undone, left) in [(first, 1), (other, 0)] {
+        node.ask(&format!("imports undo {}", undone["import"]))
+            .success();
+        assert_eq!(import(" --dry-run")["known"], left, "{undone}");
     }
 }
 
 async fn activity_from_before_the_switch_is_closed_but_not_added(backing: Backing) {
-    let consortium = found(2).run(2).await;
+    let mut rig = Rig::with_own_charter(found(2), backing).run().await;
+    let stored = [(1, "L-1"), (1, "L-2"), (2, "L-3"), (2, "L-4")];
+    let stored = stored.map(|(who, loan)| granted(&person(who), loan));
+    let acme = &mut rig.consortium.nodes[0];
+    acme.store_activity(&stored).await;
+    about(acme, 2, "activity dispute");
+    for dispute in open_disputes(acme).await {
+        resolve(acme, &dispute.flag, Outcome::Upheld)
+            .await
+            .expect("it is open");
+    }
+    mark_switched(acme);
+    acme.restart().await;
+    rig.consortium.connected(2).await;
+
+    let switched = rig.node(0);
+    let in_feeds = async || {
+        rig.consortium.agreed().await;
+        about(rig.node(1), 1, "explain")["seen"]["loans"].take()
+    };
     let loan = format!(
         "loan report L-1 --as-of {0} --status CURRENT --record-activity --granted-at {0}",
         day(2)
     );
-    about(&consortium.nodes[0], 1, &loan);
-    about(
-        &consortium.nodes[0],
-        1,
-        "activity record --kind GRANTED --case-ref L-2",
-    );
-    let stolen = [
-        &loan.replace("L-1", "L-3"),
-        "activity record --kind GRANTED --case-ref L-4",
-    ];
-    for command in stolen.into_iter().chain(["activity dispute"]) {
-        about(&consortium.nodes[0], 2, command);
-    }
-    for dispute in open_disputes(&consortium.nodes[0]).await {
-        resolve(&consortium.nodes[0], &dispute.flag, Outcome::Upheld)
-            .await
-            .expect("it is open");
-    }
-    let mut rig = Rig::new(consortium, backing);
-    rig.start_counter().await;
-    rig.consortium.nodes[0].restart().await;
-    rig.consortium.connected(2).await;
-    let (switched, public) = (rig.node(0), rig.node(1));
     assert_eq!(counts(switched, 1).await, (1, 0));
-    for command in stolen {
-        about(switched, 2, command);
-    }
+    about(switched, 2, &loan.replace("L-1", "L-3"));
+    about(switched, 2, "activity record --kind GRANTED --case-ref L-4");
     assert_eq!(
         counts(switched, 2).await,
         (1, 0),
         "upheld disputes still hold"
     );
     about(switched, 1, &loan);
-    assert_eq!(
-        [counts(switched, 1).await, counts(public, 1).await],
-        [(1, 1), (1, 2)]
-    );
+    assert_eq!(counts(switched, 1).await, (1, 1));
+    assert_eq!(in_feeds().await, 2);
 
     assert_eq!(
         about(switched, 1, "activity close --case-ref L-2")["closed"],
         1
     );
     report(switched, 1, "SETTLED");
-    rig.consortium.agreed().await;
-    assert_eq!(
-        [counts(switched, 1).await, counts(public, 1).await],
-        [(1, 0); 2]
-    );
+    assert_eq!(counts(switched, 1).await, (1, 0));
+    assert_eq!(in_feeds().await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_without_a_number_that_is_sent_again_counts_once() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    let start = now();
+    let record = async |ages: &[u32]| -> Vec<v1::StatementEffect> {
+        let drafts = ages.iter().map(|seconds| v1::ActivityDraft {
+            subject: Some(document(1)),
+            kind: ActivityKind::Granted.into(),
+            observed_at: Some(timestamp(start.minus(Span::from_secs(*seconds)))),
+            ..Default::default()
+        });
+        let request = v1::RecordActivityRequest {
+            activities: drafts.collect(),
+            ..Default::default()
+        };
+        let answer = owner(acme).call(&request).await.expect("it is answered");
+        answer
+            .outcomes
+            .iter()
+            .map(v1::StatementOutcome::effect)
+            .collect()
+    };
+
+    let new = v1::StatementEffect::InEffect;
+    let repeated = v1::StatementEffect::NoEffect;
+    assert_eq!(record(&[1]).await, [new]);
+    assert_eq!(record(&[1]).await, [repeated]);
+    assert_eq!(record(&[1, 1, 2]).await, [repeated, new, new]);
+    assert_eq!(counts(acme, 1).await.1, 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,14 +1,14 @@
-//! A warning has the same code in JSON as over gRPC.
+//! A refused report has the same code in JSON as over gRPC.
 
 use interlock_node::system::clock::now;
 use serde_json::json;
 
-use super::{Backing, Rig, about, found};
+use super::{Backing, Rig, found};
 use crate::importing::person;
 use crate::support::curl::{JSON, at_socket};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_warning_has_its_code_and_text_in_json() {
+async fn a_refusal_has_its_code_and_text_in_json() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     let document = at_socket(acme, "/openapi.json", &[]).json();
@@ -16,13 +16,12 @@ async fn a_warning_has_its_code_and_text_in_json() {
     assert_eq!(codes["type"], "string");
     assert!(codes.get("enum").is_none(), "the list is open");
 
-    // Neither loan is shared with the counter.
+    // Neither report says whether the loan is shared.
     let as_of = now().to_string();
-    let over_grpc = about(
-        acme,
-        1,
-        &format!("loan report L-1 --status CURRENT --as-of {as_of}"),
-    );
+    let report = format!("loan report L-1 --status CURRENT --as-of {as_of}");
+    let over_grpc = acme
+        .ask(&format!("{report} --id-number {}", person(1)))
+        .json;
     let request = json!({ "loans": [{
         "loan": "L-2",
         "borrower": { "identifiers": [{ "idType": "ID_TYPE_ID_NUMBER", "value": person(2) }] },

@@ -36,8 +36,11 @@ fn import(node: &Node, who: usize, as_of: Time, granted_at: Option<Time>) {
     );
     std::fs::write(&file, format!("loan,id_number,granted_at,status\n{row}\n"))
         .expect("it is writable");
-    node.ask(&format!("loan import {} --as-of {as_of}", word(&file)))
-        .success();
+    node.ask(&format!(
+        "loan import {} --as-of {as_of} --keep-private",
+        word(&file)
+    ))
+    .success();
 }
 
 pub(super) async fn restore(node: &mut Node, backup: &Path) {
@@ -84,7 +87,7 @@ async fn keep_summaries(rig: Rig) {
         about(
             node,
             who,
-            &format!("loan report {words} --as-of {at} --status CURRENT"),
+            &format!("loan report {words} --as-of {at} --status CURRENT --keep-private"),
         );
     };
     for who in 1..=3 {

@@ -8,34 +8,32 @@ use crate::importing::{day, person};
 use crate::support::approvals::owner;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn only_the_first_report_of_an_unshared_running_loan_warns() {
+async fn only_a_new_running_loan_must_say_whether_it_is_shared() {
     let rig = Rig::new(found(2), Backing::Memory).run().await;
     let acme = rig.node(0);
     assert!(report(acme, 1, "CURRENT")["why"].is_null());
     about(acme, 8, "activity record --kind GRANTED --case-ref L-8");
     all_sent(acme).await;
-    for (who, state, warns) in [
-        (1, "CURRENT", false),
-        (2, "CURRENT --dry-run", true),
-        (2, "CURRENT", true),
-        (2, "CURRENT", false),
-        (3, "SETTLED", false),
-        (4, "CURRENT --backfill", false),
-        (4, "OVERDUE --days-overdue 3 --applied-measure LOCK", true),
-        (8, "CURRENT", false),
+    let overdue = "OVERDUE --days-overdue 3 --applied-measure LOCK --notice-ref N-1";
+    let unshared = Some("LOAN_NOT_SHARED");
+    for (who, state, result, code) in [
+        (1, "CURRENT", "APPLIED", None),
+        (2, "CURRENT --dry-run", "REFUSED", unshared),
+        (2, "CURRENT", "REFUSED", unshared),
+        (2, "CURRENT --keep-private", "APPLIED", None),
+        (2, "CURRENT", "APPLIED", None),
+        (3, "SETTLED", "APPLIED", None),
+        (4, "CURRENT --backfill", "APPLIED", None),
+        (4, overdue, "APPLIED", unshared),
+        (8, "CURRENT", "APPLIED", None),
     ] {
-        let outcome = about(
-            acme,
-            who,
-            &format!("loan report L-{who} --as-of {} --status {state}", now()),
-        );
-        assert_eq!(outcome["result"], "APPLIED");
-        let code = outcome["why_diagnostic"]["code"].as_str();
-        assert_eq!(
-            code,
-            warns.then_some("LOAN_NOT_SHARED"),
-            "{who} {state}: {outcome}"
-        );
+        let report = format!("loan report L-{who} --as-of {} --status {state}", now());
+        let outcome = acme
+            .ask(&format!("{report} --id-number {}", person(who)))
+            .json;
+        assert_eq!(outcome["result"], result, "{who} {state}");
+        let found = outcome["why_diagnostic"]["code"].as_str();
+        assert_eq!(found, code, "{who} {state}: {outcome}");
     }
 
     let file = acme.path("loans.csv");
@@ -43,14 +41,14 @@ async fn only_the_first_report_of_an_unshared_running_loan_warns() {
         .map(|who| format!("L-{who},{},CURRENT\n", person(who)))
         .concat();
     std::fs::write(&file, format!("loan,id_number,status\n{rows}")).expect("it is writable");
-    for (age, warnings) in [(3, 1), (2, 0)] {
-        let command = format!("loan import {} --as-of {}", file.display(), day(age));
-        let summary = acme.ask(&command).success().to_string();
-        assert_eq!(
-            summary.matches("--record-activity").count(),
-            warnings,
-            "{summary}"
+    for (age, option, exit) in [(4, "", 5), (3, " --keep-private", 0), (2, "", 0)] {
+        let command = format!(
+            "loan import {} --as-of {}{option}",
+            file.display(),
+            day(age)
         );
+        let output = acme.ask(&command);
+        assert_eq!(output.code, Some(exit), "{output:?}");
     }
 }
 
@@ -73,7 +71,7 @@ async fn new_arrears_need_a_reinstatement_if_the_entry_was_disputed_as_not_mine(
         let loan = format!("L-{who} --id-number {} --as-of {}", person(who), now());
         let outcome = acme
             .ask(&format!(
-                "loan report {loan} --status WRITTEN_OFF --applied-measure LOCK"
+                "loan report {loan} --status WRITTEN_OFF --applied-measure LOCK --notice-ref N-1"
             ))
             .json;
         assert_eq!(outcome["result"], result, "{outcome}");
@@ -88,7 +86,7 @@ async fn new_arrears_need_a_reinstatement_if_the_entry_was_disputed_as_not_mine(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn conceding_a_dispute_warns_if_the_flags_stay() {
-    const OVERDUE: &str = "OVERDUE --days-overdue 3 --applied-measure LOCK";
+    const OVERDUE: &str = "OVERDUE --days-overdue 3 --applied-measure LOCK --notice-ref N-1";
     let rig = Rig::new(found(2), Backing::Memory).run().await;
     let acme = rig.node(0);
     for (who, state, ground, expected) in [

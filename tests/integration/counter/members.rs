@@ -27,6 +27,7 @@ use super::{
     open_disputes, refusal, report, write_secret,
 };
 use crate::eventually;
+use crate::support::commands::CONSENT;
 use crate::support::doctor::doctor_output;
 use crate::support::governed::{SEEN_SOON, all_at};
 use crate::support::hostile::{reason, reason_trailer};
@@ -174,8 +175,10 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     rig.connect(&desk, 1);
     desk.start();
     desk.answers().await;
-    desk.ask("activity check --case-ref A-1 --device tablet-7")
-        .fails_with("NOT_ENTITLED");
+    desk.ask(&format!(
+        "activity check --case-ref A-1 --device tablet-7 {CONSENT}"
+    ))
+    .fails_with("NOT_ENTITLED");
     desk.ask("activity record --kind GRANTED --case-ref L-2 --device tablet-7")
         .fails_with("NOT_ENTITLED");
     desk.ask("activity switch").fails_with("NOT_ENTITLED");

@@ -5,7 +5,9 @@ mod ci {
     use std::path::Path;
 
     use crate::counter::losses::has_copied;
-    use crate::counter::{Backing, Rig, all_sent, application, check, found, report, try_check};
+    use crate::counter::{
+        Backing, Rig, all_sent, application, check, found, mark_switched, report, try_check,
+    };
     use crate::eventually;
     use crate::released::releases::NEWEST_RELEASE;
     use crate::support::node::program;
@@ -68,7 +70,8 @@ mod ci {
             return;
         };
         let current = Path::new(program().get_program()).to_owned();
-        let mut rig = Rig::new(found(2), Backing::Postgres);
+        let mut rig = Rig::with_own_charter(found(2), Backing::Postgres);
+        rig.consortium.nodes.iter().for_each(mark_switched);
         let first = rig.start_process(&released, 0, settings).await;
         let second = rig.start_process(&released, 1, settings).await;
         rig.consortium.nodes[0].start();

@@ -8,6 +8,8 @@ mod documents;
 mod drawdowns;
 mod erasures;
 mod faults;
+pub(crate) mod fixture;
+mod flags_only;
 mod from_feeds;
 mod gaps;
 mod histories;
@@ -32,13 +34,11 @@ mod torture;
 mod unreadable;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use interlock_cluster::{Database, Settings};
-use interlock_counter::{Counter, Limits, Memory, Options, Store};
-use interlock_node::CounterKey;
+use interlock_counter::{Counter, Memory, Options, Store};
 use interlock_node::system::clock::{Clock, now};
-use interlock_record::{Signer, SigningKey, Span, hex};
+use interlock_record::{Span, hex};
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process::{Process, run};
 use interlock_wire::v1::{self, IdType};
@@ -50,6 +50,8 @@ use tonic_types::StatusExt as _;
 use crate::eventually;
 use crate::importing::person;
 use crate::released::releases::NEWEST_RELEASE;
+use crate::support::calls::check_request;
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::node::{Node, program_at};
 use crate::support::process::reserve_address;
@@ -143,8 +145,13 @@ fn write_secret(path: &Path, secret: &[u8]) {
 }
 
 impl Rig {
-    /// Nothing runs yet, apart from the database.
+    /// The first charter gets the counter. Nothing runs yet, apart from the database.
     fn new(consortium: Consortium, backing: Backing) -> Self {
+        Self::with_own_charter(consortium.naming_counter(), backing)
+    }
+
+    /// The same with the charter as it is. Unless that names the counter, no node uses it.
+    fn with_own_charter(consortium: Consortium, backing: Backing) -> Self {
         let postgres = (backing == Backing::Postgres).then(|| {
             let directory = tempfile::tempdir().expect("a temporary directory");
             let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
@@ -169,14 +176,7 @@ impl Rig {
                 )
             },
         );
-        let options = Options {
-            charter: consortium.charter.text.clone(),
-            key_check: CounterKey::new(&KEY).check(),
-            signer: Arc::new(SigningKey::from_seed(SIGNING_KEY)),
-            store,
-            limits: Limits::default(),
-            clock: Clock::system(),
-        };
+        let options = fixture::options(&consortium, store);
         write_secret(&consortium.path("counter.key"), &KEY);
         let rig = Self {
             consortium,
@@ -193,33 +193,21 @@ impl Rig {
         rig
     }
 
-    /// As [`Self::new`], with a counter of 0.6.0 without `history`, whose database has schema 1.
+    /// With a counter of 0.6.0 without `history`, whose database has schema 1. No charter can name that.
     fn with_schema_1(consortium: Consortium) -> Option<Self> {
         let released = Some(NEWEST_RELEASE.program()?);
+        consortium.nodes.iter().for_each(mark_switched);
         Some(Self {
             released,
-            ..Self::new(consortium, Backing::Postgres)
+            ..Self::with_own_charter(consortium, Backing::Postgres)
         })
     }
 
     /// Adds `[counter]` to a node's configuration. Even and odd nodes prefer different instances.
     fn connect(&self, node: &Node, index: usize) {
-        node.reconfigure(|config| {
-            let addresses: toml_edit::Array = [index, index + 1]
-                .iter()
-                .map(|it| &self.addresses[it % 2])
-                .collect();
-            config["counter"]["addresses"] = toml_edit::value(addresses);
-            config["counter"]["public_key"] =
-                Signer::public(&*self.options.signer).to_string().into();
-            config["counter"]["key"] = self
-                .consortium
-                .path("counter.key")
-                .display()
-                .to_string()
-                .into();
-            config["counter"]["timeout"] = "30s".into();
-        });
+        let addresses = [index, index + 1].map(|it| self.addresses[it % 2].as_str());
+        self.consortium
+            .add_counter_table(node, &addresses, &*self.options.signer);
     }
 
     /// Gives the counter a clock that only [`Self::wait_days`] moves.
@@ -320,6 +308,33 @@ impl Rig {
     }
 }
 
+/// Leaves the marker of a node that a `[counter]` has switched under 0.6.0. It takes effect at the next start.
+fn mark_switched(node: &Node) {
+    let marker = node.path(&format!("{}.uses-counter", node.name));
+    std::fs::write(marker, "").expect("the directory is writable");
+}
+
+/// The titles of a list's number and date, which depend on the command that imports it.
+fn titles(command: &str) -> [&'static str; 2] {
+    if command.starts_with("activity") {
+        ["case_ref", "observed_at"]
+    } else {
+        ["loan", "granted_at"]
+    }
+}
+
+/// Writes a list with one person's running loan for this import command.
+fn write_book(file: &Path, who: usize, command: &str) {
+    let [number, date] = titles(command);
+    let row = format!(
+        "L-{who},{},{},CURRENT",
+        person(who),
+        crate::importing::day(5)
+    );
+    std::fs::write(file, format!("{number},id_number,{date},status\n{row}\n"))
+        .expect("it is writable");
+}
+
 fn identifier(id_type: IdType, value: &str) -> v1::Subject {
     let raw = v1::RawIdentifier {
         id_type: id_type.into(),
@@ -354,9 +369,8 @@ fn application(who: usize, case: &str, more: &[(IdType, &str)]) -> v1::CheckAppl
             ..Default::default()
         }),
         case_ref: case.to_owned(),
-        allow_unrecorded: true,
         attributes: true,
-        ..Default::default()
+        ..check_request()
     }
 }
 
@@ -396,11 +410,14 @@ async fn refusal(node: &Node) -> String {
     error.get_details_error_info().expect("a reason").reason
 }
 
-/// Runs a command about a person.
+/// Runs a command about a person. A check gets their consent.
 #[track_caller]
 fn about(node: &Node, who: usize, command: &str) -> Value {
-    node.ask(&format!("{command} --id-number {}", person(who)))
-        .success()
+    let mut command = format!("{command} --id-number {}", person(who));
+    if command.contains(" check ") {
+        command = format!("{command} {CONSENT}");
+    }
+    node.ask(&command).success()
 }
 
 /// Reports the person's shared loan as of now.

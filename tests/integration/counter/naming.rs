@@ -5,15 +5,20 @@ use std::time::Duration;
 
 use interlock_node::transport::Dial as _;
 use interlock_record::hex;
+use interlock_wire::counter::List;
 use interlock_wire::counter::call_request::Operation;
+use interlock_wire::counter::list::Of;
 use interlock_wire::peer::FetchPeppersRequest;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::reply_frame::Kind;
 
+use super::fixture::applied;
 use super::{
-    Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
+    Backing, KEY, Rig, all_sent, check, counts, found, mark_switched, refusal, report, stores,
+    write_secret,
 };
 use crate::eventually;
+use crate::importing::person;
 use crate::support::backups::{back_up, start_from_backup};
 use crate::support::doctor::{self, doctor, doctor_output};
 use crate::support::governed::{CommandOutput, alike, all_at, said, say, word};
@@ -27,9 +32,7 @@ fn disconnect(node: &Node) {
 
 /// acme has `[counter]` and waits for the charter. bolt has none.
 async fn prepared() -> Rig {
-    let rig = Rig::new(found(2).with_rules(3), Backing::Memory);
-    rig.node(0)
-        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
+    let rig = Rig::with_own_charter(found(2).with_rules(3), Backing::Memory);
     disconnect(rig.node(1));
     let rig = rig.run().await;
     hears_instances(rig.node(0)).await;
@@ -195,11 +198,7 @@ async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
     std::fs::copy(acme.path("charter.toml"), coin.path("charter.toml")).expect("the file exists");
     coin.configure("coin", "");
     let joined = say(&["join", "--dir", word(&coin.home)]);
-    assert!(
-        joined.stderr.contains("Add the [counter] table"),
-        "{joined:?}"
-    );
-    assert!(joined.stderr.contains("wait_for_charter"), "{joined:?}");
+    assert!(joined.stderr.contains("--counter-table"), "{joined:?}");
     let fetched = std::fs::read_to_string(coin.path("counter.key")).expect("it was fetched");
     assert_eq!(fetched.trim(), hex(&KEY));
     consortium.amend(acme, &["--counter-from", "+0s"], &BOTH);
@@ -210,21 +209,15 @@ async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
+async fn a_table_switches_nothing_while_a_counter_is_pending_or_cancelled() {
     let mut rig = prepared().await;
     name_counter(&rig, "+1d").await;
     assert_eq!(
         doctor::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"],
         "WARNING"
     );
-    let fetched = fetch(rig.node(1));
-    assert!(
-        fetched.code == Some(0) && fetched.stderr.contains("wait_for_charter"),
-        "{fetched:?}"
-    );
+    assert_eq!(fetch(rig.node(1)).code, Some(0));
     rig.connect(rig.node(1), 1);
-    rig.node(1)
-        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[1].restart().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     assert!(
@@ -250,18 +243,38 @@ async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
         .amend(acme, &["--supersede", "--no-counter"], &BOTH);
     all_at(&[bolt], 3).await;
     bolt.signs().await;
-    let tag = check(bolt, 1, &[]).await.identifiers.remove(0).subject;
-    alike(&[acme, bolt]).await;
-    assert!(stores(acme, &tag) && bolt.status().await.counter.is_none());
+    assert_eq!(refusal(bolt).await, "COUNTER_UNAVAILABLE");
+    assert!(bolt.status().await.counter.is_none());
     disconnect(bolt);
     rig.consortium.nodes[1].restart().await;
+}
 
-    rig.connect(rig.node(1), 1);
-    rig.consortium.nodes[1].restart().await;
-    assert!(
-        rig.node(1).status().await.counter.is_some(),
-        "only wait_for_charter makes it wait"
-    );
+#[tokio::test(flavor = "multi_thread")]
+async fn loans_wait_for_the_counter_and_nodes_switch_without_a_restart() {
+    let rig = Rig::with_own_charter(found(2), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    let bolt = rig.node(1);
+    hears_instances(acme).await;
+    report(acme, 1, "CURRENT");
+    assert_eq!(refusal(acme).await, "COUNTER_UNAVAILABLE");
+    assert_eq!(acme.status().await.records, 0, "the loan is only queued");
+    let caller = super::members::Caller::connect(&rig, 0).await;
+    let listed = caller
+        .try_call(Operation::List(List {
+            of: Some(Of::Prefix(Vec::new())),
+            from: Vec::new(),
+        }))
+        .await;
+    assert_eq!(listed.expect("it answers").entries, []);
+
+    name_counter(&rig, "+0s").await;
+    eventually("the loan counts", async || {
+        let counted = counts(bolt, 1).await;
+        (counted == (1, 1))
+            .then_some(())
+            .ok_or(format!("{counted:?}"))
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -298,7 +311,7 @@ async fn a_draft_is_checked_against_the_counter_and_its_review_names_the_losses(
             &["--counter-key", word(&other), "--counter-from", "+1d"][..],
             "another counter key",
         ),
-        (bolt, &naming[..], "wait_for_charter"),
+        (bolt, &naming[..], "[counter]"),
     ] {
         assert_refused(&propose(node, words), why);
     }
@@ -353,13 +366,14 @@ async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
-    let rig = Rig::new(found(2).with_rules(3), Backing::Memory);
+async fn counts_are_partial_until_every_member_has_moved() {
+    let rig = Rig::with_own_charter(found(2).with_rules(3), Backing::Memory);
+    mark_switched(rig.node(0));
     disconnect(rig.node(1));
     let mut rig = rig.run().await;
-    for node in &rig.consortium.nodes {
-        counts_partial(node, true).await;
-    }
+    let stored = [applied(&person(9), "A-9")];
+    rig.consortium.nodes[1].store_activity(&stored).await;
+    counts_partial(rig.node(0), true).await;
     let (_, lines) = doctor_output(rig.node(0));
     assert!(lines.contains("COUNTS_PARTIAL") && lines.contains("does not name the counter"));
 
@@ -377,12 +391,10 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     rig.consortium.connected(2).await;
     hears_instances(rig.node(0)).await;
     name_counter(&rig, "+1d").await;
-    rig.node(0)
-        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[0].restart().await;
     assert!(
         rig.node(0).status().await.counter.is_some(),
-        "it does not return to the feeds"
+        "it keeps using its counter"
     );
     rig.consortium
         .amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
@@ -463,19 +475,27 @@ async fn a_restored_node_reports_no_move_before_it_has_its_records() {
 }
 
 mod full {
-    use super::{Backing, Rig, check, counts_partial, found};
+    use super::{Backing, Rig, applied, check, counts_partial, found, mark_switched, person};
     use crate::cluster::fixture::Cluster;
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn a_standby_learns_from_its_leader_that_counts_are_partial() {
         let mut consortium = found(2).with_rules(3);
+        consortium = consortium.run(2).await;
+        for node in &mut consortium.nodes {
+            node.store_activity(&[applied(&person(1), "A-1")]).await;
+        }
+        consortium.agreed().await;
+        for node in &mut consortium.nodes {
+            node.terminate().await;
+        }
         let mut cluster = Cluster::start(&mut consortium).await;
-        check(&cluster.nodes[0], 1, &[]).await;
-        let mut rig = Rig::new(consortium, Backing::Memory);
+        let mut rig = Rig::with_own_charter(consortium, Backing::Memory);
         rig.start_counter().await;
         for node in &mut cluster.nodes {
             rig.connect(node, 0);
+            mark_switched(node);
             node.restart().await;
         }
         let (_, [standby, _]) = cluster.roles().await;
@@ -484,8 +504,8 @@ mod full {
             check(standby, 1, &[]).await.counts_partial,
             "from the first check on"
         );
-        counts_partial(rig.node(0), true).await;
 
+        mark_switched(rig.node(0));
         rig.consortium.nodes[0].restart().await;
         standby.ask("activity switch").success();
         counts_partial(standby, true).await;

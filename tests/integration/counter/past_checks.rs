@@ -5,16 +5,13 @@ use interlock_record::Span;
 use super::{Backing, Rig, about, all_sent, found};
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::support::approvals::require_two;
 use crate::support::commands::cli;
 use crate::support::console_session::ConsoleSession;
 use crate::support::tokens::create;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_expired_check_is_shown_as_past() {
-    let consortium = found(2);
-    require_two(&consortium.nodes[0]);
-    let rig = Rig::new(consortium, Backing::Memory).stepped().run().await;
+    let rig = Rig::new(found(2), Backing::Memory).stepped().run().await;
     let acme = rig.node(0);
 
     // The counter's clock stands still, so it counts the loans that the nodes see leave the window.
@@ -30,10 +27,10 @@ async fn an_expired_check_is_shown_as_past() {
         about(acme, who, &format!("loan check L-{who}"));
     }
 
-    let token = create(acme, "clerk", &["--role", "lookup"]);
+    let token = create(acme, "clerk", &["--role", "lookup", "--person", "li"]);
     let console = ConsoleSession::start(&rig.consortium, &acme.api(), &token).await;
     let page = |who: usize| {
-        let form = format!("q={}&purpose=ENQUIRY", person(who));
+        let form = format!("q={}&purpose=ENQUIRY&consent=K-1", person(who));
         let found = console.post("/borrower", &form);
         console.get(&found.headers["location"]).body
     };

@@ -9,6 +9,7 @@ use super::{
     open_disputes, report, resolve, try_check,
 };
 use crate::support::approvals::{owner, pending};
+use crate::support::calls::lookup_request;
 use crate::support::node::Node;
 use crate::support::tokens::create;
 
@@ -35,10 +36,7 @@ fn monthly_disputes(node: &Node, dispute: &v1::OpenDispute) -> Vec<Value> {
 }
 
 async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing) {
-    let rig = Rig::new(found(2), backing);
-    rig.node(0)
-        .reconfigure(|config| config["api"]["tokens"] = "tokens.toml".into());
-    let rig = rig.run().await;
+    let rig = Rig::new(found(2), backing).run().await;
     let acme = rig.node(0);
     let bolt = rig.node(1);
     let letter = |node| about(node, 1, "explain --borrower --lang en")["text"].to_string();
@@ -55,7 +53,7 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
     // The loan has never had a flag, so only its entry leads to it.
     acme.ask(&format!(
         "loan report L-1 --id-number {} --as-of {} --status OVERDUE --days-overdue 40 \
-         --applied-measure LOCK",
+         --applied-measure LOCK --notice-ref N-1",
         crate::importing::person(1),
         interlock_node::system::clock::now(),
     ));
@@ -67,12 +65,15 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
     let request = v1::ReportLoansRequest {
         reinstate: Some(v1::LoanReinstatement {
             loan: "L-1".into(),
+            notice_ref: "N-2".into(),
             ..Default::default()
         }),
         ..Default::default()
     };
     let li = owner(acme).with_token(&token).expect("a valid token");
-    li.call(&request).await.expect("it answers");
+    let id = pending(li.call(&request).await);
+    acme.ask(&format!("review approve {id} --by wang --why checked"))
+        .success();
     super::all_sent(acme).await;
     assert_eq!(counts(bolt, 1).await.1, 1);
 
@@ -185,7 +186,7 @@ async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: 
     let mut lookup = v1::LookupRequest {
         subjects: vec![document(1)],
         attributes: true,
-        ..Default::default()
+        ..lookup_request()
     };
     let decision = client
         .call(&lookup)
@@ -211,6 +212,8 @@ async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: 
     );
 
     let request = v1::GetCaseRequest {
+        purpose: "test".into(),
+        consent: "K-1".into(),
         borrower: Some(borrower(1, &[])),
         notice_language: "en".into(),
         ..Default::default()
@@ -325,12 +328,7 @@ async fn a_review_is_explained_and_disputed_and_unanswered_entries_end(backing: 
 }
 
 async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backing: Backing) {
-    let rig = Rig::new(found(2), backing);
-    rig.node(0).reconfigure(|config| {
-        config["api"]["tokens"] = "tokens.toml".into();
-        config["local"]["strict_four_eyes"] = true.into();
-    });
-    let rig = rig.run().await;
+    let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     let [li, wang] = ["li", "wang"].map(|name| {
         let token = create(
@@ -340,7 +338,11 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
         );
         owner(acme).with_token(&token).expect("a valid token")
     });
-    report(acme, 1, "OVERDUE --days-overdue 3 --applied-measure LOCK");
+    report(
+        acme,
+        1,
+        "OVERDUE --days-overdue 3 --applied-measure LOCK --notice-ref N-1",
+    );
     about(bolt, 1, "activity dispute");
     let has_history = async || {
         check(acme, 1, &[])
@@ -416,7 +418,7 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
         crate::importing::person(1),
         interlock_node::system::clock::now(),
     );
-    let overdue = acme.ask(&format!("loan report L-1 --id-number {person} --as-of {now} --status WRITTEN_OFF --applied-measure LOCK"));
+    let overdue = acme.ask(&format!("loan report L-1 --id-number {person} --as-of {now} --status WRITTEN_OFF --applied-measure LOCK --notice-ref N-1"));
     assert!(
         overdue.json.to_string().contains("NOT_IN_EFFECT"),
         "{overdue:?}"

@@ -10,13 +10,14 @@ use crate::support::approvals::staff;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reinstatement_says_whether_the_loan_counts_again() {
-    let consortium = found(2);
-    consortium.nodes[0].edit("node.toml", "[api]", "[api]\ntokens = \"tokens.toml\"");
-    let mut rig = Rig::new(consortium, Backing::Memory).run().await;
+    // Only a lender with one reviewer gets the result from the command itself.
+    let rig = Rig::new(found(2), Backing::Memory);
+    rig.node(0).set("local.strict_four_eyes", false);
+    let mut rig = rig.run().await;
     let acme = rig.node(0);
     let bolt = rig.node(1);
     let li = employee(acme, "li");
-    let state = "--status OVERDUE --days-overdue 35 --applied-measure LOCK";
+    let state = "--status OVERDUE --days-overdue 35 --applied-measure LOCK --notice-ref N-1";
     let shared = format!("--record-activity --granted-at {}", day(50));
 
     for (who, outcome) in [(1, "CORRECTED"), (2, "CORRECTED"), (3, "UPHELD")] {
@@ -43,7 +44,7 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     let denied = expect(acme, &li, "loan show L-3", (0, "DENIED"));
     assert!(denied.contains("It cannot count again"), "{denied}");
 
-    let reinstate = |who| format!("loan reinstate L-{who} --why checked");
+    let reinstate = |who| format!("loan reinstate L-{who} --notice-ref N-2 --why checked");
     expect(acme, &li, &reinstate(1), (0, "standing      normal"));
     assert_eq!(counts(bolt, 1).await.1, 1);
     expect(acme, &li, &reinstate(1), (0, "UNCHANGED"));

@@ -1,4 +1,4 @@
-//! With `renew_every`, leaving out unchanged reports hides no pepper rotation, erasure or refusal.
+//! Leaving out unchanged reports hides no pepper rotation, erasure or refusal.
 
 use std::path::Path;
 
@@ -12,12 +12,13 @@ use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, borrower, counts, document, found, open_disputes};
 use crate::governance::peppers;
 use crate::support::backups::back_up;
+use crate::support::calls::lookup_request;
 use crate::support::node::Node;
 
 const ERASED: &str = "erased at the counter";
 const REFUSED: &str = "not counted";
 
-/// The first member has `renew_every`, and has shared the loans of persons 1 and 2.
+/// The first member has shared the loans of persons 1 and 2.
 struct Book {
     rig: Rig,
     granted_at: Time,
@@ -26,8 +27,6 @@ struct Book {
 impl Book {
     async fn start(members: usize) -> Self {
         let rig = Rig::new(found(members), Backing::Memory);
-        rig.node(0)
-            .reconfigure(|config| config["loans"]["renew_every"] = "14d".into());
         let book = Self {
             rig: rig.run().await,
             granted_at: now().minus(Span::from_days(5)),
@@ -111,7 +110,7 @@ async fn has_current_tag(node: &Node, who: usize) -> bool {
         .expect("it is open");
     let request = v1::LookupRequest {
         subjects: vec![document(who)],
-        ..Default::default()
+        ..lookup_request()
     };
     let found = node
         .platform()

@@ -8,7 +8,7 @@ use super::loan_checks::restore;
 use super::losses::{database, erase, has_copied};
 use super::{Backing, Rig, about, all_sent, counts, document, found, open_disputes, report};
 use crate::eventually;
-use crate::importing::{day, person};
+use crate::importing::day;
 use crate::support::backups::{back_up, start_from_backup};
 use crate::support::governed::word;
 use crate::support::node::Node;
@@ -99,15 +99,8 @@ async fn counted<const N: usize>(node: &Node) -> [u32; N] {
 
 /// Imports a list with one person's loan, and returns the command that undoes it.
 pub(super) fn import(node: &Node, who: usize, command: &str) -> String {
-    let (file, row) = (
-        node.path("book.csv"),
-        format!("L-{who},{},{}", person(who), day(5)),
-    );
-    std::fs::write(
-        &file,
-        format!("loan,id_number,granted_at,status\n{row},CURRENT\n"),
-    )
-    .expect("it is writable");
+    let file = node.path("book.csv");
+    super::write_book(&file, who, command);
     format!(
         "imports undo {}",
         node.ask(&format!("{command} {}", word(&file))).success()["import"]

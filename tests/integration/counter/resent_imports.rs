@@ -12,6 +12,7 @@ use super::{
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::support::backups::{back_up, start_from_backup};
+use crate::support::commands::CONSENT;
 use crate::support::governed::word;
 use crate::support::node::Node;
 
@@ -87,7 +88,7 @@ impl Imports {
                     self.ids.extend(import(
                         node,
                         &format!("activity import --kind {kind}"),
-                        &format!("loan,passport,granted_at\nL-{who},{passport},{date}\n"),
+                        &format!("case_ref,passport,observed_at\nL-{who},{passport},{date}\n"),
                     ));
                 }
             }
@@ -250,10 +251,6 @@ async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() 
 fn import_with(node: &Node, identifiers: usize) -> u64 {
     let titles = ["phone", "passport", "id_number"][..identifiers].join(",");
     let values = ["13912345678", "DE:CF1X00001", &person(1)][..identifiers].join(",");
-    let rows = format!(
-        "loan,{titles},granted_at,status\nL-1,{values},{},CURRENT\n",
-        DAYS[9]
-    );
     let command = match identifiers {
         1 => "activity import".to_owned(),
         _ => format!(
@@ -261,6 +258,11 @@ fn import_with(node: &Node, identifiers: usize) -> u64 {
             DAYS[5 - identifiers]
         ),
     };
+    let [number, date] = super::titles(&command);
+    let rows = format!(
+        "{number},{titles},{date},status\nL-1,{values},{},CURRENT\n",
+        DAYS[9]
+    );
     import(node, &command, &rows).expect("it has news")
 }
 
@@ -291,7 +293,12 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
     // The loans under the passport, and under the stranger's identity number.
     let loans = async |node: &Node, who: usize| {
         all_sent(node).await;
-        let own = ask(node, who, "activity check --case-ref A-0")["seen"]["loans"].as_u64();
+        let own = ask(
+            node,
+            who,
+            &format!("activity check --case-ref A-0 {CONSENT}"),
+        )["seen"]["loans"]
+            .as_u64();
         (own, counts(node, who).await.1)
     };
     let mistake = |node: &Node, who: usize| {
@@ -361,7 +368,7 @@ async fn a_recorded_loan_outlasts_a_correction_of_its_identity_number() {
     assert_eq!(counts(acme, 1).await.1, 1);
     ask(&format!("{report} --id-number {} --correction", person(2)));
     all_sent(acme).await;
-    let own = ask("activity check --case-ref A-0")["seen"]["loans"].as_u64();
+    let own = ask(&format!("activity check --case-ref A-0 {CONSENT}"))["seen"]["loans"].as_u64();
     assert_eq!(
         (own, counts(acme, 1).await.1, counts(acme, 2).await.1),
         (Some(1), 0, 0)
@@ -464,7 +471,7 @@ mod ci {
         };
         let rows = (1..=1_400).map(|who| format!("L-{who},{},{}", case(who).passport(), DAYS[5]));
         let rows = format!(
-            "loan,passport,granted_at\n{}\n",
+            "case_ref,passport,observed_at\n{}\n",
             rows.collect::<Vec<_>>().join("\n")
         );
         let import = |node: &Node| {

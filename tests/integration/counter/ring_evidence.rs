@@ -14,6 +14,7 @@ use super::{
 use crate::governance::peppers;
 use crate::importing::day;
 use crate::support::approvals::owner;
+use crate::support::commands::CONSENT;
 use crate::support::node::Node;
 
 on_both_stores! {
@@ -74,7 +75,8 @@ async fn a_default_counts_from_when_it_began_and_a_backfill_creates_none(backing
         check_dated(acme, 20, application(who, "A-1", &DEVICE)).await;
     }
     let shared = format!("--record-activity --granted-at {}", day(400));
-    let overdue = |days| format!("OVERDUE --days-overdue {days} --applied-measure LOCK");
+    let overdue =
+        |days| format!("OVERDUE --days-overdue {days} --applied-measure LOCK --notice-ref N-1");
     let send = |who: usize, age: u16, state: &str, kind: &str| {
         let as_of = days_ago(age);
         about(
@@ -262,6 +264,7 @@ async fn write_off(node: &Node, people: std::ops::Range<usize>) {
         as_of: Some(timestamp(now())),
         granted_at: Some(timestamp(days_ago(5))),
         status: v1::LoanStatus::WrittenOff.into(),
+        notice_ref: "N-1".to_owned(),
         applied_measure: Some(Measure::Lock.into()),
         record_activity: true,
         ..Default::default()
@@ -381,10 +384,7 @@ async fn disputes_have_an_allowance_beyond_the_budget(backing: Backing) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
-    let rig = Rig::new(found(1), Backing::Memory);
-    rig.node(0)
-        .reconfigure(|config| config["api"]["strict_input"] = true.into());
-    let rig = rig.run().await;
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     // The hashes are the MD5 of an empty string and of the all-zero advertising id.
     let devices = [
@@ -423,8 +423,10 @@ async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
     }
     about(acme, 0, "activity dispute --shared --device default");
     assert_eq!(open_disputes(acme).await, [], "there is no link to dispute");
-    acme.ask("activity check --device default --case-ref A-2")
-        .success();
+    acme.ask(&format!(
+        "activity check --device default --case-ref A-2 {CONSENT}"
+    ))
+    .success();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -433,7 +435,9 @@ async fn a_new_database_covers_the_time_since_the_charters_start() {
     let consortium = found(1).rewrite_charter(|text| {
         format!("{text}\n[counter]\nkey_check = \"{key_check}\"\nfrom = \"{from}T00:00:00Z\"\n")
     });
-    let rig = Rig::new(consortium, Backing::Memory).run().await;
+    let rig = Rig::with_own_charter(consortium, Backing::Memory)
+        .run()
+        .await;
     let applied = check(rig.node(0), 1, &[])
         .await
         .attributes

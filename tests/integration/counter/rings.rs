@@ -12,6 +12,7 @@ use super::{
 };
 use crate::eventually;
 use crate::support::approvals::owner;
+use crate::support::commands::CONSENT;
 use crate::support::node::Node;
 
 on_both_stores! {
@@ -31,7 +32,7 @@ on_both_stores! {
 
 pub(super) const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
 pub(super) const PHONE: [(IdType, &str); 1] = [(IdType::Phone, "13912345671")];
-pub(super) const WRITTEN_OFF: &str = "WRITTEN_OFF --applied-measure LOCK";
+pub(super) const WRITTEN_OFF: &str = "WRITTEN_OFF --applied-measure LOCK --notice-ref N-1";
 
 /// People, lenders and defaults in each window of the first shared identifier.
 pub(super) fn windows(answer: &v1::CheckApplicationResponse) -> Vec<Option<(u32, u32, u32)>> {
@@ -80,12 +81,12 @@ async fn the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not(back
     report(
         rig.node(0),
         24,
-        "OVERDUE --days-overdue 90 --applied-measure LOCK",
+        "OVERDUE --days-overdue 90 --applied-measure LOCK --notice-ref N-1",
     );
     report(
         rig.node(0),
         25,
-        "OVERDUE --days-overdue 89 --applied-measure LOCK",
+        "OVERDUE --days-overdue 89 --applied-measure LOCK --notice-ref N-1",
     );
     about(
         rig.node(0),
@@ -130,6 +131,8 @@ async fn the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not(back
     );
     let letter = async |who| {
         let request = v1::GetCaseRequest {
+            purpose: "test".into(),
+            consent: "K-1".into(),
             borrower: Some(borrower(who, &[])),
             notice_language: "en".into(),
             ..Default::default()
@@ -520,10 +523,7 @@ async fn the_default_of_a_loan_too_old_to_keep_does_not_count(backing: Backing) 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_check_is_shown_for_its_applicant_and_not_for_others_with_the_device() {
-    let rig = Rig::new(found(1), Backing::Memory);
-    rig.node(0)
-        .reconfigure(|config| config["lookups"]["log"] = "lookups".into());
-    let rig = rig.run().await;
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
     let (acme, client) = (rig.node(0), owner(rig.node(0)));
     for who in 1..=7 {
         check(acme, who, &DEVICE).await;
@@ -541,8 +541,10 @@ async fn a_check_is_shown_for_its_applicant_and_not_for_others_with_the_device()
     }
     assert_eq!(answers, [Measure::Review]);
 
-    acme.ask("activity check --device tablet-7 --case-ref stranger")
-        .success();
+    acme.ask(&format!(
+        "activity check --device tablet-7 --case-ref stranger {CONSENT}"
+    ))
+    .success();
     let explained = client
         .call(&v1::ExplainRequest {
             borrower: Some(borrower(8, &DEVICE)),

@@ -19,6 +19,7 @@ use tempfile::TempDir;
 use super::{POLICY, Site, ask, assert_fails, stdout};
 use crate::eventually;
 use crate::operations::service_manager::ServiceManager;
+use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::doctor::{doctor, found};
 use crate::support::governed::{outcome, say};
@@ -92,7 +93,10 @@ impl Site {
     }
 
     fn pseudonym(&self, identifier: &str) -> String {
-        let answer = ask(&self.consortium.nodes[0], &format!("lookup {identifier}"));
+        let answer = ask(
+            &self.consortium.nodes[0],
+            &format!("lookup {identifier} {CONSENT}"),
+        );
         let tag = answer["decisions"][0]["subject"]
             .as_str()
             .unwrap_or_else(|| panic!("no tag in {answer}"));
@@ -283,7 +287,10 @@ async fn both_sides_see_a_budget_run_out() {
     let _counter = site.start(&budgets).await;
     site.consortium = site.consortium.run(1).await;
     let acme = &site.consortium.nodes[0];
-    ask(acme, &format!("activity check {LI} {PHONE} --case-ref A-1"));
+    ask(
+        acme,
+        &format!("activity check {LI} {PHONE} --case-ref A-1 {CONSENT}"),
+    );
     say(&[
         "activity",
         "check",
@@ -291,6 +298,8 @@ async fn both_sides_see_a_budget_run_out() {
         "13800138078",
         "--case-ref",
         "A-2",
+        "--purpose=test",
+        "--consent=K-1",
         "--node",
         &acme.api(),
     ]);
@@ -356,21 +365,27 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     let [acme, bolt, coin] = &site.consortium.nodes[..] else {
         unreachable!("three members")
     };
-    ask(acme, &format!("activity check {LI} {PHONE} --case-ref A-1"));
+    ask(
+        acme,
+        &format!("activity check {LI} {PHONE} --case-ref A-1 {CONSENT}"),
+    );
     ask(
         bolt,
         &format!(
-            "loan report L-1 {LI} --as-of 1d --status OVERDUE --days-overdue 95 --applied-measure FREEZE --record-activity --granted-at 200d"
+            "loan report L-1 {LI} --as-of 1d --status OVERDUE --days-overdue 95 --applied-measure FREEZE --notice-ref N-1 --record-activity --granted-at 200d"
         ),
     );
     ask(
         acme,
         &format!("activity dispute {LI} --kind GRANTED --ground NOT_MINE"),
     );
-    ask(bolt, &format!("activity check {PHONE} --case-ref B-1"));
+    ask(
+        bolt,
+        &format!("activity check {PHONE} --case-ref B-1 {CONSENT}"),
+    );
     ask(
         coin,
-        &format!("activity check {WANG} {PHONE} --case-ref C-1"),
+        &format!("activity check {WANG} {PHONE} --case-ref C-1 {CONSENT}"),
     );
     ask(coin, &format!("activity dispute --shared {WANG} {PHONE}"));
 
@@ -432,7 +447,7 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     // Only the log still knows this device.
     ask(
         coin,
-        &format!("activity check {WANG} --device d-1 --case-ref C-2"),
+        &format!("activity check {WANG} --device d-1 --case-ref C-2 {CONSENT}"),
     );
     ask(
         coin,
@@ -513,7 +528,7 @@ async fn one_members_connections_are_limited_and_leave_room_for_the_others() {
     site.consortium = site.consortium.run(1).await;
     ask(
         &site.consortium.nodes[0],
-        &format!("activity check {LI} --case-ref A-1"),
+        &format!("activity check {LI} --case-ref A-1 {CONSENT}"),
     );
     open.pop();
     eventually("a closed connection frees its place", connect).await;

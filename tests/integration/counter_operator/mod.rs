@@ -63,7 +63,7 @@ impl Site {
         command
     }
 
-    /// Gives every node the key and this `[counter]`.
+    /// Gives every node the key and this `[counter]`, which it uses as if it had switched under 0.6.0.
     fn switch_nodes(&self, table: &str) {
         for node in &self.consortium.nodes {
             fs::copy(
@@ -71,6 +71,8 @@ impl Site {
                 node.path("counter.key"),
             )
             .expect("the key exists");
+            fs::write(node.path(&format!("{}.uses-counter", node.name)), "")
+                .expect("the directory is writable");
             node.edit(
                 "node.toml",
                 "[api]",
@@ -253,19 +255,9 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
 }
 
 #[tokio::test]
-async fn doctor_recommends_a_counter_and_says_what_keeps_a_node_from_using_it() {
+async fn doctor_says_what_keeps_a_node_from_using_its_counter() {
     let mut site = Site::without_database(Consortium::start(&["acme"], 1).await);
     let acme = &site.consortium.nodes[0];
-    let text = stdout(
-        program()
-            .args(["node", "doctor", "--lang", "en", "--config"])
-            .arg(acme.path("node.toml")),
-    );
-    assert!(
-        text.contains("LOOK   applications and loans that you share go through the feeds"),
-        "{text}"
-    );
-
     site.switch_nodes_to_nothing();
     assert!(
         found(&doctor(acme).1, "COUNTER")["fix"]

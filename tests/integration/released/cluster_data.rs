@@ -64,6 +64,7 @@ mod ci {
     use crate::released::data::{JOURNAL, ask, compare_or_record};
     use crate::released::fixture::{Released, move_to_own_addresses};
     use crate::released::releases::EXTENDED_2D1D4D7F;
+    use crate::support::commands::cli;
 
     /// Every feature of a store but the use of a counter.
     const CLUSTERED_FORMAT: u32 = 3585;
@@ -131,6 +132,7 @@ mod ci {
         let leader = [&a, &b][elected(&[&a, &b]).await];
         leader.node.signs().await;
         assert_eq!(leader.node.status().await.loss, None);
+        cli(&a.node, "", "token mark zhao --person zhao").expect("the token is marked");
         approve(&a.node, &released.token("zhao"), "FREEZE").expect("zhao is a second person");
         assert_eq!(applied(&b.node, "999999199001010075"), "FREEZE");
         settle_loan(&b.node, &acme.node, "K-4", "999999199001010112").await;

@@ -170,6 +170,9 @@ async fn go_on(released: &Released<'_>) {
     })
     .await;
 
+    released.confirm_map("customers", &[]);
+    released.confirm_map("loans", &[]);
+    released.confirm_map("activity", &[("逾期天数", "ignore")]);
     maps_are_read_as_before(acme, coil);
     a_second_person_approves(released, coil);
     settle_loan(coil, acme, "K-1", "999999199001010040").await;
@@ -197,7 +200,8 @@ async fn go_on(released: &Released<'_>) {
     .await;
 }
 
-/// With its map, each import finds its rows stored already.
+/// With its map, each import finds its rows stored already. The repeated current report only queues its loan,
+/// because the policy has activity rules that wait for a counter.
 fn maps_are_read_as_before(acme: &Node, coil: &Node) {
     let loans =
         "loan import ../loans.csv --as-of 2089-12-20 --applied-measure FREEZE --record-activity";
@@ -206,22 +210,25 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
             coil,
             "customers import ../customers.csv",
             "customers",
-            [4, 0],
+            [0, 4, 0],
         ),
-        (coil, loans, "loans", [2, 1]),
-        (acme, "activity import ../loans.csv", "activity", [2, 1]),
+        (coil, loans, "loans", [1, 1, 1]),
+        (acme, "activity import ../loans.csv", "activity", [0, 2, 1]),
     ] {
         let found = answer(node, "", &format!("{import} --map ../{map}.map"));
-        let [unchanged, skipped] = rows;
-        let total = unchanged + skipped;
+        let [applied, unchanged, skipped] = rows;
+        let total = applied + unchanged + skipped;
         let expected = json!({
-            "total": total, "applied": 0, "unchanged": unchanged, "skipped": skipped, "refused": 0,
+            "total": total, "applied": applied, "unchanged": unchanged, "skipped": skipped, "refused": 0,
         });
         assert_eq!(found["rows"], expected, "{found}");
     }
 }
 
 fn a_second_person_approves(released: &Released<'_>, coil: &Node) {
+    for name in ["li", "wang"] {
+        answer(coil, "", &format!("token mark {name} --person {name}"));
+    }
     for (id_number, before, requested) in [
         ("999999199001010104", "NONE", "LOCK"),
         ("999999199001010016", "LOCK", "REVIEW"),

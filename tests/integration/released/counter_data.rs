@@ -88,6 +88,7 @@ async fn drain() {
     })
     .await;
 
+    released.confirm_map("activity", &[]);
     let plan = answer(
         &coil.node,
         "",

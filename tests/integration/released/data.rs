@@ -180,8 +180,11 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
         let count = |all: &Value| all.pointer(path)?.as_u64();
         path.ends_with("/disputable_activities") && count(&answers) > count(&expected)
     };
+    // A node without `[brake]` gets the default one.
+    let had_no_brake =
+        |path: &str| path == "/status/brake" && expected["status"]["brake"].is_null();
     let found = differences(&expected, &answers, &|path| {
-        may_differ(path) || is_corrected(path) || was_too_low(path)
+        may_differ(path) || is_corrected(path) || was_too_low(path) || had_no_brake(path)
     });
     let first = found
         .iter()

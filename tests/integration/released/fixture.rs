@@ -66,6 +66,7 @@ impl<'a> Released<'a> {
         let node = Node::new(name, self.path(name), address);
         let text = std::fs::read_to_string(node.path("node.toml")).expect("the fixture has it");
         let mut config: toml_edit::DocumentMut = text.parse().expect("TOML");
+        upgrade(&mut config);
         config["listen"] = node.address.as_str().into();
         config["clock"]["stands_at"] = self.release.now.into();
         config["api"]["socket"] = "interlock.sock".into();
@@ -93,10 +94,38 @@ impl<'a> Released<'a> {
         nodes
     }
 
+    /// Takes the changelog's step for a map of version 1: states what it has left to guesses, and confirms it.
+    pub(super) fn confirm_map(&self, name: &str, columns: &[(&str, &str)]) {
+        let file = self.path(&format!("{name}.map"));
+        let text = std::fs::read_to_string(&file).expect("the fixture has it");
+        let mut map: toml_edit::DocumentMut = text.parse().expect("TOML");
+        map["version"] = 2.into();
+        map["confirmed"] = true.into();
+        map["time_zone"].or_insert("+08:00".into());
+        if name == "loans" {
+            map["amount_unit"] = 1.into();
+            map["decimal_mark"] = ".".into();
+        }
+        for (title, field) in columns {
+            map["columns"][title] = (*field).into();
+        }
+        std::fs::write(file, map.to_string()).expect("it is writable");
+    }
+
     pub(super) fn token(&self, name: &str) -> String {
         let text = std::fs::read_to_string(self.path(&format!("{name}.token")));
         text.expect("the fixture has it").trim().to_owned()
     }
+}
+
+/// Takes the changelog's steps for a configuration whose backends send neither consent nor notices.
+fn upgrade(config: &mut toml_edit::DocumentMut) {
+    config["country"] = "CN".into();
+    config["time_zone"] = "Etc/UTC".into();
+    // 0.6.0, which records the answers, needs the log in this table.
+    config["lookups"]["log"] = "lookups".into();
+    config["lookups"]["require"] = toml_edit::value(toml_edit::Array::new());
+    config["local"]["require_notice"] = false.into();
 }
 
 /// Whether this release's program is to write its answers down. Those of older releases never change.

@@ -52,6 +52,17 @@ const CORRECTIONS: [(&str, Query, [&str; 2]); 2] = [
     ("history", WORST_ARREARS, ["CRITICAL", "HIGH"]),
 ];
 
+/// The columns that the map of loans does not name.
+const GUESSED_COLUMNS: [(&str, &str); 7] = [
+    ("护照号", "passport"),
+    ("贷款状态", "status"),
+    ("逾期天数", "days_overdue"),
+    ("逾期金额", "overdue_amount"),
+    ("贷款余额", "balance"),
+    ("放款日期", "granted_at"),
+    ("客户经理", "ignore"),
+];
+
 /// Has wang approve li's requests.
 pub(super) fn approve(released: &Released<'_>, coil: &Node, cases: &[&str]) {
     let pending = answer(coil, "", "review approvals");
@@ -116,6 +127,8 @@ async fn finish_work(released: &Released<'_>, nodes: &[VersionedNode; 3]) {
     approve(released, coil, &REQUESTS.map(|(case, ..)| case));
     assert_eq!(answer(coil, &li, retry)["repeated_request"], true);
 
+    released.confirm_map("loans", &GUESSED_COLUMNS);
+    released.confirm_map("customers", &[]);
     // An approval admits only the rows that the released program read with this map.
     for (case, rows) in [("import", [1, 0]), ("partial", [2, 16])] {
         let id = import_of(coil, case)["id"].take();

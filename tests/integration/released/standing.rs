@@ -62,10 +62,6 @@ mod ci {
 async fn loans_have_their_standing_after_an_upgrade() {
     let release = &STANDING_4A2FDDE6;
     let released = Released::unpack(release);
-    let config = released.path("acme/node.toml");
-    let text = std::fs::read_to_string(&config).expect("the fixture has it");
-    let strict = text.replace("[loans]", "[loans]\nconfirm_reinstatement = true");
-    std::fs::write(config, strict).expect("it is writable");
     let _counter = Counter::start(&released, Path::new(PROGRAM), release.now).await;
     let nodes = released.start().await;
     let acme = &nodes[0].node;

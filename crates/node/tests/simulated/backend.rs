@@ -8,23 +8,29 @@ use std::time::Duration;
 use hyper_util::rt::TokioIo;
 use interlock_trials::dice::Dice;
 use interlock_trials::random_statements::subject;
-use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use interlock_wire::v1::{self, subject::By};
 use tokio::time::sleep;
-use tonic::transport::{Channel, Endpoint, Uri};
-use tonic::{Code, Response, Status};
+use tonic::service::interceptor::InterceptedService;
+use tonic::transport::{Endpoint, Uri};
+use tonic::{Code, Request, Response, Status};
 use turmoil::net::TcpStream;
 
 /// Where a node's API is on its host.
 pub(crate) const API: &str = "127.0.0.1:2";
+/// The token of every backend.
+pub(crate) const TOKEN: &str = "ilk_simulated";
 /// How many borrowers there are.
 const SUBJECTS: u8 = 6;
 /// How often a backend asks its node how it is.
 const ASK_EVERY: Duration = Duration::from_millis(250);
 /// The longest pause between two writes, in milliseconds.
 const PAUSE_MS: u64 = 900;
+
+/// A connection whose calls carry [`TOKEN`].
+pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Authorise>;
+type Authorise = fn(Request<()>) -> Result<Request<()>, Status>;
 
 /// A statement's id.
 pub(crate) type Id = Vec<u8>;
@@ -75,7 +81,6 @@ pub(crate) struct Reading {
 pub(crate) enum Write {
     Raise(u8, v1::RaiseFlagsRequest),
     Withdraw(v1::WithdrawRequest),
-    Apply(v1::RecordActivityRequest),
 }
 
 impl Book {
@@ -136,21 +141,6 @@ impl Pages {
             });
         }
         let about = u8::try_from(self.dice.below(SUBJECTS.into())).expect("few");
-        if self.dice.permille(400) {
-            let application = v1::ActivityDraft {
-                subject: Some(tagged(about)),
-                id_type: v1::IdType::IdNumber.into(),
-                kind: v1::ActivityKind::Applied.into(),
-                case_ref: idempotency_key.clone(),
-                ..v1::ActivityDraft::default()
-            };
-            let activities = vec![application];
-            return Write::Apply(v1::RecordActivityRequest {
-                activities,
-                idempotency_key,
-                partial: false,
-            });
-        }
         let reasons = [(v1::Reason::Overdue, 2), (v1::Reason::FraudSuspected, 1)];
         let severities = [(v1::Severity::Medium, 1), (v1::Severity::High, 2)];
         let flag = v1::FlagDraft {
@@ -159,7 +149,9 @@ impl Pages {
             reason: self.dice.weighted(&reasons).into(),
             severity: self.dice.weighted(&severities).into(),
             confidence: 100,
-            applied_measure: v1::Measure::Lock.into(),
+            applied_measure: Some(v1::Measure::Lock.into()),
+            case_ref: idempotency_key.clone(),
+            notice_ref: "N-1".to_owned(),
             ..v1::FlagDraft::default()
         };
         Write::Raise(
@@ -185,7 +177,6 @@ impl Pages {
             Write::Withdraw(withdrawn) => {
                 self.withdrawn.insert(withdrawn.statement);
             }
-            Write::Apply(_) => {}
         }
     }
 
@@ -228,9 +219,15 @@ fn tagged(about: u8) -> v1::Subject {
 pub(crate) async fn connect() -> Result<Channel, tonic::transport::Error> {
     let connector =
         tower::service_fn(|_: Uri| async { TcpStream::connect(API).await.map(TokioIo::new) });
-    Endpoint::from_static("http://api")
+    let channel = Endpoint::from_static("http://api")
         .connect_with_connector(connector)
-        .await
+        .await?;
+    let authorise: Authorise = |mut request| {
+        let value = format!("Bearer {TOKEN}").parse().expect("it is ASCII");
+        request.metadata_mut().insert("authorization", value);
+        Ok(request)
+    };
+    Ok(InterceptedService::new(channel, authorise))
 }
 
 /// Uses the node of this host, for as long as it lives.
@@ -246,14 +243,12 @@ pub(crate) async fn work(book: &Book) -> turmoil::Result {
 
 async fn write(book: &Book, channel: &Channel) -> turmoil::Result {
     let mut platform = PlatformClient::new(channel.clone());
-    let mut activities = ActivitiesClient::new(channel.clone());
     loop {
         let next = book.open().next_write();
         if let Some(write) = next {
             let answer = match write.clone() {
                 Write::Raise(_, request) => platform.raise_flags(request).await,
                 Write::Withdraw(request) => platform.withdraw(request).await,
-                Write::Apply(request) => activities.record_activity(request).await,
             };
             match answer.map(Response::into_inner) {
                 Ok(answer) => book.open().acknowledged(write, answer),

@@ -12,7 +12,7 @@
 //! What goes wrong, within the first 25 seconds: members cut off from one, in one direction, or
 //! from all; messages held up or lost now and then; nodes that are killed, with and without word to
 //! their peers, and start again on what is on their disk; members that read slowly. Meanwhile each
-//! backend raises and withdraws flags, records applications, tries each write until it is acknowledged, and follows the
+//! backend raises and withdraws flags, tries each write until it is acknowledged, and follows the
 //! journal, now and then from an older cursor. With seeds that end in 50 to 99, one member can
 //! never be dialled. With those that end in 80 to 89, the faults are a late join and a restore, and with
 //! those that end in 90 to 99, a reinstallation. The seed also draws small limits for batches and queues.
@@ -61,9 +61,6 @@ const EPOCH: Duration = Duration::from_secs(1_767_225_600);
 /// How much a lossy link loses.
 const LOSS: f64 = 0.02;
 
-const ACTIVITY_RULE: &str =
-    "[[policy.activity]]\nkind = \"APPLIED\"\nwithin = \"5m\"\nlenders = 3\nmeasure = \"REVIEW\"\n";
-
 /// How many tasks panicked. The runtime would keep it to itself.
 static PANICS: AtomicUsize = AtomicUsize::new(0);
 
@@ -90,7 +87,7 @@ fn run(seed: u64) -> Result<(), String> {
         _ => faults::turns(&mut dice),
     };
     let directory = tempfile::tempdir().expect("a directory");
-    let policy = POLICY.replace("version = 1", "version = 2") + ACTIVITY_RULE;
+    let policy = POLICY.replace("version = 1", "version = 2");
     let shape = Shape {
         members: u32::try_from(MEMBERS).expect("few"),
         policy: &policy,
@@ -113,6 +110,8 @@ fn run(seed: u64) -> Result<(), String> {
         .rng_seed(dice.next())
         .epoch(SystemTime::UNIX_EPOCH + EPOCH)
         .tick_duration(TICK)
+        // The API's Unix socket is real, and nobody uses it.
+        .enable_tokio_io()
         .simulation_duration(Duration::MAX)
         .min_message_latency(Duration::from_millis(1))
         .max_message_latency(Duration::from_millis(60))

@@ -1,7 +1,9 @@
 //! A member: a host with a directory of its own, a node, and a backend that uses it.
 
 use std::collections::BTreeMap;
+use std::fs::Permissions;
 use std::future::pending;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -12,13 +14,14 @@ use interlock_engine::local::LocalSettings;
 use interlock_node::custody::peppers::Peppers;
 use interlock_node::system::clock::Clock;
 use interlock_node::{Config, FirstSignature, LoadedConfig, RestoreOptions, Sandbox, restore};
-use interlock_record::{Pepper, Placeholders, Span, Time};
+use interlock_record::{Pepper, Placeholders, Span, Time, hex};
 use interlock_store::{ContentKeys, Restored, Store};
 use interlock_trials::consortium::{self, Consortium};
 use interlock_trials::dice::Dice;
+use sha2::{Digest as _, Sha256};
 use tokio::sync::oneshot;
 
-use crate::backend::{self, API, Book};
+use crate::backend::{self, API, Book, TOKEN};
 use crate::wires::Wires;
 
 /// How far two members' clocks are apart at most, in milliseconds.
@@ -125,7 +128,9 @@ impl Member {
         let config = format!(
             "charter = ''\npepper = ''\nmember = '{}'\ndata = '{directory}/data'\n\
              last_signed = '{directory}/last-signed'\nlisten = '0.0.0.0:{port}'\n\
-             api.listen = '{API}'\n{settings}",
+             country = 'CN'\ntime_zone = 'UTC'\nlookups.log = '{directory}/lookups'\n\
+             api.listen = '{API}'\napi.socket = '{directory}/api.sock'\n\
+             api.tokens = '{directory}/tokens.toml'\n{settings}",
             feed.member
         );
         let config: Config = toml::from_str(&config).expect("a configuration");
@@ -153,6 +158,7 @@ impl Member {
         materials: LoadedConfig,
         ready: oneshot::Sender<()>,
     ) -> anyhow::Result<()> {
+        write_token(&materials.config.api.tokens)?;
         let node = interlock_node::run(
             materials,
             FirstSignature::Careful,
@@ -179,6 +185,18 @@ impl Member {
             ended = Box::pin(backend) => ended,
         }
     }
+}
+
+/// Writes a tokens file with the backend's token.
+fn write_token(path: &Path) -> std::io::Result<()> {
+    let sha256 = hex(&Sha256::digest(TOKEN));
+    let text = format!(
+        "version = 1\n#:backend backend 01\n[[token]]\nid = '01'\nname = 'backend'\n\
+         roles = ['LOOKUP', 'WATCH', 'FLAG', 'DISPUTE', 'REVIEW', 'OPERATE', 'APPLY']\n\
+         sha256 = '{sha256}'\ncreated_at = '2026-01-01T00:00:00Z'\n"
+    );
+    std::fs::write(path, text)?;
+    std::fs::set_permissions(path, Permissions::from_mode(0o600))
 }
 
 /// Virtual time, `ahead` of everybody else's.

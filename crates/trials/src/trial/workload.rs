@@ -132,7 +132,8 @@ impl Generator {
     fn push(&mut self, at_ms: u64, member: MemberId, action: Action) -> usize {
         // What is about something earlier may go through the member's second feed, and overtake it.
         let second = self.dice.permille(100);
-        let gateway = if second {
+        // Only a node of an earlier release signs activity, and the second machine stands in for it.
+        let gateway = if second || matches!(action, Action::Activity { .. }) {
             Gateway::Second
         } else {
             Gateway::Node

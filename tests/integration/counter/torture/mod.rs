@@ -32,7 +32,6 @@ use crate::cluster::fixture::Cluster;
 use crate::eventually;
 use crate::support::approvals::owner;
 use crate::support::backups::back_up;
-use crate::support::consortium::Consortium;
 use crate::support::governed::all_at;
 use crate::support::node::Node;
 
@@ -116,7 +115,7 @@ struct Torture {
 
 impl Torture {
     async fn start(seed: u64) -> Self {
-        let mut rig = Rig::new(found_with_counter(), Backing::Postgres);
+        let mut rig = Rig::new(found(LENDERS).without_quota(), Backing::Postgres);
         rig.options.limits.daily_budget = 1_000_000;
         rig.options.limits.empty_grace = Duration::ZERO;
         let (postgres, _) = rig.postgres.as_ref().expect("a database");
@@ -305,13 +304,6 @@ impl Torture {
             cohort.history.push(event.to_owned());
         }
     }
-}
-
-fn found_with_counter() -> Consortium {
-    let (key_check, from) = (CounterKey::new(&KEY).check(), now());
-    found(LENDERS).rewrite_charter(|text| {
-        format!("{text}\n[counter]\nkey_check = \"{key_check}\"\nfrom = \"{from}\"\n")
-    })
 }
 
 /// Adds a member, which checks its own applicant before it has the counter's settings.

@@ -154,6 +154,7 @@ impl Case {
             as_of: Some(timestamp(*self.as_of.get_or_insert(now))),
             status: status.into(),
             applied_measure: (status == LoanStatus::WrittenOff).then_some(v1::Measure::Lock.into()),
+            notice_ref: "N-1".to_owned(),
             record_activity: true,
             granted_at: Some(timestamp(days_ago(5))),
             ..Default::default()
@@ -179,6 +180,8 @@ impl Case {
             }),
             case_ref: self.number.clone(),
             attributes: true,
+            purpose: "test".to_owned(),
+            consent: "K-1".to_owned(),
             ..Default::default()
         }
     }

@@ -44,6 +44,8 @@ impl Pseudonyms {
             let subjects = cases.iter().map(|case| case.subject(document)).collect();
             let request = v1::LookupRequest {
                 subjects,
+                purpose: "test".to_owned(),
+                consent: "K-1".to_owned(),
                 ..Default::default()
             };
             let decisions = call!(world, PlatformClient::lookup, request).decisions;

@@ -57,6 +57,7 @@ fn import(world: &mut World, batch: Batch, as_of: Option<prost_types::Timestamp>
     let start = v1::StartImportRequest {
         file: Some(file),
         items_root: digest,
+        map_confirmed: true,
         ..Default::default()
     };
     let id = call!(world, ImportsClient::start_import, start).id;

@@ -1,4 +1,4 @@
-//! With `renew_every`, only news and renewals change the counter's database.
+//! Only news and renewals change the counter's database.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use super::lender::{Lender, next_round};
 use super::world::{Event, World, call, days_ago};
 
 const UNCHANGED: Step = Step::Report(Current);
-const RENEW_EVERY: Option<Span> = Some(Span::from_days(2));
+const RENEW_EVERY: Span = Span::from_days(2);
 
 struct Loan {
     world: World,
@@ -24,8 +24,8 @@ struct Loan {
 }
 
 impl Loan {
-    fn new(renew_every: Option<Span>) -> Self {
-        let mut world = World::with_renewals(0, renew_every);
+    fn new() -> Self {
+        let mut world = World::with_renewals(0, RENEW_EVERY);
         let cases = [Case::new(0, ActivityKind::Granted)];
         let pseudonyms = Pseudonyms::look_up(&mut world, &cases);
         Self {
@@ -67,21 +67,16 @@ impl Loan {
 
 #[test]
 fn unchanged_nights_are_sent_once_per_interval() {
-    for (renew_every, expected) in [
-        (RENEW_EVERY, [true, false, true, false, true]),
-        (None, [true; 5]),
-    ] {
-        let mut loan = Loan::new(renew_every);
-        assert_eq!(
-            [5, 4, 3, 2, 1].map(|age_days| loan.report(age_days)),
-            expected
-        );
-    }
+    let mut loan = Loan::new();
+    assert_eq!(
+        [5, 4, 3, 2, 1].map(|age_days| loan.report(age_days)),
+        [true, false, true, false, true]
+    );
 }
 
 #[test]
 fn the_first_report_after_a_change_a_close_or_a_restore_is_sent() {
-    let mut loan = Loan::new(RENEW_EVERY);
+    let mut loan = Loan::new();
     let empty = loan.world.database.dump();
     loan.assert_sent_once(UNCHANGED);
     for cause in [WithdrawCause::Repaid, WithdrawCause::Error] {
@@ -113,7 +108,7 @@ fn the_first_report_after_a_change_a_close_or_a_restore_is_sent() {
 
 #[test]
 fn a_report_that_the_counter_ignores_stands_for_no_later_one() {
-    let mut loan = Loan::new(RENEW_EVERY);
+    let mut loan = Loan::new();
     loan.take(Step::Record);
     loan.take(Step::Close(WithdrawCause::Repaid));
     assert!(!loan.report(1), "it precedes the close");
@@ -122,7 +117,7 @@ fn a_report_that_the_counter_ignores_stands_for_no_later_one() {
 
 #[test]
 fn the_first_report_after_an_undone_recording_is_sent() {
-    let mut loan = Loan::new(RENEW_EVERY);
+    let mut loan = Loan::new();
     loan.take(Step::ImportRecord);
     loan.assert_sent_once(UNCHANGED);
     loan.take(Step::Undo);

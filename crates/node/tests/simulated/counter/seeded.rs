@@ -33,7 +33,10 @@ pub(super) fn run(plan: &Plan, fault: Option<Fault>) -> Trace {
         ..
     } = plan.schedule;
     let restores_node = fault == Some(Fault::NodeRestore);
-    let mut world = World::with_renewals(plan.seed, fault.and(plan.renew_every));
+    let mut world = match fault.and(plan.renew_every) {
+        Some(renew_every) => World::with_renewals(plan.seed, renew_every),
+        None => World::start(plan.seed),
+    };
     let mut lender = Lender::default();
     lender.previews_writes = fault.is_none();
     let mut cases: Vec<_> = (0..)

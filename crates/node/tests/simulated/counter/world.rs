@@ -22,10 +22,10 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use tempfile::TempDir;
 use tokio::sync::oneshot;
-use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 use turmoil::Sim;
 
+use crate::backend::Channel;
 use crate::member::{Member, clock};
 use crate::wires::Wires;
 use crate::{EPOCH, PANICS, backend, count_panics};
@@ -92,12 +92,12 @@ pub(super) struct World {
 }
 
 impl World {
-    /// The seed decides how far the node's clock is ahead of the counter's.
+    /// The seed decides how far the node's clock is ahead of the counter's. The node sends every report.
     pub(super) fn start(seed: u64) -> Self {
-        Self::with_renewals(seed, None)
+        Self::with_renewals(seed, Span::ZERO)
     }
 
-    pub(super) fn with_renewals(seed: u64, renew_every: Option<Span>) -> Self {
+    pub(super) fn with_renewals(seed: u64, renew_every: Span) -> Self {
         count_panics();
         let directory = tempfile::tempdir().expect("a temporary directory");
         let consortium = Rc::new(consortium());
@@ -123,6 +123,8 @@ impl World {
                 .rng_seed(seed)
                 .epoch(SystemTime::UNIX_EPOCH + EPOCH)
                 .tick_duration(TICK)
+                // The API's Unix socket is real, and nobody uses it.
+                .enable_tokio_io()
                 .simulation_duration(Duration::MAX)
                 .min_message_latency(TICK)
                 .max_message_latency(TICK)
@@ -343,7 +345,7 @@ async fn run_counter(options: Options) -> turmoil::Result {
 
 async fn run_node(
     member: Rc<Member>,
-    renew_every: Option<Span>,
+    renew_every: Span,
     api: Rc<RefCell<Option<Channel>>>,
 ) -> turmoil::Result {
     let public_key = SigningKey::from_seed(SIGNING_KEY).public();

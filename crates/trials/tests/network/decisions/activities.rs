@@ -1,9 +1,10 @@
-//! Applications and loans: counted alike at every node, told by none, and gone when they are too old.
+//! Applications and loans in the feeds: signed by no replica, counted alike by all, and gone when they are
+//! too old.
 
 use interlock_engine::ledger::{Column, EXPIRIES, Ledger as _, evidence_of};
 use interlock_engine::replica::{
-    BatchLimits, ContentAnswer, Effect, IdempotencyKey, Input, JournalEvent, NoEffect,
-    PublishRefused, Published, PullEnd, Repeated, SaltedDraft, StatementOutcome, own_case_number,
+    BatchLimits, ContentAnswer, Effect, IdempotencyKey, Input, JournalEvent, PublishRefused,
+    Published, PullEnd, Repeated, SaltedDraft, own_case_number,
 };
 use interlock_record::{
     Activity, ActivityKind, Digest, Dispute, Erase, EraseGround, IdType, Measure, MemberId,
@@ -15,8 +16,8 @@ use interlock_trials::network::{Faults, Network};
 use interlock_trials::random_statements::subject;
 
 use crate::network::replication::recovery::content_pull;
-use crate::network::support::world::{Lone, at, drafts, flag, secs};
-use crate::network::writes::publication::{answers, done};
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, id, secs};
+use crate::network::writes::publication::done;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -29,6 +30,7 @@ fn network() -> Network {
     let policy = policy();
     Network::new(
         Consortium::new(&Shape {
+            feeds: 2,
             policy: &policy,
             ..Shape::default()
         }),
@@ -67,9 +69,18 @@ fn say(network: &mut Network, who: u32, statement: Statement) -> Published {
         .expect("a good statement")
 }
 
+/// Another machine of the member, with an earlier release, publishes an application.
 fn apply_at(network: &mut Network, who: u32) -> StatementId {
     let now = network.clock(member(who));
-    say(network, who, applied(1, "A-1", now)).statements[0]
+    let mut signer = RawSigner::new(network.consortium(), feed(who, 2));
+    let record = signer.sign(now, &[applied(1, "A-1", now)]);
+    let application = id(&record, 0);
+    let input = Input::Records {
+        from: member(who),
+        records: vec![record],
+    };
+    network.inject(member(who), vec![input]);
+    application
 }
 
 fn announced(network: &Network, who: MemberId) -> Vec<Measure> {
@@ -137,7 +148,7 @@ fn three_lenders_are_counted_at_every_node_and_the_journal_names_none() {
 fn an_objection_is_open_where_it_must_be_answered_and_nowhere_else() {
     let mut network = network();
     let id = apply_at(&mut network, 0);
-    network.run(secs(1));
+    network.run(secs(4));
     say(
         &mut network,
         2,
@@ -188,53 +199,16 @@ fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
 }
 
 #[test]
-fn with_its_case_number_an_application_is_one_however_often_it_is_recorded() {
+fn a_request_with_an_application_is_refused_whole() {
     let mut lone = lone();
-    let first = publish(&mut lone, 0, drafts(vec![applied(1, "A-1", at(0))])).statements[0];
-    let again = publish(&mut lone, 10, drafts(vec![applied(1, "A-1", at(5))]));
-    let known = StatementOutcome::NoEffect {
-        why: NoEffect::Recorded,
-        stands: Some(first),
-    };
-    assert_eq!((again.statements[0], again.outcomes[0]), (first, known));
-    let other = publish(
-        &mut lone,
-        20,
-        drafts(vec![applied(1, "A-2", at(5)), applied(1, "A-2", at(6))]),
-    );
-    assert_eq!(other.statements[0], other.statements[1]);
-    assert_eq!(other.outcomes[1], StatementOutcome::InEffect);
-    // Twice at the same moment, from two callers.
-    let ask = |ticket| Input::publish(ticket, drafts(vec![applied(2, "B-1", at(30))]), None);
-    let step = lone.step(at(30), vec![ask(1), ask(2)]);
-    let told: Vec<StatementId> = [1, 2].map(|it| done(&step, it).statements[0]).to_vec();
-    assert_eq!(told[0], told[1]);
-    assert_eq!(answers(&step).len(), 2);
-    // Taken back as a mistake, it may be recorded anew.
-    let cause = WithdrawCause::Error;
-    publish(
-        &mut lone,
-        40,
-        drafts(vec![Statement::Withdraw(Withdraw {
-            statement: first,
-            cause,
-        })]),
-    );
-    let anew = publish(&mut lone, 50, drafts(vec![applied(1, "A-1", at(5))]));
-    assert_eq!(anew.outcomes[0], StatementOutcome::InEffect);
-    // Repaid, it is over: last night's loan book does not know of this morning's payment.
-    let (statement, cause) = (anew.statements[0], WithdrawCause::Repaid);
-    publish(
-        &mut lone,
-        60,
-        drafts(vec![Statement::Withdraw(Withdraw { statement, cause })]),
-    );
-    let known = StatementOutcome::NoEffect {
-        why: NoEffect::Recorded,
-        stands: Some(statement),
-    };
-    let over = publish(&mut lone, 70, drafts(vec![applied(1, "A-1", at(65))]));
-    assert_eq!(over.outcomes[0], known);
+    let mixed = drafts(vec![flag(1, at(0)), applied(1, "A-1", at(0))]);
+    let step = lone.step(at(0), vec![Input::publish(1, mixed, None)]);
+    let refused = step.effects.iter().find_map(|effect| match effect {
+        Effect::Written { response, .. } => response.published()?.err(),
+        _ => None,
+    });
+    assert_eq!(refused, Some(PublishRefused::Activity));
+    assert_eq!(interlock_trials::checks::records(&lone.ledger).len(), 0);
 }
 
 /// The case number that a node has of an activity.
@@ -245,9 +219,8 @@ fn case(lone: &Lone, id: StatementId) -> Option<String> {
 #[test]
 fn its_case_number_stays_at_its_own_node_and_goes_with_it() {
     let mut lone = lone();
-    let draft = |number, case| SaltedDraft::new([number; 16], applied(number, case, at(0)));
-    let two = vec![draft(1, "A-4711"), draft(2, "B-4711")];
-    let ids = publish(&mut lone, 0, two).statements;
+    let two = [applied(1, "A-4711", at(0)), applied(2, "B-4711", at(0))];
+    let ids = lone.sign_activity(at(0), two);
     assert_eq!(case(&lone, ids[0]).as_deref(), Some("A-4711"));
     assert_eq!(case(&lone, ids[1]).as_deref(), Some("B-4711"));
     let rows = |lone: &Lone| lone.ledger.all(Column::Targets).expect("memory");
@@ -265,20 +238,6 @@ fn its_case_number_stays_at_its_own_node_and_goes_with_it() {
     assert_eq!(case(&other, ids[0]), None);
     lone.tick(at(91 * DAY_MS));
     assert_eq!((case(&lone, ids[0]), rows(&lone).len()), (None, 0));
-}
-
-/// A restored node gets its own applications from the others, who never had their numbers.
-#[test]
-fn a_case_number_that_was_lost_comes_back_when_the_activity_is_recorded_again() {
-    let mut before = lone();
-    let id = publish(&mut before, 0, drafts(vec![applied(1, "A-1", at(0))])).statements[0];
-    let record = interlock_trials::checks::records(&before.ledger).remove(0);
-    let mut lone = Lone::new(before.consortium.clone(), before.feed);
-    lone.take(at(1_000), &[&record]);
-    assert_eq!(case(&lone, id), None);
-    let again = publish(&mut lone, 2_000, drafts(vec![applied(1, "A-1", at(0))]));
-    assert_eq!(again.statements, [id]);
-    assert_eq!(case(&lone, id).as_deref(), Some("A-1"));
 }
 
 /// Nothing was known that the request names, which it is told again although something is known by then.
@@ -300,7 +259,7 @@ fn a_repeated_request_gets_the_same_answer_where_there_was_nothing_to_write() {
         (&first.unknown[..], first.repeated),
         (&[0, 2][..], Repeated::No)
     );
-    let later = drafts(vec![applied(1, "A-1", at(0))]);
+    let later = drafts(vec![flag(1, at(0))]);
     let again = done(&lone.step(at(10), vec![ask(later, Vec::new())]), 1).clone();
     assert_eq!(
         again,
@@ -312,29 +271,6 @@ fn a_repeated_request_gets_the_same_answer_where_there_was_nothing_to_write() {
 }
 
 #[test]
-fn under_rules_1_nobody_records_one() {
-    let shape = Shape {
-        members: 2,
-        ..Shape::default()
-    };
-    let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
-    let ask = Input::publish(1, drafts(vec![applied(1, "A-1", at(0))]), None);
-    let step = lone.step(at(0), vec![ask]);
-    let refused = step.effects.iter().find_map(|effect| match effect {
-        Effect::Written { response, .. } => response.published()?.err(),
-        _ => None,
-    });
-    assert_eq!(
-        refused,
-        Some(PublishRefused::NeedsRules {
-            index: 0,
-            needs: 2,
-            has: 1
-        })
-    );
-}
-
-#[test]
 fn what_is_too_old_to_count_is_destroyed_and_that_is_no_news() {
     let mut lone = lone();
     let mixed = vec![
@@ -342,7 +278,7 @@ fn what_is_too_old_to_count_is_destroyed_and_that_is_no_news() {
         flag(1, at(0)),
         applied(2, "A-2", at(0)),
     ];
-    let ids = publish(&mut lone, 0, drafts(mixed)).statements;
+    let ids = lone.sign_activity(at(0), mixed);
     let erase = Statement::Erase(Erase {
         statement: ids[0],
         ground: EraseGround::Law,
@@ -406,7 +342,7 @@ fn ageing_is_budgeted_by_statements_however_they_were_batched() {
         for first in (0..500).step_by(batch) {
             let some =
                 (first..first + batch).map(|n| applied((n % 250) as u8, &format!("A-{n}"), at(0)));
-            publish(&mut lone, first as i64, drafts(some.collect()));
+            lone.sign_activity(at(first as i64), some.collect::<Vec<_>>());
         }
         let mut ticks = 0;
         while ticks == 0 || lone.replica.is_erasing() {
@@ -427,13 +363,9 @@ fn content_that_is_old_and_missing_at_most_members_is_not_asked_for_for_ever() {
         ..Shape::default()
     });
     let mut author = Lone::new(consortium.clone(), feed(0, 1));
-    let said = publish(
-        &mut author,
-        0,
-        drafts(vec![applied(1, "A-1", at(0)), flag(1, at(0))]),
-    );
+    let ids = author.sign_activity(at(0), [applied(1, "A-1", at(0)), flag(1, at(0))]);
     let close = Withdraw {
-        statement: said.statements[0],
+        statement: ids[0],
         cause: WithdrawCause::Error,
     };
     publish(&mut author, 1_000, drafts(vec![Statement::Withdraw(close)]));
@@ -489,7 +421,7 @@ fn what_applications_had_brought_about_is_not_revised_when_they_are_destroyed() 
     let mut reader = Lone::new(consortium.clone(), feed(3, 1));
     for who in 0..3 {
         let mut lender = Lone::new(consortium.clone(), feed(who, 1));
-        publish(&mut lender, 0, drafts(vec![applied(1, "A-1", at(0))]));
+        lender.sign_activity(at(0), [applied(1, "A-1", at(0))]);
         let record = interlock_trials::checks::records(&lender.ledger).remove(0);
         reader.take(at(1_000), &[&record]);
     }
@@ -512,36 +444,6 @@ fn what_applications_had_brought_about_is_not_revised_when_they_are_destroyed() 
     assert_eq!(journal(&reader.ledger), before);
 }
 
-#[test]
-fn applications_leave_a_tenth_of_the_day_to_flags() {
-    let policy = format!("[limits]\nstatements_a_day = 20\n{}", policy());
-    let shape = Shape {
-        members: 2,
-        policy: &policy,
-        ..Shape::default()
-    };
-    let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
-    let many: Vec<Statement> = (0..18).map(|n| applied(n, "A-1", at(0))).collect();
-    publish(&mut lone, 0, drafts(many));
-    let one_more = drafts(vec![applied(30, "A-1", at(1_000))]);
-    let ask = Input::publish(1, one_more, None);
-    let step = lone.step(at(1_000), vec![ask]);
-    let is_refused = |it: &Effect| matches!(it, Effect::Written { response, .. } if response.published() == Some(Err(PublishRefused::TooManyActivities)));
-    assert!(step.effects.iter().any(is_refused), "{:?}", step.effects);
-    let flagged = publish(&mut lone, 2_000, drafts(vec![flag(30, at(2_000))]));
-    assert!(
-        flagged
-            .outcomes
-            .iter()
-            .all(|it| *it == StatementOutcome::InEffect)
-    );
-    publish(
-        &mut lone,
-        DAY_MS,
-        drafts(vec![applied(30, "A-1", at(DAY_MS))]),
-    );
-}
-
 /// A member's old loans are gone everywhere, and a restored node lacks them for good.
 #[test]
 fn what_nobody_has_any_more_keeps_no_other_content_waiting() {
@@ -554,7 +456,7 @@ fn what_nobody_has_any_more_keeps_no_other_content_waiting() {
     let mut author = Lone::new(consortium.clone(), feed(0, 1));
     for record in 0..18 {
         let many = (0..250).map(|n| applied(n, &format!("A-{record}"), at(record)));
-        publish(&mut author, record, drafts(many.collect()));
+        author.sign_activity(at(record), many.collect::<Vec<_>>());
     }
     let mut records = interlock_trials::checks::records(&author.ledger);
     for record in &mut records {

@@ -13,8 +13,8 @@ use interlock_engine::replica::{
     RetentionRound, SaltedDraft, Seed, Step, notice_ref, own_case_number,
 };
 use interlock_record::{
-    Digest, Erase, EraseGround, FeedId, IdType, Measure, Reason, Seen, SeenHead, Severity, Span,
-    Statement, StatementId, Time,
+    Activity, Digest, Erase, EraseGround, FeedId, IdType, Measure, Reason, Seen, SeenHead,
+    Severity, Span, Statement, StatementId, Time,
 };
 use interlock_rules::charter::Charter;
 use interlock_trials::checks::{count, evidence};
@@ -252,7 +252,11 @@ impl World {
                     .map(|it| vec![one, it.0[0]]);
                 known.extend(self.publish(said, &tags.unwrap_or_default()));
             }
-            14 => known.extend(self.publish(applied(one, "A-1", now), &[])),
+            14 => {
+                if rules >= Activity::SINCE_RULES {
+                    known.push(self.receive(1, applied(one, "A-1", now)));
+                }
+            }
             15 => {
                 let mut report = overdue(95, 0);
                 report.state.as_of = now.micros();

@@ -9,7 +9,7 @@ use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::random_statements::subject;
 
 use crate::network::decisions::activities::{applied, policy};
-use crate::network::support::world::{Lone, RawSigner, at, drafts, flag};
+use crate::network::support::world::{Lone, RawSigner, at, flag};
 use crate::network::writes::manual_actions::{person, reviewed};
 
 const HOUR: i64 = 3_600_000;
@@ -58,8 +58,7 @@ fn replica(members: u32) -> Lone {
         ..Shape::default()
     };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
-    let statements = drafts(vec![applied(2, "A-1", at(0))]);
-    lone.step(at(0), vec![Input::publish(1, statements, None)]);
+    lone.sign_activity(at(-1), [applied(2, "A-1", at(-1))]);
     lock_until(&mut lone, 4 * HOUR);
     assert_eq!(stored(&lone), [true; 2]);
     lone

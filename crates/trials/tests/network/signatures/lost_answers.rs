@@ -20,7 +20,7 @@ use interlock_types::loans::LoanStatus;
 
 use crate::network::decisions::activities;
 use crate::network::support::lender::{Lender, batch, day, overdue, report, reported};
-use crate::network::support::world::{Lone, RawSigner, at, drafts, flag_on};
+use crate::network::support::world::{Lone, RawSigner, at, drafts, flag_of, flag_on};
 
 /// Signs each number once and the last header again, as a careful signer does.
 #[derive(Debug)]
@@ -312,7 +312,7 @@ fn what_was_asked_for_is_asked_for_again_after_a_crash() {
 }
 
 #[test]
-fn the_case_number_of_an_application_outlives_a_crash_before_it_is_signed() {
+fn the_case_number_of_a_flag_outlives_a_crash_before_it_is_signed() {
     for is_restarted in [false, true] {
         let policy = activities::policy();
         let shape = Shape {
@@ -321,12 +321,12 @@ fn the_case_number_of_an_application_outlives_a_crash_before_it_is_signed() {
         };
         let (mut lone, strict) = lone_in(Consortium::new(&shape));
         comes(&strict, &[Way::Lost]);
-        let application = || vec![activities::applied(1, "A-1", at(0))];
-        assert!(answer(&lone.step(at(1), vec![asks(1, application())]), 1).is_err());
+        let numbered = || vec![flag_of(|it| it.case_ref = Some("A-1".to_owned()), 1, at(0))];
+        assert!(answer(&lone.step(at(1), vec![asks(1, numbered())]), 1).is_err());
         if is_restarted {
             start(&mut lone, &strict);
         }
-        let done = answer(&lone.step(at(2), vec![asks(1, application())]), 1).expect("it is done");
+        let done = answer(&lone.step(at(2), vec![asks(1, numbered())]), 1).expect("it is done");
         assert_eq!(done.repeated, Repeated::Yes);
         let case = own_case_number(&lone.ledger, done.statements[0]).expect("memory");
         assert_eq!(case.as_deref(), Some("A-1"), "restarted: {is_restarted}");

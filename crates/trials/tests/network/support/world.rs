@@ -7,6 +7,7 @@ use interlock_record::{
     Withdraw, WithdrawCause, statement_id,
 };
 use interlock_trials::consortium::Consortium;
+use interlock_trials::feed_activity;
 use interlock_trials::random_statements::{hard_flag, subject};
 pub(crate) use interlock_trials::raw_signer::RawSigner;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
@@ -83,6 +84,29 @@ impl Lone {
     pub(crate) fn reopen(&mut self) {
         self.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
         self.asked();
+    }
+
+    /// Gives its feed a record with applications or loans, as 0.6.0 signed it, and opens it again.
+    pub(crate) fn sign_activity(
+        &mut self,
+        now: Time,
+        statements: impl AsRef<[Statement]>,
+    ) -> Vec<StatementId> {
+        // The record is dated just before the step that accepts it.
+        self.now = Time::from_micros(now.micros() + 1).expect("in range");
+        let start = || SigningPrecondition::Careful { last_signed: None };
+        let opening = self.consortium.opening(self.feed, start());
+        let commit = MemoryLedger::commit;
+        let ids = feed_activity::append(
+            &mut self.ledger,
+            commit,
+            opening,
+            self.now,
+            statements.as_ref(),
+        );
+        self.reopen_unasked(start());
+        self.answered();
+        ids
     }
 
     /// Opens it again; nobody has answered it yet.

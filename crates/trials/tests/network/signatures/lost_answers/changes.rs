@@ -7,13 +7,11 @@ use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
     Action, Input, LoanBatch, Seed, Write, WriteOutcome, WriteRequest,
 };
-use interlock_record::{Activity, ActivityKind, IdType, Severity, Statement};
-use interlock_trials::random_statements::subject;
+use interlock_record::Severity;
 use interlock_types::effects::{ImportFile, ImportKind};
 
 use super::{Strict, Way, comes, lone_in};
 use crate::network::support::lender::{Lender, batch, case_flag, day, overdue};
-use crate::network::support::world::drafts;
 use crate::network::writes::four_eyes::named;
 
 fn lender() -> (Lender, Arc<Strict>) {
@@ -70,45 +68,30 @@ fn the_audit_log_names_the_approver_of_a_write_that_is_signed_after_a_restart() 
 
 #[test]
 fn an_undo_finds_a_batch_whose_signature_was_lost() {
-    for kind in [ImportKind::Loans, ImportKind::Activity] {
-        let ((mut lender, signer), mut author) = (lender(), Actor::node());
-        let start = Write::StartImport(ImportFile {
-            kind: kind.into(),
-            ..ImportFile::default()
-        });
-        let WriteOutcome::Import(id) = lender.unsupervised(start, author.clone()) else {
-            unreachable!()
-        };
-        author.import = Some(id);
-        let grant = Activity {
-            subject: subject(1),
-            id_type: IdType::IdNumber,
-            kind: ActivityKind::Granted,
-            observed_at: day(5),
-            case_ref: Some("L-1".to_owned()),
-            journey: None,
-        };
-        let change = match kind {
-            ImportKind::Loans => Write::Loans(LoanBatch {
-                author: author.clone(),
-                ..batch(vec![overdue(90, 5)])
-            }),
-            _ => Write::Statements {
-                drafts: drafts(vec![Statement::Activity(grant)]),
-                is_audited: false,
-            },
-        };
-        let request = WriteRequest::new(change, author);
-        comes(&signer, &[Way::Lost]);
-        assert!(lender.change(request.clone(), Vec::new()).is_err());
-        lender
-            .change(request, Vec::new())
-            .expect("the retry succeeds");
-        assert_ne!(lender.counting(1), (Vec::new(), 0));
-        assert_eq!(
-            (lender.undo(id), lender.counting(1)),
-            (ImportState::Undone, (Vec::new(), 0)),
-            "{kind:?}"
-        );
-    }
+    let (mut lender, signer) = lender();
+    let mut author = Actor::node();
+    let start = Write::StartImport(ImportFile {
+        kind: ImportKind::Loans.into(),
+        ..ImportFile::default()
+    });
+    let WriteOutcome::Import(id) = lender.unsupervised(start, author.clone()) else {
+        unreachable!()
+    };
+    author.import = Some(id);
+    let change = Write::Loans(LoanBatch {
+        author: author.clone(),
+        ..batch(vec![overdue(90, 5)])
+    });
+
+    let request = WriteRequest::new(change, author);
+    comes(&signer, &[Way::Lost]);
+    assert!(lender.change(request.clone(), Vec::new()).is_err());
+    lender
+        .change(request, Vec::new())
+        .expect("the retry succeeds");
+    assert_ne!(lender.counting(1), (Vec::new(), 0));
+    assert_eq!(
+        (lender.undo(id), lender.counting(1)),
+        (ImportState::Undone, (Vec::new(), 0))
+    );
 }

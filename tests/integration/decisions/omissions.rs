@@ -1,5 +1,8 @@
 //! A flag or cure is refused if what it leaves out would cause a wrong result.
 
+use interlock_node::system::clock::now;
+use interlock_record::Span;
+use interlock_wire::timestamp;
 use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, DiagnosticCode, Measure, Severity, StatementEffect};
 
@@ -184,6 +187,32 @@ async fn only_a_flag_that_would_lower_another_needs_a_case() {
     );
     let error = cli(acme, "", &line).expect_err("a refusal is no success");
     assert!(error.contains("send a case_ref"), "{error}");
+}
+
+#[tokio::test]
+async fn a_flag_without_a_case_is_not_replaced_by_one_that_has_faded_or_expires_sooner() {
+    let decay = "max_life = \"180d\"\ndecay = [{ after = \"90d\", percent = 25 }]";
+    let policy = POLICY.replacen("max_life = \"180d\"", decay, 1);
+    let consortium = Consortium::found_with(&["acme"], &policy).run(1).await;
+    let acme = &consortium.nodes[0];
+    acme.raise(flag(tag(1), Severity::High)).await;
+
+    let faded = v1::FlagDraft {
+        observed_at: Some(timestamp(now().minus(Span::from_days(100)))),
+        ..flag(tag(1), Severity::Critical)
+    };
+    let expiring = |days| v1::FlagDraft {
+        expires_at: Some(timestamp(now().plus(Span::from_days(days)))),
+        ..flag(tag(1), Severity::High)
+    };
+    for (draft, expected) in [
+        (faded, LOWERS),
+        (expiring(1), LOWERS),
+        (expiring(180), WRITTEN),
+    ] {
+        let raised = raise(acme, &[draft], "").await;
+        assert_eq!(results(&raised.outcomes), [expected]);
+    }
 }
 
 #[tokio::test]

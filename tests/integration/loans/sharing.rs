@@ -57,6 +57,13 @@ async fn with_a_counter_a_new_current_loan_must_be_shared_or_private() {
             "APPLIED LOAN_NOT_SHARED",
         ),
         ("L-3", current("2d"), "APPLIED"),
+        ("L-4", current("3d --keep-private"), "APPLIED"),
+        (
+            "L-4",
+            "--status REPORTED_IN_ERROR --as-of 2d".to_owned(),
+            "APPLIED",
+        ),
+        ("L-4", current("1d"), "REFUSED LOAN_NOT_SHARED"),
     ] {
         assert_eq!(report(acme, loan, &rest), expected, "{loan} {rest}");
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{Flag, Statement, StatementId};
+use interlock_record::{Flag, Statement, StatementId, Time};
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::DraftSource;
@@ -98,13 +98,18 @@ pub(super) fn ambiguous_cure(
     Ok(None)
 }
 
+/// Whether `new` is milder or older than `old` in any respect, or has an expiry.
+fn may_lower(new: &Flag, old: &Flag) -> bool {
+    !is_at_most(old, new) || new.observed_at < old.observed_at || new.expires_at.is_some()
+}
+
 impl History<'_> {
     /// This member's live flag that `new` would replace and lower.
     fn lowered_by(&self, new: &Flag) -> Option<StatementId> {
         let lowered = self.own_flags(|old| {
             // The first two conditions need no evaluation of the evidence.
             old.is_replaced_by(new)
-                && !is_at_most(old.flag, new)
+                && may_lower(new, old.flag)
                 && old.is_live()
                 && self
                     .reader
@@ -122,7 +127,7 @@ impl EvidenceReader<'_> {
         earlier: &[(&Flag, &SaltedDraft)],
     ) -> Result<bool, LedgerError> {
         for (old, draft) in earlier {
-            if !is_at_most(old, new)
+            if may_lower(new, old)
                 && self.lowers(new, old, 100)
                 && flag_in_vain(old, draft, &[], self)?.is_none()
             {
@@ -132,14 +137,18 @@ impl EvidenceReader<'_> {
         Ok(false)
     }
 
-    /// Whether `new` has fewer points than `old`, or supports less. Cures have left `old` with `percent` of its points.
+    /// Whether `new` has fewer points than `old`, supports less, or expires while `old` would count. Cures have
+    /// left `old` with `percent` of its points.
     fn lowers(self, new: &Flag, old: &Flag, percent: u64) -> bool {
         let supported = |it: &Flag| {
             self.policy()
                 .supported(it.reason, it.id_type, it.applied_measure)
         };
-        let left = self.current_points(old) * percent;
-        left > 0 && (self.current_points(new) * 100 < left || supported(new) < supported(old))
+        let left = self.points_at(old, self.now) * percent;
+        let is_milder =
+            self.points_at(new, self.now) * 100 < left || supported(new) < supported(old);
+        let ends_sooner = new.expires_at.is_some_and(|at| self.points_at(old, at) > 0);
+        left > 0 && (is_milder || ends_sooner)
     }
 
     /// A flag's base points times its confidence.
@@ -148,15 +157,13 @@ impl EvidenceReader<'_> {
         rule.map_or(0, |it| it.base(flag.severity) * u64::from(flag.confidence))
     }
 
-    /// The same times the percentage that is left at its age.
-    fn current_points(self, flag: &Flag) -> u64 {
+    /// The same times the percentage that is left at that time.
+    fn points_at(self, flag: &Flag, at: Time) -> u64 {
         let observed_at = flag.observed_at.min(self.now);
-        let has_ended = flag.expires_at.is_some_and(|end| end <= self.now)
-            || self.policy().outlived(flag.reason, observed_at, self.now);
+        let has_ended = flag.expires_at.is_some_and(|end| end <= at)
+            || self.policy().outlived(flag.reason, observed_at, at);
         match self.policy().reasons.get(&flag.reason) {
-            Some(rule) if !has_ended => {
-                self.points(flag) * rule.decay_at(self.now.since(observed_at))
-            }
+            Some(rule) if !has_ended => self.points(flag) * rule.decay_at(at.since(observed_at)),
             _ => 0,
         }
     }

@@ -113,12 +113,14 @@ impl MergedLoan {
             && (self.stored.counted.is_none() || self.borrower != self.stored.borrower())
     }
 
+    /// Whether the node has no report of the loan, or only ones that were withdrawn as errors.
+    pub(super) fn is_new(&self) -> bool {
+        !self.stored.has_latest() || self.stored.latest.status() == LoanStatus::ReportedInError
+    }
+
     /// Whether these reports are the first about a running loan of this borrower, and none shares it.
     pub(super) fn starts_unshared(&self) -> bool {
-        let is_new = !self.stored.has_latest()
-            || self.stored.latest.status() == LoanStatus::ReportedInError
-            || self.borrower_corrected;
-        is_new
+        (self.is_new() || self.borrower_corrected)
             && self.is_current()
             && self.undone.is_empty()
             && self.row.ended_at().is_none()

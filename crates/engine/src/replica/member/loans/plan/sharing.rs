@@ -27,7 +27,7 @@ impl Planner<'_> {
         let is_current = |it: &LoanReport| it.state.status() == LoanStatus::Current;
         let ends_flag = |it: &Statement| matches!(it, Statement::Cure(_) | Statement::Withdraw(_));
 
-        !loan.stored.has_latest()
+        loan.is_new()
             && self.starts_without_choice(reports, loan, history)
             && self.merged_reports(reports).all(is_current)
             && !derived.statements.iter().any(ends_flag)

@@ -59,6 +59,9 @@ impl ReadContext {
             .iter()
             .filter(|it| counter.is_none() || it.until.is_some());
         let counts = || self.activity_counts(&all, &profile, asked.preferred().current, at);
+        let has_counts = self.counter_context.counts_in_feeds();
+        let is_outdated =
+            self.counter_context.counts_are_partial() || !self.counter_context.lacks_counter();
 
         Ok(v1::ExplainResponse {
             split_evidence,
@@ -70,8 +73,8 @@ impl ReadContext {
                 .map(responses::measure_account)
                 .collect(),
             activities: rules.map(Into::into).collect(),
-            counts: self.counter_context.counts_in_feeds().then(counts),
-            counts_partial: counter.is_none() && self.counter_context.counts_are_partial(),
+            counts: has_counts.then(counts),
+            counts_partial: has_counts && is_outdated,
             last_check: None,
             counter,
             transitions: transitions

@@ -167,7 +167,10 @@ impl Visitor {
             headers,
             next,
         } = self;
-        let token = lock(&session.caller).token.clone().unwrap_or_default();
+        // A node of 0.6.0 may use no tokens, and then accepts any text as one.
+        let Some(token) = lock(&session.caller).token.clone() else {
+            return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_refused));
+        };
         // A backend's writes need no second person, and most are not audited.
         if token.backend {
             return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_backend));

@@ -208,7 +208,7 @@ pub(crate) async fn admit(
     // The next renewal either replaces a refused ID token or ends the session.
     let is_renewable = session.credential == Credential::Sso;
     let failure = match session.client.call(&v1::GetCallerRequest {}).await {
-        Ok(caller) => {
+        Ok(caller) if caller.token.is_some() => {
             *lock(&session.caller) = caller;
             None
         }

@@ -23,6 +23,13 @@ impl ConsoleSession {
 
     /// The same, with its log and cookies in this directory.
     pub(crate) async fn start_in(directory: &Path, nodes: &str, token: &str) -> Self {
+        let session = Self::without_sign_in(directory, nodes).await;
+        assert_eq!(session.sign_in(token), 303);
+        session
+    }
+
+    /// Starts a console to which nobody has signed in.
+    pub(crate) async fn without_sign_in(directory: &Path, nodes: &str) -> Self {
         let (address, mut command) = (reserve_address(), program());
         command.args([
             "console", "--lang", "en", "--listen", &address, "--node", nodes,
@@ -33,16 +40,16 @@ impl ConsoleSession {
                 std::net::TcpStream::connect(&address).ok()
             })
             .await;
-        let session = Self {
+        Self {
             address,
             cookies: directory.join("cookies"),
             _console: console,
-        };
-        assert_eq!(
-            session.post("/sign-in", &format!("token={token}")).status,
-            303
-        );
-        session
+        }
+    }
+
+    /// Returns the HTTP status.
+    pub(crate) fn sign_in(&self, token: &str) -> u16 {
+        self.post("/sign-in", &format!("token={token}")).status
     }
 
     pub(crate) fn get(&self, path: &str) -> Answer {

@@ -13,6 +13,7 @@ use serde_json::json;
 
 use crate::released::releases::NEWEST_RELEASE;
 use crate::support::commands::CONSENT;
+use crate::support::console_session::ConsoleSession;
 use crate::support::node::PROGRAM;
 use crate::upgrade::directory::{Directory, reconfigure};
 
@@ -33,6 +34,10 @@ async fn one_check_lists_every_step_and_the_node_then_upgrades_with_its_data() {
     let arrears = "--status OVERDUE --days-overdue 65 --applied-measure FREEZE";
     let report = format!("loan report L-1 {BORROWER} --as-of 1d {arrears}");
     dir.ask_released(acme, &report).success();
+
+    // The node has no tokens, so a console that is upgraded before it cannot tell who signs in.
+    let console = ConsoleSession::without_sign_in(&dir.path(""), &acme.url()).await;
+    assert_eq!(console.sign_in("anything"), 403);
 
     let config = acme.home.join("node.toml");
     let refusal = dir.check("node", &config).expect_err("steps are missing");

@@ -71,7 +71,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let (sender, queue) = queue::channel(replica.limits().queued_commands);
     let (journal_sender, journal) = watch::channel(replica.counters().journal);
     let time = replica.time(at);
-    let sync = SyncTracker::new(Instant::now(), &report::observe(replica, time));
+    let sync = SyncTracker::new(Instant::now(), &report::observe(replica, clock, time));
     let sync = if replica.is_forced_start() {
         sync.without_waiting()
     } else {
@@ -411,10 +411,11 @@ impl Writer {
             self.next_report = begun + REPORT_EVERY;
         }
         if ticks {
-            self.sync
-                .update(Instant::now(), &report::observe(&self.replica, at), || {
-                    self.replica.gaps()
-                });
+            self.sync.update(
+                Instant::now(),
+                &report::observe(&self.replica, &self.clock, at),
+                || self.replica.gaps(),
+            );
         }
 
         let changes = Arc::new(changes);

@@ -13,6 +13,7 @@ use interlock_types::loss::LossRow;
 use interlock_types::not_signing::NotSigning;
 
 use crate::readiness::sync::{Observation, SyncStatus};
+use crate::system::clock::Clock;
 
 /// After how long without a frame a member counts as unheard: it may know more than this node.
 const UNHEARD_AFTER: Span = Span::from_secs(5);
@@ -194,7 +195,7 @@ impl Freshness {
 }
 
 /// What the sync tracker needs to know of the replica at `time`.
-pub(super) fn observe(replica: &Replica, time: Time) -> Observation {
+pub(super) fn observe(replica: &Replica, clock: &Clock, time: Time) -> Observation {
     let content = replica.content_progress(time);
     let mut seen = Observation {
         time,
@@ -204,10 +205,13 @@ pub(super) fn observe(replica: &Replica, time: Time) -> Observation {
         content,
     };
     let since = time.minus(UNHEARD_AFTER);
+    // A step of the clock leaves peers no time to speak, so there it is enough that they are connected.
+    let announced_since = clock.stepped().map_or(since, |_| Time::MIN);
     for (member, heard_at) in replica.heard() {
+        let has_announced = replica.has_announced(member, announced_since);
         seen.peers += 1;
-        seen.heard += usize::from(heard_at >= Some(since));
-        seen.announced += usize::from(replica.has_announced(member, since));
+        seen.heard += usize::from(has_announced || heard_at >= Some(since));
+        seen.announced += usize::from(has_announced);
     }
     seen
 }

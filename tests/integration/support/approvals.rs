@@ -9,25 +9,16 @@ use interlock_wire::v1::{self, Measure};
 use crate::support::node::Node;
 use crate::support::tokens::create;
 
-/// Turns on tokens and four eyes. The node must not be running.
-pub(crate) fn require_two(node: &Node) {
-    node.edit(
-        "node.toml",
-        "[api]",
-        "[local]\nfour_eyes = true\n[api]\ntokens = \"tokens.toml\"",
-    );
-}
-
 /// A client of the socket's owner.
 pub(crate) fn owner(node: &Node) -> Client {
     Client::connect_lazy(&node.api().parse().expect("an address"), Options::default())
         .expect("valid options")
 }
 
-/// A client with a new token.
+/// A client with a new token of the person with this name.
 pub(crate) fn staff(node: &Node, name: &str, role: &str) -> Client {
     owner(node)
-        .with_token(&create(node, name, &["--role", role]))
+        .with_token(&create(node, name, &["--role", role, "--person", name]))
         .expect("a valid token")
 }
 

@@ -27,7 +27,26 @@ pub(crate) fn flag(tag: SubjectTag, severity: v1::Severity) -> v1::FlagDraft {
         reason: v1::Reason::Overdue.into(),
         severity: severity.into(),
         confidence: 100,
-        applied_measure: v1::Measure::Lock.into(),
+        applied_measure: Some(v1::Measure::Lock.into()),
+        notice_ref: "N-1".to_owned(),
+        ..Default::default()
+    }
+}
+
+/// A look-up of nobody yet, with a purpose and consent.
+pub(crate) fn lookup_request() -> v1::LookupRequest {
+    v1::LookupRequest {
+        purpose: "test".to_owned(),
+        consent: "K-1".to_owned(),
+        ..Default::default()
+    }
+}
+
+/// A check of nobody yet, with a purpose and consent.
+pub(crate) fn check_request() -> v1::CheckApplicationRequest {
+    v1::CheckApplicationRequest {
+        purpose: "test".to_owned(),
+        consent: "K-1".to_owned(),
         ..Default::default()
     }
 }
@@ -70,7 +89,7 @@ impl Node {
     pub(crate) async fn decision(&self, tag: SubjectTag) -> v1::Decision {
         let request = v1::LookupRequest {
             subjects: vec![subject(tag)],
-            ..Default::default()
+            ..lookup_request()
         };
         let answer = self
             .platform()

@@ -4,6 +4,9 @@ use interlock_wire::v1;
 
 use crate::support::node::{Node, program};
 
+/// The options that a look-up or check needs.
+pub(crate) const CONSENT: &str = "--purpose test --consent K-1";
+
 /// Runs a command, with a token unless that is empty. Returns its output or its error message.
 pub(crate) fn cli(node: &Node, token: &str, line: &str) -> Result<String, String> {
     let mut command = program();

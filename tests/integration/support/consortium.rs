@@ -122,6 +122,15 @@ impl Consortium {
         self.rewrite_charter(|text| text.replacen(&old, &new, 1))
     }
 
+    /// The same without any member's quota, before any node runs.
+    pub(crate) fn without_quota(self) -> Self {
+        self.rewrite_charter(|text| {
+            let tables = text.split("\n\n");
+            let others = tables.filter(|table| !table.starts_with("[member.feed.quota]"));
+            others.collect::<Vec<_>>().join("\n\n")
+        })
+    }
+
     /// Puts lines at the head of every node's configuration.
     pub(crate) fn configure(self, lines: &str) -> Self {
         for node in &self.nodes {

@@ -17,14 +17,6 @@ pub(crate) fn config(node: &Node) -> String {
     node.path("node.toml").display().to_string()
 }
 
-/// What the doctor says is wrong or worth a look, and its exit code.
-pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
-    let (code, mut findings) = all_findings(node);
-    // The tests' nodes have no look-up log.
-    findings.retain(|finding| finding["check"] != "LOOKUP_LOG");
-    (code, findings)
-}
-
 /// The exit code and the JSON lines of `doctor`, including its notes.
 pub(crate) fn doctor_output(node: &Node) -> (Option<i32>, String) {
     let output = program()
@@ -34,7 +26,8 @@ pub(crate) fn doctor_output(node: &Node) -> (Option<i32>, String) {
     (output.status.code(), text(&output.stdout))
 }
 
-pub(crate) fn all_findings(node: &Node) -> (Option<i32>, Vec<Value>) {
+/// What the doctor says is wrong or worth a look, and its exit code.
+pub(crate) fn doctor(node: &Node) -> (Option<i32>, Vec<Value>) {
     let (code, lines) = doctor_output(node);
     let findings = lines
         .lines()

@@ -102,6 +102,20 @@ impl Node {
         std::fs::write(&path, text.replacen(from, to, 1)).expect("it is ours");
     }
 
+    /// Sets a key of its configuration, such as `country` or `brake.customers`.
+    pub(crate) fn set(&self, key: &str, value: impl Into<toml_edit::Value>) {
+        let path = self.path("node.toml");
+        let text = std::fs::read_to_string(&path).expect("it is there");
+        let mut config: toml_edit::DocumentMut = text.parse().expect("valid TOML");
+        match key.split_once('.') {
+            Some((table, key)) => {
+                config.entry(table).or_insert_with(toml_edit::table)[key] = toml_edit::value(value);
+            }
+            None => config[key] = toml_edit::value(value),
+        }
+        std::fs::write(&path, config.to_string()).expect("it is ours");
+    }
+
     pub(crate) fn set_mode(&self, file: &str, mode: u32) {
         let mode = std::fs::Permissions::from_mode(mode);
         std::fs::set_permissions(self.path(file), mode).expect("it is ours");

@@ -1,4 +1,4 @@
-//! Nodes that require tokens, and calls that carry one.
+//! Nodes with a TCP listener, and calls that carry one.
 
 use tonic::Request;
 
@@ -7,22 +7,26 @@ use crate::support::governed::said;
 use crate::support::node::Node;
 use crate::support::process::reserve_address;
 
-/// A node whose API needs tokens, and where it listens.
+/// A node with a TCP listener, and its address.
 pub(crate) async fn guarded() -> (Consortium, String) {
     let mut consortium = Consortium::found(&["acme"]);
     let listen = reserve_address();
     let acme = &mut consortium.nodes[0];
-    let api = format!("listen = \"{listen}\"\ntokens = \"tokens.toml\"\nsocket =");
-    acme.edit("node.toml", "socket =", &api);
+    acme.set("api.listen", listen.as_str());
     acme.forced = true;
     acme.start();
     acme.answers().await;
     (consortium, format!("http://{listen}"))
 }
 
+/// Creates a token, which is a backend's unless `more` names a person.
 pub(crate) fn create(node: &Node, name: &str, more: &[&str]) -> String {
     let node = node.api();
-    let words = ["token", "create", "--name", name, "--node", &node];
+    let mut words = vec!["token", "create", "--name", name, "--node", &node];
+    let is_mark = |word: &&str| word.starts_with("--person") || *word == "--backend";
+    if !more.iter().any(is_mark) {
+        words.push("--backend");
+    }
     let made = said(&[&words[..], more].concat());
     made["text"].as_str().expect("a token").to_owned()
 }

@@ -115,7 +115,6 @@ impl Backend {
             .call(&request)
             .await
             .expect("the check is answered");
-        // Readiness is not tested: after each step of the clock, peers seem to have been silent.
         assert!(answer.complete && !answer.counts_partial, "{answer:?}");
         answer
     }

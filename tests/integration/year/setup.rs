@@ -1,6 +1,7 @@
 //! The recommended set-up, on stepped clocks: `init --production`, the policy `cautious` and a counter in the charter.
 
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::Arc;
 
 use interlock_cluster::{Database, Settings};
@@ -23,7 +24,7 @@ use tonic::transport::Channel;
 use crate::importing::person;
 use crate::support::consortium::all_connected;
 use crate::support::needles::{contains, files};
-use crate::support::node::{Node, program};
+use crate::support::node::{Node, program, program_at};
 use crate::support::process::reserve_address;
 use crate::{eventually, soon};
 
@@ -35,7 +36,7 @@ const COUNTER_SIGNING_KEY: [u8; 32] = [6; 32];
 /// Who takes part.
 pub(crate) struct Plan {
     pub(crate) lenders: &'static [&'static str],
-    /// Without it there is no counter, and activity goes into the feeds.
+    /// Without it there is no counter, and the policy has no activity rules.
     pub(crate) database: Option<CounterDatabase>,
     /// A lender that runs a released program, and that program.
     pub(crate) released: Option<(usize, PathBuf)>,
@@ -324,7 +325,7 @@ impl Setup {
 fn found(dir: &Path, plan: &Plan) -> Vec<Node> {
     let mut nodes = Vec::new();
     let mut members = Vec::new();
-    for name in plan.lenders {
+    for (index, name) in plan.lenders.iter().enumerate() {
         let address = reserve_address();
         run(dir, &format!("key generate --governance {name}-governance"));
         run(dir, &format!("key generate --governance {name}-recovery"));
@@ -334,7 +335,11 @@ fn found(dir: &Path, plan: &Plan) -> Vec<Node> {
              --country CN --time-zone Asia/Shanghai --borrower-contact help@{name}.example",
             reserve_address()
         );
-        let created: Value = serde_json::from_str(&run(dir, &init)).expect("the output is JSON");
+        let created = match &plan.released {
+            Some((lender, path)) if *lender == index => run_program(program_at(path), dir, &init),
+            _ => run(dir, &init),
+        };
+        let created: Value = serde_json::from_str(&created).expect("the output is JSON");
         members.push(format!(
             "--member {}",
             created["line"].as_str().expect("the member's line")
@@ -343,12 +348,14 @@ fn found(dir: &Path, plan: &Plan) -> Vec<Node> {
     }
     run(dir, "key generate --pepper pepper.key");
     write_secret(&dir.join("counter.key"), &hex(&COUNTER_KEY));
-    std::fs::write(dir.join("policy.toml"), run(dir, "policy show cautious"))
-        .expect("it is writable");
     let mut files = "--policy policy.toml --pepper pepper.key".to_owned();
-    if plan.database.is_some() {
+    let policy = if plan.database.is_some() {
         files.push_str(" --counter-key counter.key");
-    }
+        run(dir, "policy show cautious")
+    } else {
+        run(dir, "policy show cautious --flags-only")
+    };
+    std::fs::write(dir.join("policy.toml"), policy).expect("it is writable");
     run(
         dir,
         &format!(
@@ -394,9 +401,8 @@ async fn start_counter(options: Options, address: &str, nodes: &[Node]) -> Count
         .expect("the counter starts")
 }
 
-/// Adds the stepped clock to the production settings.
+/// Adds the stepped clock.
 fn configure(config: &mut DocumentMut, now: Time) {
-    config["loans"]["confirm_reinstatement"] = true.into();
     config["clock"]["stands_at"] = now.to_string().into();
     // A stepped clock stops at every timer, and by default these are due every minute and every hour.
     config["seen_every"] = "7d".into();
@@ -414,5 +420,9 @@ async fn connect(nodes: &[Node]) -> Vec<Channel> {
 }
 
 fn run(dir: &Path, line: &str) -> String {
-    process::run(program().current_dir(dir).args(line.split_whitespace())).expect(line)
+    run_program(program(), dir, line)
+}
+
+fn run_program(mut program: Command, dir: &Path, line: &str) -> String {
+    process::run(program.current_dir(dir).args(line.split_whitespace())).expect(line)
 }

@@ -8,6 +8,7 @@ mod target;
 
 use std::collections::BTreeMap;
 
+use interlock_rules::charter::COUNTER_RULES;
 use interlock_test_support::program::{found, write_secret};
 use interlock_wire::v1;
 use interlock_wire::v1::operator_client::OperatorClient;
@@ -26,6 +27,7 @@ use super::cast::{LENDERS, Lender};
 use super::history::{Machine, Op};
 use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
 use crate::soon;
+use crate::support::governed::word;
 use crate::support::node::{Node, program_at};
 use crate::support::process::reserve_address;
 
@@ -35,6 +37,9 @@ pub(super) const START: i64 = 4_102_444_800;
 /// Every feed's quota. Its window is shorter than the time between two operations.
 pub(super) const QUOTA: u8 = 100;
 pub(super) const QUOTA_WINDOW: i64 = 30;
+
+/// Shorter than the time between two operations, so that every report signs a flag.
+pub(super) const RENEW_ALWAYS: &str = "loans.renew_every = '1s'\n";
 
 /// A time of the model, for a request.
 pub(super) fn timestamp(time: i64) -> Timestamp {
@@ -57,9 +62,8 @@ pub(super) struct Cluster<'a> {
     trimming: Option<Lender>,
     /// Further lines of each lender's configuration.
     settings: BTreeMap<Lender, String>,
-    /// The tokens of the lenders with four eyes, by name.
+    /// The tokens of each lender's clerks, by name.
     clerks: BTreeMap<Lender, BTreeMap<&'static str, String>>,
-    strict: Option<Lender>,
     seed: u64,
     dir: TempDir,
 }
@@ -94,14 +98,13 @@ impl<'a> Cluster<'a> {
             trimming: None,
             settings: BTreeMap::new(),
             clerks: BTreeMap::new(),
-            strict: None,
             seed,
             dir,
         };
-        this.found(if matches!(first, Op::Rules3 | Op::UseCounter) {
-            3
-        } else {
-            2
+        this.found(match first {
+            Op::UseCounter => COUNTER_RULES,
+            Op::Rules3 => 3,
+            _ => 2,
         });
         if first == Op::UseCounter {
             this.add_counter().await;
@@ -111,7 +114,14 @@ impl<'a> Cluster<'a> {
     }
 
     fn found(&self, rules: u32) {
-        let (dir, options) = (self.dir.path(), ["--name", "test"]);
+        let (dir, has_counter) = (self.dir.path(), rules == COUNTER_RULES);
+        let counter_key = dir.join("counter.key");
+        self.write_secret("counter.key", &counter::SECRET);
+        let mut options = vec!["--name", "test"];
+        if has_counter {
+            options.extend(["--counter-key", word(&counter_key)]);
+        }
+
         let terms = format!("governance,quota={QUOTA}/{QUOTA_WINDOW}s");
         let members = self
             .nodes
@@ -121,7 +131,7 @@ impl<'a> Cluster<'a> {
         found(
             &self.target.program,
             dir,
-            &policy::text(rules, policy::Thresholds::Usual),
+            &policy::text(rules.min(3), policy::Thresholds::Usual, has_counter),
             &options,
             members,
         )
@@ -186,51 +196,22 @@ impl<'a> Cluster<'a> {
         &self.clerks[&lender][clerk]
     }
 
-    pub(super) async fn require_four_eyes(&mut self, lender: Lender) {
-        self.clerks.insert(lender, BTreeMap::new());
-        self.restart(&[lender], 1).await;
-        let create = |name| {
-            crate::support::tokens::create(
-                &self.nodes[lender as usize],
-                name,
-                &["--role", "review,lookup,dispute"],
-            )
-        };
-        self.clerks.insert(
-            lender,
-            ["clerk", "checker"].map(|name| (name, create(name))).into(),
-        );
-    }
-
-    /// Replaces a lender's tokens with those of two people who have every role. They begin as backends'
-    /// tokens, so their writes wait only if marking them works.
-    pub(super) async fn require_strict_four_eyes(&mut self, lender: Lender) {
-        for name in self
-            .clerks
-            .insert(lender, BTreeMap::new())
-            .unwrap_or_default()
-            .keys()
-        {
-            self.run(lender, None, &format!("token revoke {name}"))
-                .expect("the token exists");
+    /// Gives two people tokens with every role, unless they have them. They begin as backends' tokens, so their
+    /// writes wait only if marking them works.
+    pub(super) fn hire_clerks(&mut self, lender: Lender) {
+        if self.clerks.contains_key(&lender) {
+            return;
         }
-        self.strict = Some(lender);
-        self.restart(&[lender], 1).await;
-        let roles = "--role=lookup,watch,flag,apply,dispute,review,govern";
+        let roles = "lookup,watch,flag,apply,dispute,review,govern";
         let create = |name| {
-            let token = crate::support::tokens::create(
-                &self.nodes[lender as usize],
-                name,
-                &[roles, "--backend"],
-            );
+            let create = format!("token create --name {name} --backend --role {roles}");
+            let token = self.run(lender, None, &create).expect("the name is free");
             self.run(lender, None, &format!("token mark {name} --person {name}"))
                 .expect("the token exists");
             token
         };
-        self.clerks.insert(
-            lender,
-            ["clerk", "checker"].map(|name| (name, create(name))).into(),
-        );
+        let tokens = ["clerk", "checker"].map(|name| (name, create(name)));
+        self.clerks.insert(lender, tokens.into());
     }
 
     pub(super) fn channel(&self, lender: Lender) -> Channel {
@@ -341,20 +322,15 @@ impl<'a> Cluster<'a> {
             } else {
                 String::new()
             };
-            let settings = self.settings.get(lender).map_or("", String::as_str);
-            let four_eyes = if self.strict == Some(*lender) {
-                "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
-            } else if self.clerks.contains_key(lender) {
-                "local.four_eyes = true\napi.tokens = 'tokens.toml'\n"
-            } else {
-                ""
-            };
+            let settings = self
+                .settings
+                .get(lender)
+                .map_or(RENEW_ALWAYS, String::as_str);
             let config = format!(
-                "{keys}{listen}{four_eyes}{retention}{settings}{counter}member = '{name}'\n\
-                 pepper = {{ {peppers} }}\ndata = 'data'\ntime_zone = 'UTC'\n\
+                "{keys}{listen}{retention}{settings}{counter}member = '{name}'\n\
+                 pepper = {{ {peppers} }}\ndata = 'data'\ncountry = 'CN'\ntime_zone = 'UTC'\n\
                  seen_every = '36500d'\nretention_every = '36500d'\nlocal.groups.good = 'OBSERVE'\n\
-                 clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\napi.strict_input = true\n\
-                 lookups.log = 'lookups'\n"
+                 clock.stands_at = '{now}'\napi.socket = 'interlock.sock'\napi.tokens = 'tokens.toml'\n"
             );
             if has_siblings {
                 self.start_siblings(&config).await;

@@ -138,15 +138,6 @@ pub(super) const RARE: &[State] = &[
     ("a lifted exemption", |it| {
         matches!(it.op, Op::LiftExemption(_, Ann)) && it.had_flags()
     }),
-    ("an upheld dispute of activity", |it| {
-        matches!(it.op, Op::ResolveActivity(_, Outcome::Upheld))
-    }),
-    ("a lapsed dispute of activity", |it| {
-        matches!(it.op, Op::WaitDays(_)) && it.ends_running_loan()
-    }),
-    ("an upheld dispute of applications", |it| {
-        matches!(it.op, Op::DisputeApplications(_, _, Outcome::Upheld))
-    }),
     ("a recall", |it| {
         it.ends_flag() && matches!(it.op, Op::Recall(_))
     }),
@@ -239,12 +230,13 @@ pub(super) const RARE: &[State] = &[
         it.adds_flag() && it.after.excess == Some(Excess::Refused)
     }),
     (
-        "a manual action under four eyes",
-        |it| matches!(it.op, Op::Override(at, ..) | Op::Exempt(at, ..) if it.after.four_eyes.contains(&at)),
+        "a clerk's manual action",
+        |it| matches!(it.op, Op::Override(at, ..) | Op::Exempt(at, ..) if it.after.with_clerks.contains(&at)),
     ),
-    ("a disowned loan", |it| {
-        matches!(it.op, Op::Resolve(..)) && it.ends_running_loan()
-    }),
+    (
+        "a manual action without four eyes",
+        |it| matches!(it.op, Op::Override(at, ..) | Op::Exempt(at, ..) if !it.after.has_four_eyes(at)),
+    ),
     ("new arrears after an upheld repayment", |it| {
         it.adds_flag() && it.account().repaid_flag_at.is_some()
     }),
@@ -259,10 +251,10 @@ pub(super) const RARE: &[State] = &[
         |it| matches!(it.op, Op::NextDay(loan) if it.after.account(loan).covered.contains_key(&it.after.now)),
     ),
     (
-        "packed loans without renewals",
+        "packed loans that renew at every report",
         |it| matches!(it.op, Op::RenewAlways(at) if it.before.packed_run(at).is_some()),
     ),
-    ("an import without its required map", |it| {
+    ("an import without a confirmed map", |it| {
         matches!(it.op, Op::ImportGuessed(_))
     }),
     ("a renewal over the quota", |it| {
@@ -293,7 +285,7 @@ pub(super) const COMMON_WITH_COUNTER: &[State] = &[
     ("a measure that only a check shows", |it| {
         LENDERS
             .iter()
-            .any(|at| it.after.checked(*at, Ann) > *it.after.applied(*at, Ann).end())
+            .any(|at| it.after.checked(*at, Ann, false).end() > it.after.applied(*at, Ann).end())
     }),
     ("a report that ends a running loan", |it| {
         it.ends_running_loan() && it.sends(Api::Reports)
@@ -328,6 +320,9 @@ pub(super) const RARE_WITH_COUNTER: &[State] = &[
     }),
     ("an upheld dispute", |it| {
         matches!(it.op, Op::ResolveActivity(_, Outcome::Upheld))
+    }),
+    ("an upheld dispute of applications", |it| {
+        matches!(it.op, Op::DisputeApplications(_, _, Outcome::Upheld))
     }),
     ("a rotation with a running loan", |it| {
         it.op == Op::RotatePepper && it.after.counts(Ann).1 > 0

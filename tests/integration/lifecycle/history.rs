@@ -86,7 +86,8 @@ fn any_op() -> impl Strategy<Value = Op> {
         2 => (lender(), person(), measure()).prop_map(|(at, who, to)| Op::Exempt(at, who, to)),
         10 => (lender(), person()).prop_map(|(at, who)| Op::LiftOverride(at, who)),
         12 => (lender(), person()).prop_map(|(at, who)| Op::LiftExemption(at, who)),
-        3 => lender().prop_map(Op::FourEyes),
+        3 => lender().prop_map(Op::UseClerks),
+        2 => lender().prop_map(Op::OptOutOfFourEyes),
         4 => (lender(), person()).prop_map(|(at, who)| Op::Prove(at, who)),
         6 => (lender(), select(&Spelling::ALL)).prop_map(|(at, how)| Op::Respell(at, how)),
         2 => lender().prop_map(Op::UseReports),
@@ -110,8 +111,13 @@ fn draw<S: Strategy>(strategy: &S, runner: &mut TestRunner) -> S::Value {
         .current()
 }
 
-/// The history of a seed, made of operations that `wanted` accepts.
+/// The history of a seed in a consortium without a counter, made of operations that `wanted` accepts.
 pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
+    generate_after(None, seed, wanted)
+}
+
+/// The same, in a consortium that the operation `founding` founds.
+fn generate_after(founding: Option<Op>, seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let runner = &mut TestRunner::new(Config {
         rng_seed: RngSeed::Fixed(seed),
         ..Config::default()
@@ -128,14 +134,15 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         let toss = || draw(&proptest::bool::weighted(0.8), runner);
         enabled.entry(op.kind()).or_insert_with(toss).then_some(op)
     });
-    let ops: Vec<Op> = possible(setup.into_iter().chain(random).filter(|op| wanted(*op)))
+    let drawn = setup.into_iter().chain(random).filter(|op| wanted(*op));
+    let ops: Vec<Op> = possible(founding.into_iter().chain(drawn))
         .take(LENGTH)
         .collect();
     let ops = add_episodes(seed, &ops, &wanted);
     let ops: Vec<Op> = possible(ops.into_iter()).take(LENGTH).collect();
     let ops = add_settings(seed, ops, &wanted);
     let mut ops = dispute_applications(&ops, runner)
-        .filter(|op| wanted(*op))
+        .filter(|op| Some(*op) == founding || wanted(*op))
         .collect::<Vec<_>>();
     if seed % 4 == 1 {
         episodes::add_upheld_repayment(&mut ops, &wanted);
@@ -144,7 +151,7 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
     if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {
         ops.insert(
-            usize::from(ops.first() == Some(&Op::Rules3)),
+            usize::from(matches!(ops.first(), Some(Op::Rules3 | Op::UseCounter))),
             Op::ShortenRetention(lender),
         );
         // A single wait of that length would invalidate the cursors of watches.

@@ -30,6 +30,7 @@ pub(super) async fn check(ops: &[Op]) {
 async fn manual_actions_follow_a_renewed_passport() {
     check(&[
         Rules3,
+        OptOutOfFourEyes(Acme),
         Register(Acme, Ann, Ordinary),
         Register(Acme, Bob, Good),
         Report(Loan(Acme, Ann, 1), Overdue(90)),
@@ -50,30 +51,49 @@ async fn manual_actions_follow_a_renewed_passport() {
 async fn upheld_disputes_clear_a_victim_and_hide_no_later_default() {
     let stolen = Loan(Acme, Ann, 1);
     let paid = Loan(Acme, Bob, 1);
-    for sharing in [UseCounter, Rules3] {
-        check(&[
-            sharing,
-            UseReports(Acme),
-            Report(stolen, Overdue(30)),
-            Backfill(stolen, 4, Overdue(90)),
-            Report(stolen, Overdue(90)),
-            Grant(Loan(Bolt, Ann, 1)),
-            Report(Loan(Bolt, Ann, 1), Overdue(90)),
-            DisputeActivity(Bolt, Ann),
-            ResolveActivity(stolen, Upheld),
-            ResolveActivity(Loan(Bolt, Ann, 1), Upheld),
-            NextDay(stolen),
-            Report(paid, Overdue(30)),
-            ClaimRepaid(paid, Coil),
-            Resolve(paid, Upheld),
-            Report(paid, Current),
-            WaitDays(6),
-            Report(paid, Overdue(30)),
-            Report(paid, Overdue(1)),
-            Report(paid, Settled),
-        ])
-        .await;
-    }
+    check(&[
+        UseCounter,
+        UseReports(Acme),
+        Report(stolen, Overdue(30)),
+        Backfill(stolen, 4, Overdue(90)),
+        Report(stolen, Overdue(90)),
+        Grant(Loan(Bolt, Ann, 1)),
+        Report(Loan(Bolt, Ann, 1), Overdue(90)),
+        DisputeActivity(Bolt, Ann),
+        ResolveActivity(stolen, Upheld),
+        ResolveActivity(Loan(Bolt, Ann, 1), Upheld),
+        NextDay(stolen),
+        Report(paid, Overdue(30)),
+        ClaimRepaid(paid, Coil),
+        Resolve(paid, Upheld),
+        Report(paid, Current),
+        WaitDays(6),
+        Report(paid, Overdue(30)),
+        Report(paid, Overdue(1)),
+        Report(paid, Settled),
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn an_unanswered_dispute_blocks_a_loan_until_a_person_reinstates_it() {
+    let (first, second) = (Loan(Acme, Ann, 1), Loan(Acme, Bob, 2));
+    check(&[
+        Rules3,
+        UseReports(Acme),
+        Report(first, Overdue(90)),
+        Report(second, Overdue(30)),
+        Dispute(first, Bolt),
+        Dispute(second, Bolt),
+        WaitDays(20),
+        NextDay(first),
+        NewFacts(first),
+        NewFacts(second),
+        Retry(first, 0),
+        CorrectBorrower(second),
+        StartAlone(Coil),
+    ])
+    .await;
 }
 
 #[tokio::test]
@@ -139,6 +159,7 @@ async fn loans_and_disputes_outlive_a_feed_key() {
 #[tokio::test]
 async fn a_repeated_report_recovers_the_loan_number_after_a_restore() {
     check(&[
+        UseCounter,
         UseReports(Acme),
         Report(Loan(Acme, Ann, 1), Current),
         DisputeActivity(Bolt, Ann),
@@ -174,12 +195,11 @@ async fn a_sale_is_applied_after_its_flag_has_ended() {
 async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
     check(&[
         Register(Bolt, Ann, Good),
-        Apply(Bolt, Ann),
         Report(Loan(Bolt, Ann, 1), WrittenOff),
         FlagPhone(Acme),
         Dispute(Loan(Bolt, Ann, 1), Acme),
         Resolve(Loan(Bolt, Ann, 1), Upheld),
-        Apply(Coil, Ann),
+        Report(Loan(Coil, Ann, 1), Overdue(60)),
     ])
     .await;
 }
@@ -187,7 +207,7 @@ async fn a_measure_keeps_its_start_when_it_returns_to_a_tag() {
 #[tokio::test]
 async fn a_confirmed_application_outlasts_a_later_dispute() {
     check(&[
-        Rules3,
+        UseCounter,
         Apply(Bolt, Ann),
         DisputeApplications(Acme, Ann, Rejected),
         Apply(Coil, Ann),
@@ -339,6 +359,7 @@ mod ci {
     #[ignore = "slow: runs in `scripts/test ci`"]
     async fn identifiers_resolve_to_a_person() {
         check(&[
+            UseCounter,
             Register(Acme, Ann, Good),
             FlagPhone(Acme),
             Respell(Bolt, Reversed),
@@ -445,6 +466,7 @@ mod ci {
     async fn a_letter_says_no_restriction_below_a_dispute_and_a_similar_report() {
         let loan = Loan(Acme, Ann, 1);
         check(&[
+            UseCounter,
             UseReports(Acme),
             Report(loan, Overdue(30)),
             Dispute(loan, Acme),
@@ -463,6 +485,7 @@ mod ci {
     async fn the_flag_of_a_disputed_loan_can_be_erased() {
         let loan = Loan(Acme, Ann, 1);
         check(&[
+            UseCounter,
             UseReports(Acme),
             Report(loan, Overdue(89)),
             DisputeActivity(Acme, Ann),

@@ -40,6 +40,21 @@ async fn applications_and_their_loans_outlast_a_confirmed_loss() {
 }
 
 #[tokio::test]
+async fn loans_count_once_the_consortium_has_voted_for_a_counter() {
+    regressions::check(&[
+        Op::Rules3,
+        Op::UseReports(Acme),
+        Op::Apply(Acme, Ann),
+        Op::Report(Loan(Acme, Ann, 1), Status::Current),
+        Op::Report(Loan(Acme, Ann, 2), Status::Current),
+        Op::SwitchToCounter,
+        Op::Apply(Bolt, Ann),
+        Op::MoveActivity(Acme),
+    ])
+    .await;
+}
+
+#[tokio::test]
 async fn leaving_out_unchanged_reports_changes_no_count() {
     let loan = Loan(Acme, Ann, 1);
     let current = Op::Report(loan, Status::Current);

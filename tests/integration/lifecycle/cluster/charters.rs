@@ -33,6 +33,17 @@ impl Cluster<'_> {
         self.amend("--rules 3 --policy policy.toml").await;
     }
 
+    /// Starts a counter, and votes for it and for this policy. Both start when the clocks next move.
+    pub(in super::super) async fn vote_for_counter(&mut self, policy: String) {
+        self.add_counter().await;
+        self.restart(&LENDERS, 1).await;
+        self.write("policy.toml", policy);
+        let from = timestamp(self.now + 1);
+        let counter = format!("--counter-key counter.key --counter-from {from}");
+        self.amend(&format!("--rules 4 --policy policy.toml {counter}"))
+            .await;
+    }
+
     /// Drafts a version that takes effect a second after `due`.
     pub(in super::super) fn propose(&self, proposer: Lender, change: &str, due: i64) -> Proposal {
         let file = format!("charter.{}.{}", self.charter_version + 1, self.now);

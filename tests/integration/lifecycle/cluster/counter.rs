@@ -18,7 +18,7 @@ use crate::eventually;
 use crate::support::process::reserve_address;
 
 /// The lenders' counter key.
-const SECRET: [u8; 32] = [5; 32];
+pub(super) const SECRET: [u8; 32] = [5; 32];
 
 pub(super) struct LocalCounter {
     options: Options,
@@ -109,7 +109,6 @@ impl Drop for LocalCounter {
 impl Cluster<'_> {
     /// Starts a counter, which nodes use from their next start.
     pub(in super::super) async fn add_counter(&mut self) {
-        self.write_secret("counter.key", &SECRET);
         self.counter =
             Some(LocalCounter::new(self.target, self.dir.path(), timestamp(self.now)).await);
     }

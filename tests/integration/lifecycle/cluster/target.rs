@@ -74,7 +74,7 @@ impl Target {
         | Op::Backup(at)
         | Op::Restore(at, _)
         | Op::StartAlone(at)
-        | Op::FourEyes(at) = op
+        | Op::UseClerks(at) = op
             && self.has_siblings
         {
             return at != Lender::Acme;

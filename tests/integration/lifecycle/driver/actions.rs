@@ -58,7 +58,7 @@ impl Driver<'_> {
             .await?;
         let preview = Box::pin(preview_action(self.channel(lender), action));
         let write = Box::pin(async {
-            if self.model.four_eyes.contains(&lender) {
+            if self.model.has_four_eyes(lender) && self.model.with_clerks.contains(&lender) {
                 self.act_under_four_eyes(lender, person, &command).await?;
             } else {
                 self.cluster.cli(lender, &command)?;

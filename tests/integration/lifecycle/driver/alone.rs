@@ -1,4 +1,4 @@
-//! Under strict four eyes, no single person lifts, prevents or imposes FREEZE or more.
+//! Under four eyes, no single person lifts, prevents or imposes FREEZE or more.
 
 use interlock_record::hex;
 use interlock_wire::v1::{self, IdType, Measure, Severity};
@@ -15,14 +15,15 @@ use crate::support::calls::{flag, raising, tag};
 
 /// How far ahead measures are compared, in seconds. A write may change nothing until later.
 const HORIZONS: [i64; 4] = [120, 86_400, 25 * 86_400, 100 * 86_400];
-const FLAG: &str = "flag raise --reason OVERDUE --confidence 100";
+const FLAG: &str = "flag raise --reason OVERDUE --confidence 100 --notice-ref N-1";
 /// Two people outside the model.
 const DEBTOR: Identifier = Identifier(IdType::IdNumber, "IDN 9999990101900002");
 const STRANGER: Identifier = Identifier(IdType::IdNumber, "KEN 999000003");
 
 impl Driver<'_> {
     pub(super) async fn act_alone(&mut self, lender: Lender) -> tonic::Result<()> {
-        self.cluster.require_strict_four_eyes(lender).await;
+        self.change_settings(lender).await?;
+        self.cluster.hire_clerks(lender);
         let (now, before) = (self.model.now, self.severe_measures().await?);
         self.import_and_undo(lender).await?;
         self.compare(
@@ -64,7 +65,7 @@ impl Driver<'_> {
                 continue;
             }
             for issuer in LENDERS {
-                let fraud = "flag raise --reason FRAUD_SUSPECTED --severity CRITICAL --confidence 100 --applied-measure LOCK";
+                let fraud = "flag raise --reason FRAUD_SUSPECTED --severity CRITICAL --confidence 100 --applied-measure LOCK --notice-ref N-1";
                 self.cluster
                     .cli(issuer, &format!("{fraud} --case-ref new {}", named(person)))?;
             }
@@ -113,6 +114,7 @@ impl Driver<'_> {
             status: v1::LoanStatus::Overdue.into(),
             days_overdue: 35,
             applied_measure: Some(Measure::ReduceLimit.into()),
+            notice_ref: "N-1".to_owned(),
             ..Default::default()
         }];
         let reported = self
@@ -247,7 +249,7 @@ impl Driver<'_> {
         let row = |loan: Loan| {
             let borrower = self.model.borrower(loan).documents(Spelling::Canonical)[0].1;
             format!(
-                "{},{borrower},{}",
+                "{},{borrower},{},N-1",
                 loan.number(),
                 if loan.2 == 1 {
                     "SETTLED"
@@ -261,7 +263,7 @@ impl Driver<'_> {
             .concat();
         self.cluster.write(
             "list.csv",
-            format!("loan,id_number,status\n{}\n", rows.join("\n")),
+            format!("loan,id_number,status,notice_ref\n{}\n", rows.join("\n")),
         );
         let import = format!(
             "loan import list.csv --as-of {} --applied-measure LOCK --why monthly",
@@ -299,7 +301,7 @@ impl Driver<'_> {
         self.approve(lender, newest.id).await
     }
 
-    async fn approve(&self, lender: Lender, id: u64) -> tonic::Result<()> {
+    pub(super) async fn approve(&self, lender: Lender, id: u64) -> tonic::Result<()> {
         let (by, why) = ("checker".to_owned(), "checked".to_owned());
         let request = v1::ApproveRequest {
             id,
@@ -331,7 +333,7 @@ impl Driver<'_> {
                     format!("flag erase {id} --ground ERROR"),
                 ]);
             }
-            let report = format!("loan report {loan} --as-of {now}");
+            let report = format!("loan report {loan} --as-of {now} --notice-ref N-1");
             commands.extend([
                 format!("{FLAG} {who} --case-ref {loan} --severity CRITICAL --applied-measure LOCK --until {soon}"),
                 format!("{FLAG} {who} --case-ref {loan} --severity LOW --applied-measure OBSERVE"),

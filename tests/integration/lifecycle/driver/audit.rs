@@ -41,7 +41,9 @@ impl Driver<'_> {
         act: &str,
     ) -> tonic::Result<()> {
         let log = self.audit_log(lender).await?;
-        let last = log.last().map(|entry| &*entry.act);
+        // The driver owns the socket, so its writes pass without approval, and the log says so after each.
+        let mut acts = log.iter().map(|entry| &*entry.act);
+        let last = acts.rfind(|it| *it != "APPROVAL_BYPASSED");
         self.compare(
             Check::Audit,
             format!("the last audit entry at {lender:?}"),

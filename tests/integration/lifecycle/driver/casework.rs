@@ -15,6 +15,15 @@ use crate::support::hostile::reason;
 /// How long after its end a wrongful measure is known to casework.
 const WRONGFUL_WINDOW: i64 = 90 * DAY;
 
+/// A request for nobody's case yet, with a purpose and consent.
+pub(super) fn case_request() -> v1::GetCaseRequest {
+    v1::GetCaseRequest {
+        purpose: "enquiry".to_owned(),
+        consent: "K-1".to_owned(),
+        ..Default::default()
+    }
+}
+
 impl Driver<'_> {
     /// `before` has the measures of `PEOPLE` before the operation.
     pub(super) async fn check_casework(
@@ -98,7 +107,7 @@ impl Driver<'_> {
     async fn case_measure(&self, lender: Lender, borrower: v1::Borrower) -> tonic::Result<Measure> {
         let request = v1::GetCaseRequest {
             borrower: Some(borrower),
-            ..Default::default()
+            ..case_request()
         };
         let case = self.casework(lender).get_case(request).await?.into_inner();
         Ok(case

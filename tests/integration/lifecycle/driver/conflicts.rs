@@ -4,6 +4,7 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
+use super::casework::case_request;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::Op;
@@ -68,7 +69,7 @@ impl Driver<'_> {
         let borrower = Some(self.borrower(lender, person));
         let request = v1::GetCaseRequest {
             borrower,
-            ..Default::default()
+            ..case_request()
         };
         Ok(self
             .casework(lender)

@@ -4,6 +4,7 @@ use futures_util::future::try_join_all;
 use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
+use super::people::is_degraded;
 use super::{Driver, answer_of};
 use crate::lifecycle::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::cluster::timestamp;
@@ -16,12 +17,14 @@ use crate::support::hostile::reason;
 const BURST: usize = 40;
 
 impl Driver<'_> {
-    /// Switches as the guide says. The model's counts stay the same, so the counter must now give them.
+    /// Switches as the guide says. A loan's next report then shares it.
     pub(super) async fn switch_to_counter(&mut self) -> tonic::Result<()> {
-        self.cluster.add_counter().await;
-        self.cluster.restart(&LENDERS, 1).await;
+        let policy = self.model.policy_text(self.model.thresholds);
+        self.cluster.vote_for_counter(policy).await;
+        self.cluster.settle(self.model.now + 1).await?;
         for lender in LENDERS {
             self.cluster.cli(lender, "activity switch")?;
+            self.repeat_running_loans(lender).await?;
         }
         Ok(())
     }
@@ -93,9 +96,7 @@ impl Driver<'_> {
             };
             let answer = self.send_check(lender, request).await?;
             let what = format!("check {index} of a burst, of {person:?}");
-            self.check_counts(&what, person, answer.counts);
-            let expected = self.model.checked(lender, person);
-            self.compare(Check::Application, what, &answer.apply(), &expected);
+            self.check_answer(&what, lender, person, &answer);
             tonic::Result::<_>::Ok((person == applicant).then_some(answer))
         });
         let mut answers: Vec<_> = try_join_all(checks).await?.into_iter().flatten().collect();
@@ -126,21 +127,15 @@ impl Driver<'_> {
         }
     }
 
-    /// A check gives what a look-up would give if activity were in the feeds.
+    /// A check adds the counter's counts to what a look-up gives.
     pub(super) async fn check_counted(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         match self.model.sharing {
-            Sharing::Feeds => return Ok(()),
+            Sharing::FlagsOnly => return Ok(()),
             Sharing::CounterDown => return self.check_unknown(lender, person).await,
             Sharing::Counter => {}
         }
         let response = self.count(lender, person).await?;
         let what = format!("a check of {person:?} at {lender:?}");
-        self.compare(
-            Check::Application,
-            &what,
-            &response.apply(),
-            &self.model.checked(lender, person),
-        );
         self.check_attributes(
             lender,
             person,
@@ -161,7 +156,7 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// Compares the counter's counts with the model's.
+    /// Checks a person without adding to their counts.
     pub(super) async fn count(
         &self,
         lender: Lender,
@@ -170,11 +165,8 @@ impl Driver<'_> {
         let response = self
             .send_check(lender, self.expired_application(lender, person))
             .await?;
-        self.check_counts(
-            &format!("a check of {person:?} at {lender:?}"),
-            person,
-            response.counts,
-        );
+        let what = format!("a check of {person:?} at {lender:?}");
+        self.check_answer(&what, lender, person, &response);
         Ok(response)
     }
 
@@ -198,6 +190,11 @@ impl Driver<'_> {
             ..request
         };
         let got = client.check_application(request).await?.into_inner();
+        let least = if is_degraded(&got) {
+            v1::Measure::Review
+        } else {
+            v1::Measure::None
+        };
         self.compare(
             Check::Counts,
             "(measure, unknown, complete, counts, attributes) without the counter",
@@ -209,7 +206,7 @@ impl Driver<'_> {
                 got.attributes,
             ),
             &(
-                *self.model.applied(lender, person).end(),
+                *self.model.applied_with(lender, person, least).end(),
                 true,
                 false,
                 None,

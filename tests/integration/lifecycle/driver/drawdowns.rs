@@ -30,6 +30,8 @@ impl Driver<'_> {
             applicant: Some(self.applicant(lender, person)),
             loan: loan.number(),
             partial: true,
+            purpose: "drawdown".to_owned(),
+            consent: "K-1".to_owned(),
             ..Default::default()
         };
         let mut client = ActivitiesClient::new(self.channel(lender));
@@ -37,8 +39,8 @@ impl Driver<'_> {
         let what = format!("a drawdown check of {person:?} with {loan:?}");
         let refusal = match self.model.sharing {
             Sharing::CounterDown => Some("COUNTER_UNAVAILABLE"),
-            _ if drawable.contains(&loan) => None,
-            _ => Some("NO_SUCH_ENTRY"),
+            Sharing::Counter if !drawable.contains(&loan) => Some("NO_SUCH_ENTRY"),
+            Sharing::Counter | Sharing::FlagsOnly => None,
         };
         self.compare(
             Check::Answer,
@@ -47,14 +49,7 @@ impl Driver<'_> {
             &refusal,
         );
         if refusal.is_none() {
-            let answer = answer?.into_inner();
-            self.check_counts(&what, person, answer.counts);
-            self.compare(
-                Check::Application,
-                what,
-                &answer.apply(),
-                &self.model.checked(lender, person),
-            );
+            self.check_answer(&what, lender, person, answer?.get_ref());
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
+use super::casework::case_request;
 use super::reports::all;
 use crate::lifecycle::cast::{LENDERS, Lender, Person};
 use crate::lifecycle::history::Status;
@@ -14,16 +15,17 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     pub(super) async fn check_exposure(&self, lender: Lender) -> tonic::Result<()> {
         let mut client = ReportsClient::new(self.channel(lender));
-        let parts = all(client
-            .export_exposure(v1::ExportExposureRequest::default())
-            .await?)
-        .await?;
+        let request = v1::ExportExposureRequest {
+            purpose: "portfolio review".to_owned(),
+            ..Default::default()
+        };
+        let parts = all(client.export_exposure(request).await?).await?;
         let rows: Vec<_> = parts.into_iter().flat_map(|it| it.exposed_loans).collect();
 
         for row in &rows {
             let request = v1::GetCaseRequest {
                 borrower: row.borrower.clone(),
-                ..Default::default()
+                ..case_request()
             };
             let case = self.casework(lender).get_case(request).await?.into_inner();
             let decision = case.explanation.and_then(|it| it.decision);

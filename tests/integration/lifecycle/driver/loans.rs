@@ -5,11 +5,12 @@ use interlock_wire::v1::{self, LoanResult, LoanStatus, Measure, WithdrawCause};
 use prost_types::Timestamp;
 use tonic::Code;
 
+use super::writes::cause;
 use super::{Driver, answer_of, lists};
 use crate::lifecycle::cast::{Identifier, Lender, Loan, PHONE};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::{Op, Status, TimeOfDay};
-use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
+use crate::lifecycle::model::{Answer, Api, Facts, Report, ends_loan, policy};
 use crate::lifecycle::violation::Check;
 
 /// The zero value of Go's `time.Time`.
@@ -41,7 +42,12 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     if !report.buyer.is_empty() || identifiers.len() > 3 {
         return None;
     }
-    if report.new_facts || identifiers.is_empty() || (report.record_activity && has_ended) {
+    let is_reinstatement = report.notice_ref.starts_with("R-");
+    if report.new_facts
+        || is_reinstatement
+        || identifiers.is_empty()
+        || (report.record_activity && has_ended)
+    {
         return None;
     }
     // An import refuses arrears that are older than their loan.
@@ -76,10 +82,14 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
         header += ",application";
         row = format!("{row},{}", report.application);
     }
+    if !report.notice_ref.is_empty() {
+        header += ",notice_ref";
+        row = format!("{row},{}", report.notice_ref);
+    }
     let activity = if report.record_activity {
         "--record-activity"
     } else {
-        ""
+        "--keep-private"
     };
     let correction = if report.correction {
         "--correction"
@@ -115,6 +125,9 @@ impl Driver<'_> {
         match report.api {
             Api::Reports => {
                 let request = self.request(loan, report, as_of);
+                if self.op == Op::NewFacts(loan) {
+                    return Box::pin(self.reinstate(loan, request)).await;
+                }
                 if let Some(excess) = self.model.excess
                     && self
                         .report_over_quota(loan, request.clone(), excess)
@@ -124,14 +137,10 @@ impl Driver<'_> {
                     return Ok(self.expected);
                 }
                 if let [item] = &request.loans[..]
-                    && (loan.0 == Lender::Acme || self.model.requiring_maps.contains(&loan.0))
+                    && loan.0 == Lender::Acme
                     && self.import(loan.0, item).await?
                 {
                     return Ok(Answer::Done);
-                }
-                // Every other time, a reinstatement follows the report in place of its `new_facts`.
-                if self.op == Op::NewFacts(loan) && report.as_of % 2 == 0 {
-                    return self.report_and_reinstate(loan, request).await;
                 }
                 let request = self.with_invalid_phone(loan.0, request).await;
                 Ok(match self.report_loans(loan.0, request).await?[0] {
@@ -143,31 +152,37 @@ impl Driver<'_> {
         }
     }
 
-    async fn report_and_reinstate(
+    /// A backend cannot reinstate a loan. A clerk does so in the report or, every other time, after it.
+    async fn reinstate(
         &self,
         loan: Loan,
         mut request: v1::ReportLoansRequest,
     ) -> tonic::Result<Answer> {
-        request.loans[0].new_facts = false;
-        let answer = self.report_loans(loan.0, request).await?[0];
-        if answer != Answer::Suppressed {
-            return Ok(answer);
+        if self.model.now / 60 % 2 == 0 {
+            let answer = self.report_loans(loan.0, request.clone()).await?[0];
+            if answer != Answer::Suppressed {
+                return Ok(answer);
+            }
+            let notice_ref = request.loans.remove(0).notice_ref;
+            request.reinstate = Some(v1::LoanReinstatement {
+                loan: loan.number(),
+                notice_ref,
+            });
+            let result = self.write(loan.0, request.clone()).await?.outcomes[0].result();
+            let what = "a backend's reinstatement";
+            self.compare(Check::Answer, what, &result, &LoanResult::Refused);
+        } else {
+            request.loans[0].new_facts = true;
         }
 
-        let reinstate = v1::ReportLoansRequest {
-            reinstate: Some(v1::LoanReinstatement {
-                loan: loan.number(),
-                notice_ref: String::new(),
-            }),
-            ..Default::default()
-        };
-        let outcomes = self.write(loan.0, reinstate).await?.outcomes;
-        let is_applied = outcomes[0].result() == LoanResult::Applied;
-        Ok(if is_applied {
-            Answer::Done
-        } else {
-            Answer::Refused
-        })
+        match self.write_as(loan.0, Some("clerk"), request).await {
+            Err(status) if cause(&status) == "APPROVAL_PENDING" => {
+                let newest = self.pending(loan.0).await?.pop().unwrap_or_default();
+                self.approve(loan.0, newest.id).await?;
+            }
+            result => drop(result?),
+        }
+        Ok(Answer::Done)
     }
 
     /// Adds an invalid phone to a repayment, if the node would accept that. The model expects no difference.
@@ -229,7 +244,7 @@ impl Driver<'_> {
 
     /// Sends a report with `loan import`, if the node would apply it and a file can express it.
     async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
-        let Some((mut table, mut options)) = as_table(item) else {
+        let Some((table, options)) = as_table(item) else {
             return Ok(false);
         };
         let request = reporting(vec![item.clone()]);
@@ -244,21 +259,19 @@ impl Driver<'_> {
         {
             return Ok(false);
         }
-        // With a confirmed map, only a correction moves a loan to another person, or eases it for a stranger.
+        // In an import, only a correction moves a loan to another person, or eases it for a stranger.
         let outcome = &preview.get_ref().outcomes[0];
         let code = outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code);
         let is_assumed = code == Some(v1::DiagnosticCode::LoanBorrowerAssumed);
-        let is_moved = (outcome.borrower_corrected || is_assumed) && !item.correction;
-        if !is_moved {
-            let (reworded, map) = lists::with_map(&table);
-            self.cluster.write("loans-map.toml", map);
-            table = reworded;
-            options += " --map loans-map.toml";
+        if (outcome.borrower_corrected || is_assumed) && !item.correction {
+            return Ok(false);
         }
+
+        let (table, map) = lists::with_map(&table);
+        self.cluster.write("loans-map.toml", map);
         self.cluster.write("loans.csv", table);
-        let imported = self
-            .import_file(lender, &format!("loan import loans.csv {options}"))
-            .await?;
+        let command = format!("loan import loans.csv {options} --map loans-map.toml");
+        let imported = self.import_file(lender, &command).await?;
         self.compare(
             Check::Answer,
             "the imported rows",
@@ -286,7 +299,7 @@ impl Driver<'_> {
         Ok(())
     }
 
-    /// The manual has lenders do this after a restore, which loses the numbers of running loans.
+    /// The manual has lenders do this after a switch to a counter, and after a restore.
     pub(super) async fn repeat_running_loans(&self, lender: Lender) -> tonic::Result<()> {
         let own = self
             .model
@@ -321,10 +334,16 @@ impl Driver<'_> {
             status: status.into(),
             days_overdue,
             applied_measure: policy::severity(report.status).map(|_| Measure::Lock.into()),
+            notice_ref: match (report.new_facts, policy::severity(report.status)) {
+                (Some(Facts::Reinstatement), _) => format!("R-{}", report.as_of),
+                (_, Some(_)) => "N-1".to_owned(),
+                _ => String::new(),
+            },
             record_activity: loan.is_shared(),
+            keep_private: !loan.is_shared(),
             granted_at: loan.is_shared().then(|| timestamp(0)),
             application: self.application_number(loan, report),
-            new_facts: report.new_facts,
+            new_facts: report.new_facts == Some(Facts::OtherBorrower),
             correction: report.correction,
             buyer: if report.status == Status::SoldToMember {
                 loan.0.buyer().name()
@@ -438,7 +457,8 @@ impl Driver<'_> {
                 reason: v1::Reason::Overdue.into(),
                 severity: severity.into(),
                 confidence: 100,
-                applied_measure: Measure::Lock.into(),
+                applied_measure: Some(Measure::Lock.into()),
+                notice_ref: "N-1".to_owned(),
                 observed_at: Some(as_of),
                 case_ref,
                 ..Default::default()
@@ -480,7 +500,7 @@ impl Driver<'_> {
                 kind,
                 idempotency_key,
                 case_ref,
-                borrower: None,
+                ..Default::default()
             };
             let response = self.write(loan.0, request).await?;
             if !response.repeated_request {

@@ -111,9 +111,9 @@ pub(super) async fn run(
             continue;
         }
         let mut result = driver.step().await;
-        let is_private =
-            driver.model.sharing == Sharing::Counter && driver.model.switched_at.is_none();
-        if result.is_ok() && length == ops.len() && is_private {
+        let has_ended = matches!(op, Op::RepayTrustee(_) | Op::ActAlone(_));
+        let can_report = driver.model.sharing != Sharing::CounterDown && !has_ended;
+        if result.is_ok() && length == ops.len() && can_report {
             result = driver.check_feeds_are_private().await;
         }
         if let Err(status) = &result {
@@ -253,9 +253,12 @@ impl Driver<'_> {
             | Op::CorrectPast(loan, ..)
             | Op::Backfill(loan, ..)
             | Op::AddPassport(loan)
-            | Op::NewFacts(loan)
             | Op::CorrectBorrower(loan)
             | Op::OmitDate(loan) => return self.report(loan).await,
+            Op::NewFacts(loan) => {
+                self.cluster.hire_clerks(loan.0);
+                return self.report(loan).await;
+            }
             Op::Grant(loan) => return self.grant(loan).await,
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,
             Op::RepaidThenError(loan) => return self.withdraw_twice(loan).await,
@@ -286,13 +289,13 @@ impl Driver<'_> {
             | Op::Exempt(at, who, _)
             | Op::LiftOverride(at, who)
             | Op::LiftExemption(at, who) => self.manual_action(at, who, self.op).await?,
-            Op::FourEyes(lender) => self.cluster.require_four_eyes(lender).await,
+            Op::UseClerks(lender) => self.cluster.hire_clerks(lender),
             Op::Prove(at, who) => self.check_proof(at, who)?,
             Op::Restart(lender) => self.cluster.restart(&[lender], 1).await,
             Op::Disrupt(disruption) => self.cluster.disrupt(disruption).await,
             Op::StartAlone(lender) => self.start_alone(lender).await?,
             Op::Firewall(lender) => self.cluster.make_undialable(lender).await,
-            Op::RenewEvery(at) | Op::RenewAlways(at) | Op::RequireMap(at) => {
+            Op::RenewEvery(at) | Op::RenewAlways(at) | Op::OptOutOfFourEyes(at) => {
                 self.change_settings(at).await?;
             }
             Op::ImportGuessed(lender) => return self.import_guessed(lender).await,

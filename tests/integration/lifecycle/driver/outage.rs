@@ -1,55 +1,30 @@
 //! During and after an outage, a node must answer correctly or say that it is degraded.
 
-use interlock_wire::v1;
-use interlock_wire::v1::activities_client::ActivitiesClient;
-
 use super::Driver;
+use super::people::is_degraded;
 use crate::lifecycle::cast::{LENDERS, Lender, PEOPLE};
 use crate::lifecycle::history::Op;
+use crate::lifecycle::model::Sharing;
 use crate::lifecycle::violation::Check;
 use crate::soon;
 
 impl Driver<'_> {
-    /// A node that cannot sign still answers applications, and names the members that it awaits.
+    /// A node that cannot sign asks applicants for proof, and names the members that it awaits.
     pub(super) async fn start_alone(&mut self, lender: Lender) -> tonic::Result<()> {
         self.cluster.start_alone(lender).await;
         let others: Vec<_> = LENDERS.into_iter().filter(|it| *it != lender).collect();
         let awaited = self.cluster.status(lender).await?.awaited_members;
         let expected = others.iter().map(|it| it.name().to_owned()).collect();
         self.compare(Check::Answer, "the awaited members", &awaited, &expected);
-        let mut client = ActivitiesClient::new(self.channel(lender));
         for person in PEOPLE {
-            // A check at the counter signs nothing.
-            if self.model.uses_counter() {
+            if self.model.sharing == Sharing::CounterDown {
                 self.check_counted(lender, person).await?;
                 continue;
             }
-            let request = v1::CheckApplicationRequest {
-                allow_unrecorded: true,
-                ..self.application(lender, person)
-            };
-            let answer = client.check_application(request).await?.into_inner();
-            let readiness = answer
-                .freshness
-                .as_ref()
-                .and_then(|it| it.readiness.as_ref());
-            let got = (
-                answer.apply(),
-                answer.recorded,
-                readiness.map(|it| it.ready),
-            );
-            let before = self
-                .applied
-                .get(&(lender, person))
-                .copied()
-                .unwrap_or_default();
-            let what = format!("the measure, record and readiness for {person:?}");
-            self.compare(
-                Check::Application,
-                what,
-                &got,
-                &(before, Some(false), Some(false)),
-            );
+            let answer = self.count(lender, person).await?;
+            let what = format!("(degraded, complete) of a check of {person:?}");
+            let got = (is_degraded(&answer), answer.complete);
+            self.compare(Check::Application, what, &got, &(true, false));
         }
         self.cluster.launch(&others, 1).await;
         Ok(())

@@ -31,6 +31,7 @@ impl Driver<'_> {
         let key = |it: &v1::OpenDispute| (it.disputed.clone(), time(it.since));
 
         if opens_dispute && !open.is_empty() {
+            self.cluster.hire_clerks(lender);
             let request = v1::SetOwnerRequest {
                 disputes: open.iter().map(|it| it.flag.clone()).collect(),
                 owner: "clerk".to_owned(),

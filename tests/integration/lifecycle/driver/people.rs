@@ -4,8 +4,15 @@ use interlock_wire::v1::{self, Measure};
 
 use super::{Driver, answer_of};
 use crate::lifecycle::cast::{Group, Identifier, Lender, PHONE, Person, Spelling};
-use crate::lifecycle::model::{Answer, policy};
+use crate::lifecycle::model::Answer;
 use crate::lifecycle::violation::Check;
+use crate::support::calls::check_request;
+
+pub(super) fn is_degraded(answer: &v1::CheckApplicationResponse) -> bool {
+    let freshness = answer.freshness.as_ref();
+    let readiness = freshness.and_then(|it| it.readiness.as_ref());
+    !readiness.expect("every check has it").ready
+}
 
 impl Driver<'_> {
     pub(super) fn application(
@@ -17,7 +24,7 @@ impl Driver<'_> {
             applicant: Some(self.applicant(lender, person)),
             case_ref: format!("A-{}", self.model.now),
             partial: true,
-            ..Default::default()
+            ..check_request()
         }
     }
 
@@ -29,34 +36,33 @@ impl Driver<'_> {
             self.send_check(lender, self.application(lender, person))
                 .await?
         };
-        self.note_application(lender, person, response.apply());
-        self.check_counts("the application", person, response.counts);
-        self.compare(
-            Check::Answer,
-            "complete",
-            &response.complete,
-            &(spelling != Spelling::Mistyped),
-        );
+        self.note_application(lender, person, &response);
+        self.check_answer("the application", lender, person, &response);
+        let is_complete = spelling != Spelling::Mistyped && !is_degraded(&response);
+        self.compare(Check::Answer, "complete", &response.complete, &is_complete);
         if self.model.uses_counter() {
-            self.compare(
-                Check::Application,
-                "the measure",
-                &response.apply(),
-                &self.model.checked(lender, person),
-            );
-            return self.check_last_check(lender, person).await;
+            self.check_last_check(lender, person).await?;
         }
-        self.cluster
-            .settle(self.model.now + policy::NOTICE_DELAY + 1)
-            .await?;
-        let looked_up = self.look_up(lender).await?[person as usize].apply();
-        self.compare(
-            Check::Application,
-            "the measure",
-            &response.apply(),
-            &looked_up,
-        );
         Ok(())
+    }
+
+    /// Compares the measure and the counts of a check with the model.
+    pub(super) fn check_answer(
+        &self,
+        what: &str,
+        lender: Lender,
+        person: Person,
+        answer: &v1::CheckApplicationResponse,
+    ) {
+        let expected = self.model.checked(lender, person, is_degraded(answer));
+        let got = answer.apply();
+        let nearest = got.clamp(*expected.start(), *expected.end());
+        self.compare(Check::Application, what, &got, &nearest);
+        if self.model.uses_counter() {
+            self.check_counts(what, person, answer.counts);
+        } else {
+            self.compare(Check::Counts, what, &answer.counts, &None);
+        }
     }
 
     pub(super) fn applicant(&self, lender: Lender, person: Person) -> v1::Applicant {
@@ -107,7 +113,8 @@ impl Driver<'_> {
             reason: v1::Reason::FraudSuspected.into(),
             severity: v1::Severity::High.into(),
             confidence: 100,
-            applied_measure: Measure::Lock.into(),
+            applied_measure: Some(Measure::Lock.into()),
+            notice_ref: "N-1".to_owned(),
             ..Default::default()
         }];
         let request = v1::RaiseFlagsRequest {

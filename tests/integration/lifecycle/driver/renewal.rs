@@ -6,6 +6,7 @@ use super::Driver;
 use crate::lifecycle::cast::{Identifier, Lender, Person};
 use crate::lifecycle::history::Renewal;
 use crate::lifecycle::violation::Check;
+use crate::support::calls::lookup_request;
 
 const PASSPORT: Identifier = Identifier(IdType::Passport, "DEU C01X00T47");
 
@@ -81,7 +82,7 @@ impl Driver<'_> {
     async fn measure_on(&self, lender: Lender, applicant: v1::Applicant) -> tonic::Result<Measure> {
         let request = v1::LookupRequest {
             applicants: vec![applicant],
-            ..Default::default()
+            ..lookup_request()
         };
         Ok(self
             .platform(lender)

@@ -8,6 +8,7 @@ use tonic::Streaming;
 
 use super::Driver;
 use super::books::time;
+use super::casework::case_request;
 use super::stream::SENTINEL;
 use super::views::counts_as_arrears;
 use crate::lifecycle::cast::{Lender, PEOPLE, Person};
@@ -156,7 +157,7 @@ impl Driver<'_> {
             .get_case(v1::GetCaseRequest {
                 borrower,
                 purpose,
-                ..Default::default()
+                ..case_request()
             })
             .await?;
         let mut client = ReportsClient::new(self.channel(lender));

@@ -7,6 +7,7 @@ use interlock_wire::v1;
 use interlock_wire::v1::reports_client::ReportsClient;
 
 use super::Driver;
+use super::people::is_degraded;
 use super::reports::all;
 use crate::lifecycle::cast::{Lender, Loan, Person};
 use crate::lifecycle::history::{Op, Status};
@@ -21,7 +22,7 @@ const CHECK_LIFE: i64 = 90 * DAY;
 pub(super) struct FirstApplication {
     at: i64,
     measure: v1::Measure,
-    /// Whether a dispute, a restore or a standby's crash may have removed its check.
+    /// Whether a dispute, a restore or a standby's crash may have removed its check, or results leave it out.
     may_be_gone: bool,
 }
 
@@ -30,12 +31,13 @@ impl Driver<'_> {
         &mut self,
         lender: Lender,
         person: Person,
-        measure: v1::Measure,
+        answer: &v1::CheckApplicationResponse,
     ) {
-        let may_be_gone = lender == Lender::Acme && self.cluster.target.has_siblings;
+        let may_be_gone =
+            (lender == Lender::Acme && self.cluster.target.has_siblings) || is_degraded(answer);
         let first = FirstApplication {
             at: self.model.now,
-            measure,
+            measure: answer.apply(),
             may_be_gone,
         };
         self.first_applications

@@ -1,5 +1,4 @@
-//! Restarts with other settings for loans and imports. They change no stored state, and nor does an
-//! import that they refuse.
+//! Restarts with other settings change no stored state, and nor does an import that is refused.
 
 use interlock_wire::v1;
 use interlock_wire::v1::imports_client::ImportsClient;
@@ -9,28 +8,21 @@ use super::books::time;
 use super::loans::status_fields;
 use super::writes::cause;
 use super::{Answer, Check, Driver, Lender, Loan, Op, PEOPLE, Spelling};
-use crate::lifecycle::cluster::timestamp;
+use crate::lifecycle::cluster::{RENEW_ALWAYS, timestamp};
 use crate::lifecycle::model::RENEW_EVERY;
 
 impl Driver<'_> {
     /// Restarts a node with the settings that it has in the model.
     pub(super) async fn change_settings(&mut self, lender: Lender) -> tonic::Result<()> {
-        let settings = [
-            (
-                &self.model.renewing,
-                format!("loans.renew_every = '{RENEW_EVERY}s'\n"),
-            ),
-            (
-                &self.model.requiring_maps,
-                "imports.require_map = true\n".to_owned(),
-            ),
-        ];
-        let settings = settings
-            .into_iter()
-            .filter(|it| it.0.contains(&lender))
-            .map(|it| it.1);
+        let renewal = if self.model.renewing.contains(&lender) {
+            &format!("loans.renew_every = '{RENEW_EVERY}s'\n")
+        } else {
+            RENEW_ALWAYS
+        };
+        let four_eyes = self.model.has_four_eyes(lender) || self.op == Op::ActAlone(lender);
+        let settings = format!("{renewal}local.strict_four_eyes = {four_eyes}\n");
         let before = self.states(&loans_of(lender)).await?;
-        self.cluster.restart_with(lender, settings.collect()).await;
+        self.cluster.restart_with(lender, settings).await;
         if self.op == Op::RenewAlways(lender) {
             self.check_packed_states(lender).await?;
         }
@@ -88,9 +80,7 @@ impl Driver<'_> {
         let command =
             format!("loan import guessed.csv --as-of {as_of} --applied-measure LOCK --yes");
         let answer = match self.cluster.cli(lender, &command) {
-            Err(status) if status.message().contains("only with a confirmed map") => {
-                Answer::Refused
-            }
+            Err(status) if status.message().contains("--confirm-map") => Answer::Refused,
             result => result.map(|_| Answer::Done)?,
         };
         self.check_start_is_refused(lender).await;
@@ -103,7 +93,7 @@ impl Driver<'_> {
         Ok(answer)
     }
 
-    /// The command stops by itself, but an older one relies on the node. The call has no preview.
+    /// The command stops by itself, but that of 0.6.0 relies on the node. The call has no preview.
     async fn check_start_is_refused(&self, lender: Lender) {
         let file = Some(v1::ImportFile {
             kind: v1::ImportKind::Loans.into(),

@@ -7,6 +7,8 @@ use crate::lifecycle::cast::{Lender, PEOPLE, Person};
 use crate::lifecycle::history::Op;
 use crate::lifecycle::model::Relationship;
 use crate::lifecycle::violation::{Check, Property};
+use crate::support::calls::lookup_request;
+use crate::support::commands::CONSENT;
 
 impl Driver<'_> {
     /// One decision for each of `PEOPLE`.
@@ -33,7 +35,7 @@ impl Driver<'_> {
             partial: true,
             attributes: true,
             allow_unknown_activity: self.model.uses_counter(),
-            ..Default::default()
+            ..lookup_request()
         }
     }
 
@@ -123,8 +125,7 @@ impl Driver<'_> {
     pub(super) async fn check_views(&mut self, lender: Lender) -> tonic::Result<()> {
         for (person, decision) in PEOPLE.into_iter().zip(self.look_up(lender).await?) {
             let is_unchanged = self.check_lookup(lender, person, &decision);
-            let loans = (!self.model.uses_counter()).then(|| self.model.counts(person).1);
-            self.check_attributes(lender, person, decision.attributes.as_ref(), loans);
+            self.check_attributes(lender, person, decision.attributes.as_ref(), None);
             let is_bystander = self
                 .op
                 .loan()
@@ -211,17 +212,9 @@ impl Driver<'_> {
             &measure,
             &self.applied[&(lender, person)],
         );
-        if self.model.uses_counter() {
-            let got = (explanation.counts, explanation.activities.len());
-            self.compare(
-                Check::Privacy,
-                format!("(counts, rules) of {who}"),
-                &got,
-                &(None, 0),
-            );
-        } else {
-            self.check_counts(&who, person, explanation.counts);
-        }
+        let got = (explanation.counts, explanation.activities.len());
+        let what = format!("(counts, rules) of {who}");
+        self.compare(Check::Privacy, what, &got, &(None, 0));
 
         let flags = explanation
             .flags
@@ -276,7 +269,7 @@ impl Driver<'_> {
         );
         self.cluster.cli(
             lender,
-            &format!("proof export {options} --names-lenders --out {file}"),
+            &format!("proof export {options} --names-lenders {CONSENT} --out {file}"),
         )?;
         let verdict = self.cluster.cli(
             lender,

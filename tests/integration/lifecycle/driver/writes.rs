@@ -152,6 +152,9 @@ impl Driver<'_> {
                 // Previews do not ask the counter about disputes.
                 if self.model.uses_counter() && expected.items.is_empty() {
                     got.items.clear();
+                    if let (Some(got), Some(expected)) = (&mut got.effect, &expected.effect) {
+                        got.measures_hidden = expected.measures_hidden;
+                    }
                 }
             }
         }

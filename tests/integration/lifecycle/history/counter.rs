@@ -6,12 +6,12 @@ use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 
 use super::episodes::marks_episode;
-use super::{Op, draw, generate};
+use super::{Op, draw, generate_after};
 use crate::lifecycle::cast::{LENDERS, PEOPLE};
 use crate::lifecycle::model::Model;
 
 /// A seed's history with a counter, its outages, and disputes of the phone. Odd seeds have only the
-/// operations that can change a count, and every fourth of those begins in the feeds.
+/// operations that can change a count, and every fourth of those begins without a counter.
 pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let runner = &mut TestRunner::new(Config {
         rng_seed: RngSeed::Fixed(seed),
@@ -28,19 +28,18 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
     );
     // Episodes rarely change a count, and displace operations that do.
     let wanted = |op| wanted(op) && (seed.is_multiple_of(4) || !marks_episode(op));
-    let random = generate(seed, |op| {
+    let random = generate_after(Some(Op::UseCounter), seed, |op| {
         wanted(op) && (seed.is_multiple_of(2) || affects_counts(op))
     });
     let random = random
         .into_iter()
+        .filter(|op| *op != Op::UseCounter)
         .flat_map(|op| [Some(op), draw(&extra, runner)])
         .flatten();
     let (mut model, mut ops) = (Model::default(), Vec::new());
     let mut planned: Vec<Op> = random.chain([Op::StartCounter]).collect();
     if seed % 8 == 7 {
-        // The switch happens at the first of these places where the model allows it.
-        let later = planned.split_off(planned.len() / 3);
-        planned.extend(later.into_iter().flat_map(|op| [Op::SwitchToCounter, op]));
+        planned.insert(planned.len() / 3, Op::SwitchToCounter);
         planned.extend(LENDERS.map(Op::MoveActivity));
         planned.insert(0, Op::Rules3);
     } else {

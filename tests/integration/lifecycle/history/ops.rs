@@ -141,9 +141,9 @@ pub(crate) enum Op {
     Erase(Loan),
     /// The lender's next loan report finds its quota used up.
     FillQuota(Lender, Excess),
-    /// Reports new arrears after an upheld dispute.
+    /// A person reinstates a loan that has lost a dispute, with new arrears and a new notice.
     NewFacts(Loan),
-    /// The loan turns out to be the other person's.
+    /// The loan turns out to be the other person's, which its next report confirms.
     CorrectBorrower(Loan),
     /// Sends a cure with the loan number in lower case.
     MistypeCure(Loan),
@@ -175,21 +175,21 @@ pub(crate) enum Op {
     Exempt(Lender, Person, Measure),
     LiftOverride(Lender, Person),
     LiftExemption(Lender, Person),
-    /// Restarts a node with four eyes. From then on its clerks use tokens, and approve each other's actions.
-    FourEyes(Lender),
+    /// From now on a lender's clerks use tokens instead of the socket, and approve each other's actions.
+    UseClerks(Lender),
+    /// Restarts a node without four eyes.
+    OptOutOfFourEyes(Lender),
     /// Exports a proof and verifies it offline.
     Prove(Lender, Person),
     /// Changes how a lender writes identifiers.
     Respell(Lender, Spelling),
     /// A lender moves from flags and cures to `ReportLoans`.
     UseReports(Lender),
-    /// Restarts a node with `[loans] renew_every`.
+    /// Restarts a node with a `[loans] renew_every` that covers several reports.
     RenewEvery(Lender),
-    /// Restarts it without that setting. Covered reports stay covered.
+    /// Restarts it with one that covers none. Covered reports stay covered.
     RenewAlways(Lender),
-    /// Restarts a node with `[imports] require_map`. From then on its lender imports its reports.
-    RequireMap(Lender),
-    /// Tries to import a list that would change every loan, without the map that the node requires.
+    /// Tries to import a list that would change every loan, without a confirmed map.
     ImportGuessed(Lender),
     WaitDays(i64),
     /// Kills a node and starts it again. It is also down during another lender's next report.
@@ -198,7 +198,7 @@ pub(crate) enum Op {
     StartAlone(Lender),
     /// From now on nobody can dial this node, and everybody can dial the others.
     Firewall(Lender),
-    /// Turns `strict_four_eyes` on, and has one clerk try every kind of write. It ends the history.
+    /// Under four eyes, has one clerk try every kind of write. It ends the history.
     ActAlone(Lender),
     /// Takes the backup for a `Restore`, which uses it if only reports, corrections and erasures lie between.
     Backup(Lender),
@@ -222,9 +222,9 @@ pub(crate) enum Op {
     ShortenRetention(Lender),
     /// As the first operation, founds the consortium under rules 3. Later, switches to them.
     Rules3,
-    /// Only as the first operation: founds the consortium under rules 3, with a counter.
+    /// Only as the first operation: founds the consortium with a counter.
     UseCounter,
-    /// Restarts every node with a counter, and moves the activity in the feeds there.
+    /// Votes for a counter and for activity rules, in a consortium that has shared only flags.
     SwitchToCounter,
     /// Repeats a lender's move, which must bring back nothing that has ended since.
     MoveActivity(Lender),
@@ -286,6 +286,7 @@ impl Op {
                 | Self::RotatePepper
                 | Self::RetireFeed(_)
                 | Self::Rules3
+                | Self::SwitchToCounter
         )
     }
 
@@ -297,10 +298,10 @@ impl Op {
                 | Self::Draft(_, DraftStep::Supersede)
                 | Self::StartAlone(_)
                 | Self::Firewall(_)
-                | Self::FourEyes(_)
+                | Self::UseClerks(_)
+                | Self::OptOutOfFourEyes(_)
                 | Self::RenewEvery(_)
                 | Self::RenewAlways(_)
-                | Self::RequireMap(_)
                 | Self::RotatePepper
                 | Self::RotateKey(_)
                 | Self::RetireFeed(_)

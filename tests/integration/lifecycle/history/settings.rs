@@ -1,4 +1,4 @@
-//! Changes of a node's settings, each with the operations that it affects.
+//! Imports by guesses, and changes of a node's settings, each with the operations that it affects.
 
 use proptest::prelude::Strategy as _;
 use proptest::sample::select;
@@ -19,7 +19,7 @@ pub(super) fn add_settings(seed: u64, mut ops: Vec<Op>, wanted: impl Fn(Op) -> b
         rng_seed,
         ..Config::default()
     });
-    let changes: [fn(Loan, &mut TestRunner) -> Vec<Op>; 2] = [required_map, repacking];
+    let changes: [fn(Loan, &mut TestRunner) -> Vec<Op>; 2] = [guessed_import, repacking];
     for change in changes {
         let places = places(&ops);
         if places.is_empty() || !draw(&proptest::bool::weighted(SHARE), runner) {
@@ -51,16 +51,12 @@ fn places(ops: &[Op]) -> Vec<(usize, Loan)> {
     places
 }
 
-fn required_map(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
+fn guessed_import(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
     let status = draw(&select(&[Current, WrittenOff, WrittenOff]), runner);
-    vec![
-        Op::RequireMap(loan.0),
-        Op::ImportGuessed(loan.0),
-        Op::Report(loan, status),
-    ]
+    vec![Op::ImportGuessed(loan.0), Op::Report(loan, status)]
 }
 
-/// Packs a run of reports, turns renewals off, uses the run, and in half of the cases turns them on again.
+/// Packs a run of reports, renews at every report, uses the run, and in half of the cases packs again.
 fn repacking(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
     let report = draw(
         &select(&[1, 60, 90]).prop_map(|it| Op::Report(loan, Overdue(it))),

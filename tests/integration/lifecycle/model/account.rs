@@ -19,13 +19,20 @@ pub(crate) enum Api {
     Reports,
 }
 
+/// What a report's `new_facts` is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Facts {
+    OtherBorrower,
+    Reinstatement,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) as_of: i64,
     pub(crate) status: Status,
     pub(crate) borrower: Person,
     pub(crate) api: Api,
-    pub(crate) new_facts: bool,
+    pub(crate) new_facts: Option<Facts>,
     pub(crate) correction: bool,
     /// Whether it omits the documents.
     pub(crate) by_phone: bool,
@@ -82,8 +89,8 @@ pub(crate) struct Account {
     pub(crate) activity_disputes: ActivityDisputes,
     /// Whether a dispute has ever covered one of its reports.
     pub(crate) was_disputed: bool,
-    /// For each person, when they won a dispute, with no new facts since.
-    pub(super) upheld_at: [Option<i64>; 2],
+    /// For each person, when the loan lost their dispute, unless it was reinstated since.
+    pub(super) lost_at: [Option<i64>; 2],
     /// If all of those disputes had the ground `REPAID`: when the disputed flag was observed.
     pub(crate) repaid_flag_at: Option<i64>,
     /// For each person, the latest observation of any flag that was ever signed.
@@ -92,7 +99,7 @@ pub(crate) struct Account {
     suppressed: Option<Report>,
     /// For each person, when a dispute last lapsed or was upheld.
     pub(super) cleared_at: [Option<i64>; 2],
-    /// For each person, the last instant before the arrears that ended `upheld_at`.
+    /// For each person, the last instant before the arrears that ended `lost_at`.
     pub(super) resumed_after: [Option<i64>; 2],
 }
 
@@ -111,11 +118,10 @@ impl Account {
         stored.is_some() && stored == self.suppressed && self.flag.is_none()
     }
 
-    /// Whether an upheld dispute has done so, and still blocks the loan.
+    /// Whether a lost dispute has done so, and still blocks the loan.
     pub(crate) fn is_blocked_in_arrears(&self) -> bool {
         self.stored().is_some_and(|it| {
-            self.suppresses_arrears_of(it.borrower)
-                && self.upheld_at[it.borrower as usize].is_some()
+            self.suppresses_arrears_of(it.borrower) && self.lost_at[it.borrower as usize].is_some()
         })
     }
 
@@ -124,7 +130,7 @@ impl Account {
         let stored = self.stored().filter(|it| self.truth == Some(*it))?;
         let report = Report {
             correction: true,
-            new_facts: false,
+            new_facts: None,
             by_phone: false,
             ..stored
         };
@@ -192,7 +198,7 @@ impl Account {
         if self.delivered.contains(&report) {
             let person = report.borrower as usize;
             let was_cleared =
-                Some(report.as_of) <= self.cleared_at[person] || self.upheld_at[person].is_some();
+                Some(report.as_of) <= self.cleared_at[person] || self.lost_at[person].is_some();
             let has_ended = policy::severity(report.status).is_some()
                 && self.flag.is_none()
                 && (is_recent || was_cleared);
@@ -244,14 +250,15 @@ impl Account {
         if self.flag == Some(flag) {
             return Answer::Done;
         }
-        let is_new = report.new_facts || self.follows_upheld_repayment(report);
-        let upheld_at = &mut self.upheld_at[borrower as usize];
-        let needs_new_facts = upheld_at.is_some() && report.api == Api::Reports;
+        let is_new =
+            report.new_facts == Some(Facts::Reinstatement) || self.follows_upheld_repayment(report);
+        let lost_at = &mut self.lost_at[borrower as usize];
+        let needs_new_facts = lost_at.is_some() && report.api == Api::Reports;
         if Some(as_of) <= self.cleared_at[borrower as usize] || (needs_new_facts && !is_new) {
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }
-        if upheld_at.take_if(|at| *at < as_of).is_some() {
+        if lost_at.take_if(|at| *at < as_of).is_some() {
             self.resumed_after[borrower as usize] = Some(as_of - 1);
         }
         self.flag = Some(flag);

@@ -65,7 +65,7 @@ impl Account {
             disputes.winners.extend(self.running.take());
         }
         if outcome == Outcome::Upheld {
-            self.upheld_at[borrower as usize] = Some(now);
+            self.lost_at[borrower as usize] = Some(now);
             self.repaid_flag_at = None;
             self.past.retain(|it| it.borrower != borrower);
             self.end_flag();

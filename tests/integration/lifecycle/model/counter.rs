@@ -1,37 +1,45 @@
 //! What a counter changes: activity counts only in checks, and some calls fail without it.
 
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
 use interlock_wire::v1::Measure;
 
 use super::policy::{DAY, LOAN_WINDOW, for_activity};
 use super::{Api, Model, ends_loan};
-use crate::lifecycle::cast::{Lender, Loan, PEOPLE, Person};
+use crate::lifecycle::cast::{Lender, Loan, Person};
 use crate::lifecycle::history::Op;
 
 /// How long the counter knows that a person has used the phone.
 pub(crate) const LINK_LIFE: i64 = 180 * DAY;
 
-/// Where applications and loans go.
+/// Whether applications and loans are shared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Sharing {
     #[default]
-    Feeds,
+    FlagsOnly,
     Counter,
     CounterDown,
 }
 
 impl Model {
     pub(crate) fn uses_counter(&self) -> bool {
-        self.sharing != Sharing::Feeds
+        self.sharing != Sharing::FlagsOnly
     }
 
-    /// The measure in the answer to a check. A counter needs rules 3, which split nobody.
-    pub(crate) fn checked(&self, lender: Lender, person: Person) -> Measure {
-        *Self {
-            sharing: Sharing::Feeds,
-            ..self.clone()
+    /// The measure in the answer to a check. A degraded node asks for proof.
+    pub(crate) fn checked(
+        &self,
+        lender: Lender,
+        person: Person,
+        is_degraded: bool,
+    ) -> RangeInclusive<Measure> {
+        let lending: BTreeSet<Lender> = self.running(person).map(|loan| loan.0).collect();
+        let mut least = for_activity(self.counts(person).0, lending.len());
+        if is_degraded {
+            least = least.max(Measure::Review);
         }
-        .applied(lender, person)
-        .end()
+        self.applied_with(lender, person, least)
     }
 
     /// The loans with which a lender can check a person's drawdown. `None` once loans are older than the policy's
@@ -75,25 +83,17 @@ impl Model {
         }
     }
 
-    /// The model keeps one count for each person, so what stays in the feeds must have neither a
-    /// measure nor a dispute of its own.
-    pub(super) fn can_switch_to_counter(&self) -> bool {
-        let has_no_measure = |person| {
-            for_activity(self.counts(person).0, self.running(person).count()) == Measure::None
-        };
-        self.has_rules_3
-            && !self.uses_counter()
-            && PEOPLE.into_iter().all(has_no_measure)
-            && self
-                .accounts
-                .values()
-                .all(|it| it.activity_disputes.open.is_none())
-    }
-
+    /// The loans that were reported for sharing count from now on. Earlier applications never do.
     pub(super) fn switch_to_counter(&mut self) {
         (self.sharing, self.switched_at) = (Sharing::Counter, Some(self.now));
-        // The feeds link nobody to a phone.
-        self.phone_uses.clear();
+        for (loan, account) in &mut self.accounts {
+            let running = account.stored().filter(|it| {
+                loan.is_shared()
+                    && !ends_loan(it.status)
+                    && !account.disowned_by.contains(&it.borrower)
+            });
+            account.set_running(running.map(|it| it.borrower));
+        }
     }
 
     /// After an outage a node sends only a loan's last state, so a loan that has ended and resumed keeps its

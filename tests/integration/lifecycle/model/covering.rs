@@ -1,4 +1,4 @@
-//! With `[loans] renew_every`, a recent flag covers later reports of the same arrears.
+//! For `[loans] renew_every`, a recent flag covers later reports of the same arrears.
 
 use super::account::Flag;
 use super::policy::{self, DAY};
@@ -102,7 +102,7 @@ impl Account {
             == (report.borrower, policy::severity(report.status)?)
             && (1..RENEW_EVERY).contains(&(report.as_of - flag.observed_at))
             && between.all(|it| self.flag_of(*it) == Some(flag))
-            && self.upheld_at[person].max(self.resumed_after[person]) < Some(flag.observed_at);
+            && self.lost_at[person].max(self.resumed_after[person]) < Some(flag.observed_at);
         covers.then_some(flag)
     }
 

@@ -69,13 +69,10 @@ impl Model {
                 ..dispute
             });
         } else if outcome == Outcome::Upheld {
+            self.block(dispute, self.now);
             self.clear(dispute, self.now);
-            let account = self.accounts.entry(loan).or_default();
-            let earlier = account.upheld_at[dispute.borrower as usize].replace(self.now);
-            let was_denied = earlier.is_some() && account.repaid_flag_at.is_none();
-            let is_repaid = dispute.ground == DisputeGround::Repaid && !was_denied;
-            account.repaid_flag_at = if is_repaid { dispute.flagged_at } else { None };
             if dispute.ground == DisputeGround::NotMine {
+                let account = self.accounts.entry(loan).or_default();
                 account.disowned_by.push(dispute.borrower);
                 account.set_running(None);
             }
@@ -83,8 +80,28 @@ impl Model {
         Answer::Done
     }
 
+    /// An unanswered dispute is lost, unless nothing that it covers still counts, even as history.
+    pub(super) fn lapse(&mut self, dispute: Dispute) {
+        let covered = self.accounts.iter();
+        let covered = covered.filter(|(loan, _)| dispute.covers(**loan, dispute.borrower));
+        let mut arrears = covered.flat_map(|(_, account)| &account.past);
+        if arrears.any(|it| it.borrower == dispute.borrower) {
+            self.block(dispute, dispute.until);
+        }
+        self.clear(dispute, dispute.until);
+    }
+
+    /// Keeps the reports of a loan that has lost this dispute from being flagged.
+    fn block(&mut self, dispute: Dispute, at: i64) {
+        let account = self.accounts.entry(dispute.loan).or_default();
+        let earlier = account.lost_at[dispute.borrower as usize].replace(at);
+        let was_denied = earlier.is_some() && account.repaid_flag_at.is_none();
+        let is_repaid = dispute.ground == DisputeGround::Repaid && !was_denied;
+        account.repaid_flag_at = if is_repaid { dispute.flagged_at } else { None };
+    }
+
     /// Ends the flags that a dispute covers.
-    pub(super) fn clear(&mut self, dispute: Dispute, at: i64) {
+    fn clear(&mut self, dispute: Dispute, at: i64) {
         self.all_cleared_at.extend(
             dispute
                 .covers_all

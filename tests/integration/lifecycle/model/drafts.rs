@@ -35,7 +35,8 @@ impl Draft {
 impl Model {
     /// The policy with these thresholds, for the rules in force.
     pub(crate) fn policy_text(&self, thresholds: Thresholds) -> String {
-        policy::text(if self.has_rules_3 { 3 } else { 2 }, thresholds)
+        let version = if self.has_rules_3 { 3 } else { 2 };
+        policy::text(version, thresholds, self.uses_counter())
     }
 
     /// The open drafts with their proposers.

@@ -33,7 +33,7 @@ impl Model {
         let of_flags = self.disputes.iter().filter(|it| it.is_open);
         let of_activity = self.accounts.iter().filter_map(move |(loan, account)| {
             let open = account.activity_disputes.open?;
-            let is_known = !self.uses_counter() || [loan.0, open.opener].contains(&lender);
+            let is_known = [loan.0, open.opener].contains(&lender);
             is_known.then_some((*loan, open.borrower, open.deadline))
         });
         of_flags
@@ -105,20 +105,12 @@ impl Model {
             .flags(person)
             .map(|(loan, flag)| (loan.0, flag.severity, ceiling(loan)))
             .collect();
-        let lending: BTreeSet<Lender> = self.running(person).map(|loan| loan.0).collect();
-        let activity = if self.uses_counter() {
-            Measure::None
-        } else {
-            policy::for_activity(self.counts(person).0, lending.len())
-        };
         let marker = if self.is_protected(person) {
             Measure::Review
         } else {
             Measure::None
         };
-        let together = policy::for_arrears(&flags, self.thresholds)
-            .max(activity)
-            .max(marker);
+        let together = policy::for_arrears(&flags, self.thresholds).max(marker);
         let each = flags
             .chunks(1)
             .map(|flag| policy::for_arrears(flag, self.thresholds));
@@ -136,13 +128,23 @@ impl Model {
             .between(lender, person)
             .overridden
             .map_or(to, |it| it.0.max(to));
-        self.four_eyes.contains(&lender)
+        self.has_four_eyes(lender)
             && self.rotations == 0
             && overridden.max(*self.decided(person).end()) < Measure::Freeze
     }
 
     /// The measure that a lender applies to a person who gives all identifiers.
     pub(crate) fn applied(&self, lender: Lender, person: Person) -> RangeInclusive<Measure> {
+        self.applied_with(lender, person, Measure::None)
+    }
+
+    /// The same, if something other than their flags calls for the measure `least`.
+    pub(crate) fn applied_with(
+        &self,
+        lender: Lender,
+        person: Person,
+        least: Measure,
+    ) -> RangeInclusive<Measure> {
         let local = self.between(lender, person);
         let phone = self
             .phone_flagged
@@ -165,6 +167,6 @@ impl Model {
             None => adjust(decided).max(phone),
         };
         let (mildest, most_severe) = self.decided(person).into_inner();
-        apply(mildest)..=apply(most_severe)
+        apply(mildest.max(least))..=apply(most_severe.max(least))
     }
 }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use interlock_wire::v1::DisputeGround;
 
-use super::{Answer, Api, Dispute, Model, Report, ends_loan, policy};
+use super::{Answer, Api, Dispute, Facts, Model, Report, ends_loan, policy};
 use crate::lifecycle::cast::{Lender, Loan};
 use crate::lifecycle::history::{Op, Order, Status};
 
@@ -21,10 +21,7 @@ impl Model {
             {
                 return Answer::Stale;
             }
-            Op::Grant(_) => {
-                account.running = Some(borrower);
-                self.note_statement(borrower);
-            }
+            Op::Grant(_) => account.running = Some(borrower),
             Op::RepaidThenError(_) => {
                 account.forget(account.flag.expect("the loan is flagged").observed_at);
                 account.end_flag();
@@ -48,7 +45,7 @@ impl Model {
             status,
             borrower,
             api,
-            new_facts: false,
+            new_facts: None,
             correction: false,
             by_phone: false,
         }
@@ -93,7 +90,7 @@ impl Model {
                 account.stored().expect("a report is stored")
             }
             Op::NewFacts(_) => *account.truth.insert(Report {
-                new_facts: true,
+                new_facts: Some(Facts::Reinstatement),
                 ..report(Status::Overdue(60))
             }),
             Op::CorrectBorrower(_) => {
@@ -101,6 +98,7 @@ impl Model {
                 account.has_new_passport = false;
                 *account.truth.insert(Report {
                     borrower: borrower.other(),
+                    new_facts: Some(Facts::OtherBorrower),
                     ..report(status)
                 })
             }
@@ -176,6 +174,7 @@ impl Model {
         if is_new {
             self.cover(loan, sent);
         }
+        let is_counted = sent.api == Api::Reports && loan.is_shared() && self.uses_counter();
         let account = self.accounts.entry(loan).or_default();
         let is_recent = account
             .flag_of(sent)
@@ -184,7 +183,7 @@ impl Model {
         if is_new && account.delivered.last() == Some(&sent) {
             if ends_loan(sent.status) || account.disowned_by.contains(&sent.borrower) {
                 account.set_running(None);
-            } else if sent.api == Api::Reports && loan.is_shared() {
+            } else if is_counted {
                 account.set_running(Some(sent.borrower));
             }
         }

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_wire::v1::{Measure, Outcome};
 
-pub(super) use self::account::{Account, Api, Report};
+pub(super) use self::account::{Account, Api, Facts, Report};
 use self::backup::Backup;
 pub(super) use self::counter::{LINK_LIFE, Sharing};
 pub(super) use self::covering::{PACKED_RUN, RENEW_EVERY};
@@ -76,7 +76,7 @@ pub(super) struct Model {
     /// Each lender's latest draft, unless it was applied or withdrawn.
     pub(super) drafts: BTreeMap<Lender, Draft>,
     pub(super) sharing: Sharing,
-    /// When the consortium left the feeds for a counter.
+    /// When the consortium got a counter, unless it was founded with one.
     pub(super) switched_at: Option<i64>,
     /// Who has applied where with the phone since it was last disputed, and when that expires.
     pub(super) phone_uses: BTreeMap<(Lender, Person), i64>,
@@ -93,11 +93,11 @@ pub(super) struct Model {
     full_quota: Option<(Lender, Excess)>,
     /// Whether the last operation was that report.
     pub(super) excess: Option<Excess>,
-    pub(super) four_eyes: BTreeSet<Lender>,
-    /// The lenders with `[loans] renew_every`.
+    /// The lenders whose clerks use tokens.
+    pub(super) with_clerks: BTreeSet<Lender>,
+    without_four_eyes: BTreeSet<Lender>,
+    /// The lenders whose `[loans] renew_every` covers several reports.
     pub(super) renewing: BTreeSet<Lender>,
-    /// The lenders with `[imports] require_map`.
-    pub(super) requiring_maps: BTreeSet<Lender>,
     /// Whether a report was sent for which the node may or may not sign a flag. No history has one.
     is_unspecified: bool,
     pub(super) backup: Option<Backup>,
@@ -119,6 +119,10 @@ pub(super) struct Model {
 impl Model {
     pub(super) fn api(&self, lender: Lender) -> Api {
         self.apis[lender as usize]
+    }
+
+    pub(super) fn has_four_eyes(&self, lender: Lender) -> bool {
+        !self.without_four_eyes.contains(&lender)
     }
 
     pub(super) fn spelling(&self, lender: Lender) -> Spelling {
@@ -162,17 +166,17 @@ impl Model {
     fn perform(&mut self, op: Op) -> Answer {
         if let Some(loan) = op.loan() {
             let answer = self.apply_to_loan(loan, op);
-            if self.sent.is_some_and(|it| it.api == Api::Reports) && answer != Answer::Refused {
+            let is_backends = !matches!(op, Op::NewFacts(_)) && answer != Answer::Refused;
+            if self.sent.is_some_and(|it| it.api == Api::Reports) && is_backends {
                 self.excess = self.full_quota.take_if(|it| it.0 == loan.0).map(|it| it.1);
             }
             return answer;
         }
         let now = self.now;
         match op {
-            Op::Apply(at, who) => {
+            Op::Apply(at, who) if self.uses_counter() => {
                 self.edit(at, who).applied = Some(now + policy::APPLICATION_WINDOW);
                 self.phone_uses.insert((at, who), now + LINK_LIFE);
-                self.note_statement(who);
             }
             Op::DisputePhone(..) => self.phone_uses.clear(),
             Op::DisputeApplications(_, who, outcome) => {
@@ -200,10 +204,10 @@ impl Model {
                 }
             }
             Op::FillQuota(lender, excess) => self.full_quota = Some((lender, excess)),
-            Op::FourEyes(lender) => self.four_eyes.extend([lender]),
+            Op::UseClerks(lender) => self.with_clerks.extend([lender]),
+            Op::OptOutOfFourEyes(lender) => self.without_four_eyes.extend([lender]),
             Op::RenewEvery(lender) => self.renewing.extend([lender]),
             Op::RenewAlways(lender) => _ = self.renewing.remove(&lender),
-            Op::RequireMap(lender) => self.requiring_maps.extend([lender]),
             Op::ImportGuessed(_) => return Answer::Refused,
             Op::Batch(lender, order) => self.send_batch(lender, order),
             Op::DisputeActivity(at, who) => {
@@ -259,7 +263,7 @@ impl Model {
         self.now = now;
         let ended: Vec<Dispute> = self.disputes.extract_if(.., |it| it.until <= now).collect();
         for lapsed in ended.into_iter().filter(|it| it.is_open) {
-            self.clear(lapsed, lapsed.until);
+            self.lapse(lapsed);
         }
         self.late_disputes.retain(|it| it.until > now);
         for account in self.accounts.values_mut() {

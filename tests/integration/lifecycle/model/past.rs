@@ -52,7 +52,7 @@ impl Account {
             return Answer::Done;
         };
         if self.is_void(report)
-            || self.upheld_at[person].is_some()
+            || self.lost_at[person].is_some()
             || Some(report.as_of) <= self.cleared_at[person].max(self.resumed_after[person])
         {
             return Answer::Suppressed;
@@ -86,7 +86,7 @@ impl Account {
         let is_possible = self.stored().is_some_and(|it| is_plain(&it))
             && wrong.api == Api::Reports
             && is_plain(&wrong)
-            && !(wrong.correction || wrong.new_facts || self.is_void(wrong))
+            && !(wrong.correction || wrong.new_facts.is_some() || self.is_void(wrong))
             && self.flag.is_none_or(|it| it.observed_at > wrong.as_of || Some(it) == latest)
             // An error would take the documents with it.
             && (status != Status::InError || self.stored().is_some_and(|it| !it.by_phone))

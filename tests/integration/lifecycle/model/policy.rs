@@ -1,6 +1,7 @@
 //! The policy, as text for the nodes and as arithmetic for the model. It has no decay or hysteresis, so
 //! a measure depends only on the present facts.
 
+use interlock_test_support::program::complete_policy;
 use interlock_wire::v1::{Measure, Severity};
 
 use crate::lifecycle::cast::{LENDERS, Lender};
@@ -44,7 +45,7 @@ impl Thresholds {
     }
 }
 
-pub(crate) fn text(version: u32, thresholds: Thresholds) -> String {
+pub(crate) fn text(version: u32, thresholds: Thresholds, has_counter: bool) -> String {
     let life = format!("max_life = \"{FLAG_LIFE}s\"");
     let flat = "points = { LOW = 50, MEDIUM = 50, HIGH = 50, CRITICAL = 50 }";
     let victim = format!("[reason.IDENTITY_THEFT_VICTIM]\n{flat}\n{life}\nceiling = \"REVIEW\"");
@@ -55,7 +56,20 @@ pub(crate) fn text(version: u32, thresholds: Thresholds) -> String {
             measure_name(measure)
         )
     });
-    format!(
+    let activity = format!(
+        r#"[[activity]]
+kind = "APPLIED"
+within = "{APPLICATION_WINDOW}s"
+lenders = 2
+measure = "REDUCE_LIMIT"
+[[activity]]
+kind = "GRANTED"
+within = "{LOAN_WINDOW}s"
+lenders = 2
+measure = "OBSERVE""#
+    );
+    let activity = if has_counter { &activity } else { "" };
+    complete_policy(&format!(
         r#"version = {version}
 notice_delay = "{NOTICE_DELAY}s"
 exit_percent = 100
@@ -77,19 +91,10 @@ ceiling = "LOCK"
 reasons = ["OVERDUE"]
 scope = "own"
 percent = 0
-[[activity]]
-kind = "APPLIED"
-within = "{APPLICATION_WINDOW}s"
-lenders = 2
-measure = "REDUCE_LIMIT"
-[[activity]]
-kind = "GRANTED"
-within = "{LOAN_WINDOW}s"
-lenders = 2
-measure = "OBSERVE"
+{activity}
 {}"#,
         rules.concat()
-    )
+    ))
 }
 
 /// A measure as files and the command line spell it.

@@ -45,7 +45,7 @@ impl Model {
         match op {
             Op::Grant(loan) => {
                 let has_ended = account.delivered.iter().any(|it| ends_loan(it.status));
-                !uses_reports && loan.is_shared() && !has_ended
+                self.uses_counter() && !uses_reports && loan.is_shared() && !has_ended
             }
             Op::Report(_, status) => can_become(status),
             Op::ByPhone(_, status) => {
@@ -60,6 +60,8 @@ impl Model {
                 uses_reports && is_in_arrears && self.allows_other(Op::WaitDays(1))
             }
             Op::Stray(..) => has_borrower,
+            // Arrears that overtook it would be refused as an unconfirmed buy-back.
+            Op::Delay(_, Status::InError) if is_sold => false,
             // Among statements only flags carry a date, so the others cannot arrive late.
             Op::Delay(_, status) => {
                 can_become(status) && (uses_reports || policy::severity(status).is_some())
@@ -85,7 +87,11 @@ impl Model {
             Op::Backfill(..) => uses_reports,
             Op::AddPassport(_) => is_plain && !account.has_new_passport,
             Op::Erase(loan) => self.can_erase(loan),
-            Op::NewFacts(_) => uses_reports && account.upheld_at != [None; 2] && !is_sold,
+            Op::NewFacts(_) => {
+                // The model does not follow a loan that counts as running again.
+                let is_counted = account.activity_disputes.winners.is_empty();
+                uses_reports && account.lost_at != [None; 2] && !is_sold && is_counted
+            }
             Op::CorrectBorrower(_) => account.stored().is_some() && !is_sold,
             Op::MistypeCure(loan) => !uses_reports && account.flag.is_some() && loan.2 != 3,
             Op::RepaidThenError(loan) => {
@@ -110,12 +116,8 @@ impl Model {
     fn allows_other(&self, op: Op) -> bool {
         match op {
             Op::UseCounter => self.now == 0,
-            Op::SwitchToCounter => self.can_switch_to_counter(),
+            Op::SwitchToCounter => self.has_rules_3 && !self.uses_counter(),
             Op::MoveActivity(_) => self.switched_at.is_some(),
-            // Moved activity gets two disputes, one of them in the feeds.
-            Op::DisputeActivity(..) | Op::DisputeApplications(..) if self.switched_at.is_some() => {
-                false
-            }
             Op::ConfirmAfterLoss(_) => self.uses_counter(),
             Op::StopCounter => self.can_stop_counter(),
             Op::StartCounter => self.sharing == Sharing::CounterDown,
@@ -128,10 +130,9 @@ impl Model {
                 self.api(lender) == Api::Reports && !self.renewing.contains(&lender)
             }
             Op::RenewAlways(lender) => self.renewing.contains(&lender),
-            Op::RequireMap(lender) => !self.requiring_maps.contains(&lender),
-            Op::ImportGuessed(lender) => self.requiring_maps.contains(&lender),
             Op::Backup(lender) => self.api(lender) == Api::Reports,
-            Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
+            Op::UseClerks(lender) => !self.with_clerks.contains(&lender),
+            Op::OptOutOfFourEyes(lender) => self.has_four_eyes(lender),
             Op::Recall(lender) => self
                 .accounts
                 .iter()

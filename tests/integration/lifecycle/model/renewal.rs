@@ -11,7 +11,7 @@ impl Model {
     pub(super) fn can_renew(&self, lender: Lender, person: Person) -> bool {
         let local = self.between(lender, person);
         // A correction would leave such an override on the wrong passport, for two people to lift.
-        let is_guarded = self.four_eyes.contains(&lender)
+        let is_guarded = self.has_four_eyes(lender)
             && local
                 .overridden
                 .is_some_and(|(measure, _)| measure >= Measure::Freeze);

@@ -10,6 +10,7 @@ mod cluster;
 mod counter;
 mod counter_operator;
 mod decisions;
+mod defaults;
 mod docs;
 mod feeds;
 mod governance;

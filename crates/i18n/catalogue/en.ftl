@@ -432,7 +432,7 @@ explain_end_cause =
 ## Explanations for staff: notes
 
 explain_note = note: { $note }
-explain_note_counts_partial = the counts of applications and loans may be too low, because some members now use a counter
+explain_note_counts_partial = the counts of applications and loans may be too low, because new ones are not shared through the feeds
 explain_note_check_partial = the counts of the last check may be too low, because some applications and loans could not be counted then
 explain_note_check_raised = the last check gave a stricter answer through no fault of the borrower, only because the node was degraded: { $reasons }
 explain_note_check_degraded = the last check may have been wrong, because the node was degraded: { $reasons }

@@ -440,7 +440,7 @@ explain_end_cause =
 ## Explanations for staff: notes
 
 explain_note = 注意：{ $note }
-explain_note_counts_partial = 部分机构已改用计数服务，申请和借款的计数可能偏低
+explain_note_counts_partial = 新的申请和借款不再直接在机构间共享，计数可能偏低
 explain_note_check_partial = 最近一次核查时，部分申请和借款未能计入，计数可能偏低
 explain_note_check_raised = 最近一次核查结果从严，与借款人无关，仅因当时节点处于降级状态：{ $reasons }
 explain_note_check_degraded = 最近一次核查的结果可能有误，因为当时节点处于降级状态：{ $reasons }

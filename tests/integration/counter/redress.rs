@@ -66,7 +66,6 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
         reinstate: Some(v1::LoanReinstatement {
             loan: "L-1".into(),
             notice_ref: "N-2".into(),
-            ..Default::default()
         }),
         ..Default::default()
     };

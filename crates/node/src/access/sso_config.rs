@@ -63,7 +63,6 @@ impl SsoConfig {
             .context("sso.proxy")
     }
 
-    /// `tokens` is the setting `api.tokens`.
     pub(crate) fn check(&self) -> anyhow::Result<()> {
         secure_url(&self.issuer).context("sso.issuer")?;
         self.keys_url

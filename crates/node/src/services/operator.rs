@@ -49,7 +49,6 @@ const NAMED_DISPUTED_LOANS: usize = 10;
 pub(crate) struct OperatorService {
     pub read: ReadContext,
     pub write: WriteContext,
-    /// Who may call the API.
     /// The room on the disk that holds the store.
     pub disk: DiskWatch,
     /// The streams to and from peers.

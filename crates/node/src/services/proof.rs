@@ -77,7 +77,7 @@ impl Proof for ProofService {
         } else {
             &[]
         };
-        self.check_lookup_texts(&resolver, &texts, required)?;
+        resolver.check_lookup_texts(&texts, required)?;
 
         let this = self.clone();
         let (subject, apply) =

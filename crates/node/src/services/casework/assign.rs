@@ -50,7 +50,7 @@ impl CaseworkService {
             owner if owner == name => ("ITEM_TAKEN", None),
             _ => ("ITEM_HANDED_OVER", Some(request.reason())),
         };
-        self.check_assignment(&request, reason, &colleagues)?;
+        Self::check_assignment(&request, reason, &colleagues)?;
 
         let mut assignment = v1::Assignment {
             owner: request.owner.clone(),
@@ -95,7 +95,6 @@ impl CaseworkService {
 
     /// `reason` is set for a handover.
     fn check_assignment(
-        &self,
         request: &v1::SetOwnerRequest,
         reason: Option<HandoverReason>,
         colleagues: &BTreeSet<String>,

@@ -88,7 +88,7 @@ impl CaseworkService {
         let (borrower, language) = violations.finish(borrower.zip(language))?;
 
         let texts = (request.purpose, request.consent);
-        self.check_lookup_texts(&resolver, &texts, self.lookup_log.required())?;
+        resolver.check_lookup_texts(&texts, self.lookup_log.required())?;
         let tags: Vec<SubjectTag> = borrower.tags().collect();
         self.sandbox.disturb(&tags).await?;
         let view = View::new(&caller, &texts, &borrower);

@@ -46,7 +46,9 @@ impl CaseworkService {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let texts = (take(&mut request.purpose), take(&mut request.consent));
-        self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
+        self.resolver(Names::default())
+            .await?
+            .check_lookup_texts(&texts, &[])?;
 
         let mut violations = Violations::default();
         let shown = self

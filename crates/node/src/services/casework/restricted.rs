@@ -40,7 +40,9 @@ impl CaseworkService {
         // The appended zero byte makes the page start just after the last key of the previous one.
         let from = [violations.finish(after)?, vec![0]].concat();
         let texts = (purpose, String::new());
-        self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
+        self.resolver(Names::default())
+            .await?
+            .check_lookup_texts(&texts, &[])?;
 
         let this = self.clone();
         let at = self.now();

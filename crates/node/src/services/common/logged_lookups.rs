@@ -24,29 +24,10 @@ const MAX_CONSENT_BYTES: usize = 128;
 /// The most purposes in a filter.
 const MAX_PURPOSES: usize = 16;
 
-impl ReadContext {
-    /// Finds room in the log for a look-up that is about to be answered.
-    ///
-    /// # Errors
-    /// When it does not say what it must, or there is no room and the log must be complete.
-    pub(in crate::services) fn log_lookup(
-        &self,
-        resolver: &Resolver,
-        texts: (String, String),
-        people: &[Applicant],
-    ) -> Result<PendingLookup, Status> {
-        self.check_lookup_texts(resolver, &texts, self.lookup_log.required())?;
-        let subjects = people
-            .iter()
-            .flat_map(|person| &person.entries)
-            .map(|entry| entry.tag);
-        self.lookup_log.begin(&Caller::require()?, texts, subjects)
-    }
-
+impl Resolver {
     /// Validates a purpose and a consent reference.
     pub(in crate::services) fn check_lookup_texts(
         &self,
-        resolver: &Resolver,
         (purpose, consent): &(String, String),
         required: &[RequiredField],
     ) -> Result<(), Status> {
@@ -79,10 +60,30 @@ impl ReadContext {
             }
         }
 
-        requests::free_text(resolver.country, "purpose", purpose, &mut violations);
-        resolver.check_foreign("purpose", purpose, None, &mut violations);
-        resolver.check_text("consent", consent, &mut violations);
+        requests::free_text(self.country, "purpose", purpose, &mut violations);
+        self.check_foreign("purpose", purpose, None, &mut violations);
+        self.check_text("consent", consent, &mut violations);
         violations.finish(Some(()))
+    }
+}
+
+impl ReadContext {
+    /// Finds room in the log for a look-up that is about to be answered.
+    ///
+    /// # Errors
+    /// When it does not say what it must, or there is no room and the log must be complete.
+    pub(in crate::services) fn log_lookup(
+        &self,
+        resolver: &Resolver,
+        texts: (String, String),
+        people: &[Applicant],
+    ) -> Result<PendingLookup, Status> {
+        resolver.check_lookup_texts(&texts, self.lookup_log.required())?;
+        let subjects = people
+            .iter()
+            .flat_map(|person| &person.entries)
+            .map(|entry| entry.tag);
+        self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
     /// The look-ups of the log that a request asks for.
@@ -169,7 +170,7 @@ pub(in crate::services) fn log_explanation(
     texts: (String, String),
     subject: SubjectTag,
 ) -> Result<PendingLookup, Status> {
-    context.check_lookup_texts(resolver, &texts, &[])?;
+    resolver.check_lookup_texts(&texts, &[])?;
     context
         .lookup_log
         .begin(&Caller::require()?, texts, once(Some(subject)))

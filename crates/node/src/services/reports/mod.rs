@@ -155,7 +155,9 @@ impl Reports for ReportsService {
         let mut required = self.lookup_log.required().to_vec();
         required.retain(|it| *it == RequiredField::Purpose);
         let texts = (request.purpose.trim().to_owned(), String::new());
-        self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &required)?;
+        self.resolver(Names::default())
+            .await?
+            .check_lookup_texts(&texts, &required)?;
 
         let export = ExposureExport {
             filter,
@@ -236,7 +238,7 @@ impl Reports for ReportsService {
         let requester = or_account(&request.by, &request.why, &origin)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
-        self.check_lookup_texts(&resolver, &texts, &[])?;
+        resolver.check_lookup_texts(&texts, &[])?;
         let subject = borrower.preferred().current;
         let logged = self
             .lookup_log

@@ -57,7 +57,7 @@ impl WaitingQueue {
         feeds
             .quota_use(now)
             .is_none_or(|it| it.used + self.reserve(it.flags) < it.flags)
-            && feeds.has_room_for_activities(now, 1)
+            && feeds.has_room_for_waiting(now, 1)
     }
 
     /// One page of the queue's loans from the key `from` on, and the key of the next page. Removes

@@ -253,9 +253,9 @@ fn report_row(report: LoanReport) -> ReportRow {
         granted_at,
         application,
         lost_entry,
+        reinstated_at,
         keep_private,
         has_entry,
-        reinstated_at,
     }
 }
 
@@ -282,11 +282,11 @@ fn loan_report(row: ReportRow) -> LoanReport {
         state,
         correction,
         new_facts,
+        keep_private,
+        has_entry,
         granted_at,
         application,
         lost_entry,
-        keep_private,
-        has_entry,
         reinstated_at,
     }
 }

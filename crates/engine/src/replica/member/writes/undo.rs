@@ -89,7 +89,7 @@ impl EvidenceReader<'_> {
             let Entry::Kept { salt, .. } = entry else {
                 continue;
             };
-            let prefix = u64::from_be_bytes(*salt.first_chunk().expect("a salt has 16 bytes"));
+            let prefix = (u128::from_be_bytes(*salt) >> 64) as u64;
             // If the import's signature was lost, another record may have this sequence number.
             if !place.salts.is_empty() && !place.salts.contains(&prefix) {
                 continue;

@@ -122,7 +122,7 @@ impl WriteExecutor<'_, '_> {
         } = self;
         let count = withdrawals.len();
         let room = (1..=count)
-            .take_while(|it| feeds.has_room_for_activities(work.now, *it))
+            .take_while(|it| feeds.has_room_for_waiting(work.now, *it))
             .count();
         let drafts: Vec<_> = withdrawals
             .into_iter()

@@ -147,8 +147,8 @@ impl Feeds {
             .map_or(u64::MAX, |quota| quota.flags.saturating_sub(quota.used))
     }
 
-    /// Whether the day of this node's feed has room for so many more applications and loans.
-    pub(crate) fn has_room_for_activities(&self, now: Time, more: usize) -> bool {
+    /// Whether the day of this node's feed has room for so many more statements that can wait.
+    pub(crate) fn has_room_for_waiting(&self, now: Time, more: usize) -> bool {
         let limit = self.charters.limits_at(now).activities_a_day();
         self.statements_today(now) + more as u64 <= limit
     }

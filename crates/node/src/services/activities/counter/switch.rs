@@ -199,12 +199,11 @@ fn feed_activities(
                     page.next_page_token = format!("{number}/{sequence}/{index}");
                     return Ok((found, page));
                 }
-                match reader.feed_activity(&named)?.filter(is_kept) {
-                    Some(state) => found.push((named, state)),
-                    None => {
-                        page.skipped += 1;
-                        page.lost += u32::from(reader.has_lost_number(&named)?);
-                    }
+                if let Some(state) = reader.feed_activity(&named)?.filter(is_kept) {
+                    found.push((named, state));
+                } else {
+                    page.skipped += 1;
+                    page.lost += u32::from(reader.has_lost_number(&named)?);
                 }
             }
             // Backups omit activity, so these are applications and loans that no peer has returned.

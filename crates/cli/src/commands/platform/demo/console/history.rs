@@ -283,7 +283,6 @@ impl History {
                     borrower,
                     ground,
                     idempotency_key: random_key()?,
-                    ..Default::default()
                 };
                 if let Err(error) = client.call(&request).await {
                     self.approve(client, staff, error).await?;

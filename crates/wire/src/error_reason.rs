@@ -94,6 +94,7 @@ error_reasons! {
         NotInCluster = "NOT_IN_CLUSTER",
         NotNoted = "NOT_NOTED",
         NotProposed = "NOT_PROPOSED",
+        NoCounter = "NO_COUNTER",
         NoLoss = "NO_LOSS",
         NoPepper = "NO_PEPPER",
         NoSuccessor = "NO_SUCCESSOR",

@@ -39,7 +39,7 @@ async fn assert_nothing_is_published(node: &Node) {
     report(node, 1, "CURRENT");
     let record = "activity record --kind GRANTED --case-ref L-2";
     node.ask(&format!("{record} --id-number {}", person(2)))
-        .fails_with("COUNTER_UNAVAILABLE");
+        .fails_with("NO_COUNTER");
 
     let file = node.path("book.csv");
     write_book(&file, 3, "activity");

@@ -27,7 +27,7 @@ async fn without_a_counter_applications_and_loans_stay_out_of_the_feeds() {
         "activity record --kind GRANTED --case-ref L-2 {}",
         borrower(1)
     );
-    assert_refused(acme, &record, "counter");
+    assert_refused(acme, &record, "NO_COUNTER");
 
     assert_eq!(acme.status().await.records, 0);
 }
@@ -80,6 +80,18 @@ async fn a_node_that_is_cut_off_asks_for_proof() {
     let answer = check(&consortium.nodes[0], 1);
     assert_eq!(answer["apply"], "REVIEW");
     assert_eq!(answer["complete"], false);
+}
+
+#[tokio::test]
+async fn a_mistyped_document_does_not_pass_on_a_clean_phone() {
+    let consortium = found(&["acme"]).run(1).await;
+    let acme = &consortium.nodes[0];
+    let check = |who: &str| acme.ask(&format!("activity check {who} --case-ref A-1 {CONSENT}"));
+
+    let mistyped = check("--id-number 999999199001010017 --phone 13912345678");
+    assert_eq!(mistyped.json["apply"], "REVIEW", "{mistyped:?}");
+    let bad_phone = check(&format!("{} --phone 139", borrower(1)));
+    assert_eq!(bad_phone.json["apply"], "NONE", "{bad_phone:?}");
 }
 
 #[tokio::test]

@@ -44,6 +44,12 @@ impl Application {
         self.activity.kind == ActivityKind::Granted
     }
 
+    /// Whether the applicant has given documents, and none of them could be read.
+    pub(super) fn has_only_unreadable_documents(&self) -> bool {
+        let readable = &self.applicant.borrower.identifiers;
+        self.applicant.has_unreadable_document && !readable.iter().any(IdentifierTags::is_document)
+    }
+
     /// The number of the application, or of a drawdown's running loan.
     pub(super) fn number(&self) -> &str {
         self.activity.case_ref.as_deref().unwrap_or_default()
@@ -204,7 +210,7 @@ impl ActivitiesService {
             .filter_map(|it| response.identifiers.get(it.index as usize))
             .map(|it| it.apply().min(v1::Measure::Review))
             .max();
-        // So does the measure that a degraded node causes, which no identifier has.
+        // So does the measure for missing evidence, which no identifier has.
         let least = shared.max(response.decided_by.is_none().then(|| response.apply()));
         logged.answered(
             self.now(),
@@ -258,7 +264,7 @@ pub(super) async fn read_applicant(
 
 /// Decides on the applicant from `rows`. The response has no counts or attributes, and says that nothing
 /// was recorded; callers replace the fields that they know better. Every check ends here, so this is where
-/// a degraded node's answer becomes safe to enforce.
+/// an answer becomes safe to enforce if the node is degraded, or the applicant's document is unreadable.
 pub(super) fn decide_application(
     node: &ReadContext,
     application: &Application,
@@ -280,10 +286,10 @@ pub(super) fn decide_application(
     );
 
     let is_ready = rows.freshness.readiness.as_ref().is_some_and(|it| it.ready);
-    let least = if is_ready {
+    let least = if is_ready && !application.has_only_unreadable_documents() {
         Measure::None
     } else {
-        least_while_degraded(node, application, &rows.profile, at)
+        least_without_evidence(node, application, &rows.profile, at)
     };
     let least = measure_number(least);
 
@@ -299,10 +305,10 @@ pub(super) fn decide_application(
     }
 }
 
-/// The mildest answer of a node that may lack evidence: REVIEW, unless this member's own decisions allow only less.
+/// The mildest answer that may have missed a lock: REVIEW, unless this member's own decisions allow only less.
 /// A manual action on a phone, card or device counts only for an applicant without a document, because it may have
 /// been meant for another user.
-fn least_while_degraded(
+fn least_without_evidence(
     node: &ReadContext,
     application: &Application,
     profile: &Profile,

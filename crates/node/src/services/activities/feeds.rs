@@ -9,7 +9,7 @@ use interlock_record::{
     ActivityKind, Dispute, Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::evidence::is_mistake;
-use interlock_wire::{timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, without_activity};
@@ -68,7 +68,7 @@ impl Sharing for WithoutCounter<'_> {
         _: Option<IdempotencyKey>,
         _: Vec<Draft>,
     ) -> Reply<v1::PublishResponse> {
-        Err(unavailable(NEEDS_COUNTER))
+        Err(refusal(ErrorReason::NoCounter, NEEDS_COUNTER))
     }
 
     async fn close(

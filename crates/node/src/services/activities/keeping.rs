@@ -107,7 +107,9 @@ pub(super) fn keep_check(
 
     if application.is_drawdown() {
         row.application = row.drawdown_id().0.to_vec();
-        // Only applications are compared with what this member would have decided alone.
+    }
+    if application.is_drawdown() || application.has_only_unreadable_documents() {
+        // Only applications of known people are compared with what this member would have decided alone.
         row.summary.own_measure = None;
     }
 

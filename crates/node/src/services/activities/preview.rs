@@ -8,7 +8,7 @@ use interlock_engine::replica::{
     ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
 };
 use interlock_record::{ActivityKind, Measure, Statement, SubjectTag, Time, WithdrawCause};
-use interlock_wire::{Violations, sentence_and_code, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
@@ -22,7 +22,6 @@ use super::feeds::NEEDS_COUNTER;
 use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
 use crate::access::Caller;
-use crate::counter::unavailable;
 
 /// A validated change, and the borrower whom it concerns.
 type Change = (Borrower, ActivityChange);
@@ -222,7 +221,7 @@ impl WriteContext {
                                needs_counter,
                            }| {
                 if needs_counter {
-                    return Ok(refused(unavailable(NEEDS_COUNTER)));
+                    return Ok(refused(refusal(ErrorReason::NoCounter, NEEDS_COUNTER)));
                 }
                 let old = announced(&before, &tags, at)?;
                 let new = announced(&after, &tags, at)?;

@@ -494,7 +494,7 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
         PublishRefused::NeedsRules { .. } => ErrorReason::NeedsRules,
         PublishRefused::NoSuchDispute { .. } => ErrorReason::NoSuchDispute,
         PublishRefused::TooManyFlags { .. } => ErrorReason::TooManyFlags,
-        PublishRefused::Activity => ErrorReason::CounterUnavailable,
+        PublishRefused::Activity => ErrorReason::NoCounter,
         PublishRefused::SimulatedApart { .. } => ErrorReason::SimulatedApart,
         PublishRefused::KeyReused => ErrorReason::IdempotencyKeyReused,
         PublishRefused::NotSigning(_) => ErrorReason::NotSigning,

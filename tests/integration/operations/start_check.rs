@@ -51,7 +51,9 @@ async fn every_fault_and_every_unstated_default_is_listed_in_one_run() {
         "loans.min_overdue_amount",
     ];
     let (code, lines) = checked(acme);
-    assert_eq!((code, lines.len()), (Some(0), defaults.len()), "{lines:#?}");
+    let retired = count(&lines, "note: ", "always on");
+    assert_eq!((code, retired), (Some(0), 5), "{lines:#?}");
+    assert_eq!(lines.len(), defaults.len() + retired, "{lines:#?}");
 
     acme.edit("node.toml", "country = \"CN\"\ntime_zone = \"UTC\"\n", "");
     acme.set("api.strict_input", false);
@@ -99,6 +101,18 @@ async fn nothing_is_noted_once_the_defaults_are_in_use_or_stated() {
     acme.set("local.strict_four_eyes", false);
     acme.set("brake.customers", "none");
     assert_eq!(checked(acme), (Some(0), Vec::new()));
+}
+
+#[tokio::test]
+async fn a_missing_country_is_named_if_the_store_has_one() {
+    let consortium = Consortium::found(&["acme"]);
+    consortium.nodes[0].set("country", "MX");
+    let consortium = consortium.run(1).await;
+    let acme = &consortium.nodes[0];
+    acme.edit("node.toml", "country =", "# country =");
+    let (_, lines) = checked(acme);
+    assert_eq!(count(&lines, "interlock: ", "= \"MEX\""), 1, "{lines:#?}");
+    assert_eq!(count(&lines, "warning: ", "changed"), 0, "{lines:#?}");
 }
 
 #[tokio::test]

@@ -13,7 +13,7 @@ const REQUIRED: [(&str, &str); 6] = [
     ("data", "name the directory of the store"),
     (
         "country",
-        "add the country of identity numbers and phones at the top of the file. A node that has run without it needs country = \"CN\", because its stored tags depend on it",
+        "add the country of identity numbers and phones at the top of the file. A node that has never had it needs country = \"CN\", because its stored tags depend on it",
     ),
     (
         "time_zone",
@@ -61,6 +61,7 @@ pub(super) fn read(
 ) -> anyhow::Result<(Option<Config>, Settings)> {
     let source = environment.describe(path);
     let mut settings = environment.read::<Config>(ConfigFile::Node, path)?;
+    let states_country = settings.states("country");
     for (key, step) in REQUIRED {
         if !settings.states(key) && settings.invalid.insert(key.to_owned()) {
             let fault = format!("{source}: missing field `{key}`: {step}");
@@ -77,6 +78,14 @@ pub(super) fn read(
     config.retired_keys = settings.retired.clone();
     config.variables = environment.names().collect();
     config.resolve(path.parent().unwrap_or(Path::new(".")));
+    if !states_country && let Ok(Some(stored)) = config.marked_country() {
+        config.country = stored;
+        let fault = format!(
+            "{source}: the stored data needs country = \"{}\"",
+            stored.code()
+        );
+        settings.faults.push(fault);
+    }
     let faults = config.faults().map(|error| format!("{source}: {error:#}"));
     settings.faults.extend(faults);
     Ok((Some(config), settings))
@@ -115,6 +124,11 @@ fn unstated(config: &Config, settings: &Settings) -> Vec<String> {
         notes.push(
             "brake.customers: once 200 customers have come to FREEZE or more within an hour, further ones wait for a person. Set customers under [brake] to suit your book, or to \"none\"".to_owned(),
         );
+    }
+
+    // A file that has dropped the retired keys since its upgrade has stated these.
+    if !notes.is_empty() || settings.retired.warning().is_some() {
+        notes.extend(settings.retired.unstated());
     }
 
     // The minimum refuses no call, so a configuration that states all the rest gets no note.

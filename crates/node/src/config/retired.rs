@@ -111,6 +111,15 @@ impl RetiredKeys {
         })
     }
 
+    /// The steps of the keys that the configuration lacks, and whose behaviour 0.6.0 therefore had off.
+    pub(super) fn unstated(&self) -> impl Iterator<Item = String> {
+        // Without the key `counter.wait_for_charter`, a node has already switched, and keeps its counter.
+        let absent = NODE_KEYS
+            .iter()
+            .filter(|(key, _)| !self.0.contains_key(key) && !key.starts_with("counter."));
+        absent.filter_map(|(key, step)| step.map(|step| format!("{key}: always on. {step}")))
+    }
+
     /// Adds those of a variable, whose values override the file's.
     pub(super) fn extend(&mut self, other: Self) {
         self.0.extend(other.0);

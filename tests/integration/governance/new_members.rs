@@ -275,7 +275,10 @@ async fn waiting_for_the_founder_prints_no_error() {
     let _acme = run_node(at, "acme").await;
     errors.read_to_string(&mut said).expect("text");
     assert!(waiting.wait().expect("it ends").success(), "{said}");
-    assert_eq!(said, "interlock: waits for a member to admit this node\n");
+    assert_eq!(
+        said,
+        "interlock: waits until a member that knows this node answers\n"
+    );
 }
 
 /// What `interlock node doctor` finds wrong or worth a look, by the names for scripts.

@@ -55,7 +55,7 @@ Lend     activity    Check an application
          watch       Follow decisions about them
 Answer   console     Explain decisions and handle disputes in a browser
 
-Start here: interlock dev --production
+Start here: interlock dev
 ";
 
 /// What a newcomer needs next.

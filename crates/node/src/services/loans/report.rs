@@ -340,7 +340,7 @@ impl LoansService {
         if may_flag && self.needs_notice && item.notice_ref.is_empty() {
             refuse(
                 "notice_ref",
-                "required by this node's configuration, but not given",
+                "required: the reference of the notice that the borrower got, unless local.require_notice is off",
             );
         }
 

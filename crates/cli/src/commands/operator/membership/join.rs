@@ -189,7 +189,7 @@ async fn go_on(
         let (waits_for, every) = match newcomer.next(signer.clone()).await? {
             Err(why) => match until {
                 Some(until) if Instant::now() < until => (
-                    "waits for a member to admit this node".to_owned(),
+                    "waits until a member that knows this node answers".to_owned(),
                     ASK_MEMBERS_EVERY,
                 ),
                 _ => return Err(Failure::new(Exit::TimedOut, why).into()),

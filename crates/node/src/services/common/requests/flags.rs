@@ -228,7 +228,7 @@ fn flag(
     if needs_notice && draft.notice_ref.is_empty() {
         violations.add(
             at("notice_ref"),
-            "required by this node's configuration, but not given",
+            "required: the reference of the notice that the borrower got, unless local.require_notice is off",
         );
     }
 

@@ -37,7 +37,9 @@ pub fn seal_case_number(salt: &[u8; SALT_BYTES], case: &[u8]) -> Vec<u8> {
 /// The case numbers of the flags in a record that this node has signed, by index.
 pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Vec<u8>> {
     let case = |entry: &Entry| match entry {
-        Entry::Kept { salt, statement } if Statement::is_flag_bytes(statement) => cases.get(salt),
+        Entry::Kept { salt, statement } if !Statement::is_activity_bytes(statement) => {
+            cases.get(salt)
+        }
         _ => None,
     };
     let mut cases: Vec<_> = record.signed().body.iter().map(case).collect();

@@ -326,12 +326,13 @@ mod ci {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and HAProxy"]
     async fn a_leader_without_the_setting_publishes_nothing_once_its_cluster_has_switched() {
-        let mut consortium = found(2).naming_counter();
+        let mut consortium = found(2);
         let mut cluster = Cluster::start(&mut consortium).await;
         let mut rig = Rig::with_own_charter(consortium, Backing::Memory);
         rig.start_counter().await;
         let (old, [new, _]) = cluster.roles().await;
         rig.connect(&cluster.nodes[new], 0);
+        crate::counter::mark_switched(&cluster.nodes[new]);
         cluster.nodes[new].restart().await;
         cluster.settled(&[0, 1, 2]).await;
         let name = cluster.nodes[new].name.clone();

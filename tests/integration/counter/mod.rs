@@ -310,7 +310,8 @@ impl Rig {
 
 /// Leaves the marker of a node that a `[counter]` has switched under 0.6.0. It takes effect at the next start.
 fn mark_switched(node: &Node) {
-    let marker = node.path(&format!("{}.uses-counter", node.name));
+    let config = interlock_node::Config::load_file(&node.path("node.toml"));
+    let marker = config.expect("it is valid").counter_marker();
     std::fs::write(marker, "").expect("the directory is writable");
 }
 

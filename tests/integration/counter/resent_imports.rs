@@ -12,6 +12,7 @@ use super::{
 use crate::eventually;
 use crate::importing::{day, person};
 use crate::support::backups::{back_up, start_from_backup};
+use crate::support::calls::check_request;
 use crate::support::commands::CONSENT;
 use crate::support::governed::word;
 use crate::support::node::Node;
@@ -106,7 +107,7 @@ impl Imports {
             }),
             case_ref: format!("L-{}", self.who),
             attributes: true,
-            ..Default::default()
+            ..check_request()
         }
     }
 

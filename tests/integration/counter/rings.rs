@@ -203,10 +203,10 @@ async fn a_phone_counts_for_thirty_days_and_a_link_lasts_for_180(backing: Backin
     if let Some((postgres, _)) = &rig.postgres {
         rig.wait_days(1_200);
         eventually("the database is empty", async || {
-            // The position of each member's outbox stays.
-            let rows = "SELECT count(*) FROM (SELECT FROM counter_subjects UNION ALL SELECT FROM counter_index WHERE position('q' IN key) <> 1 UNION ALL SELECT FROM counter_log) AS it";
-            let count = postgres.sql(super::DATABASE, rows).expect("it answers");
-            if count.trim() == "0" { Ok(()) } else { Err(count) }
+            // The position of each member's outbox stays, and so does the state of recovery.
+            let rows = "SELECT 'subject' FROM counter_subjects UNION ALL SELECT encode(key, 'escape') FROM counter_index WHERE position('q' IN key) <> 1 AND key <> 'r' UNION ALL SELECT 'log' FROM counter_log";
+            let left = postgres.sql(super::DATABASE, rows).expect("it answers");
+            if left.trim().is_empty() { Ok(()) } else { Err(left) }
         }).await;
     }
 }

@@ -213,7 +213,6 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
             [0, 4, 0],
         ),
         (coil, loans, "loans", [1, 1, 1]),
-        (acme, "activity import ../loans.csv", "activity", [0, 2, 1]),
     ] {
         let found = answer(node, "", &format!("{import} --map ../{map}.map"));
         let [applied, unchanged, skipped] = rows;
@@ -223,6 +222,12 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
         });
         assert_eq!(found["rows"], expected, "{found}");
     }
+
+    // This map tells the two running loans, which need a counter, from the one that has ended.
+    let import = "activity import ../loans.csv --map ../activity.map";
+    let message = cli(acme, "", import).expect_err("there is no counter");
+    let counts = ["only through a counter", "it has ended"].map(|it| message.matches(it).count());
+    assert_eq!(counts, [2, 1], "{message}");
 }
 
 fn a_second_person_approves(released: &Released<'_>, coil: &Node) {

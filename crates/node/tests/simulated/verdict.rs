@@ -90,7 +90,16 @@ pub(crate) fn check(members: &[impl AsRef<Member>]) -> Result<(), String> {
 
 /// Two members say the same of a borrower.
 fn alike(one: &v1::ExplainResponse, other: &v1::ExplainResponse) -> Result<(), String> {
-    all_alike(&one.flags, &other.flags)?;
+    // Only its issuer knows a flag's case number and notice.
+    let [ours, theirs] = [one, other].map(|it| {
+        let shared = it.flags.iter().map(|flag| v1::FlagAccount {
+            case_ref: String::new(),
+            notice_ref: String::new(),
+            ..flag.clone()
+        });
+        shared.collect::<Vec<_>>()
+    });
+    all_alike(&ours, &theirs)?;
     all_alike(&[one.counts], &[other.counts])?;
     all_alike(&one.measures, &other.measures)?;
     all_alike(&one.transitions, &other.transitions)

@@ -1,5 +1,6 @@
 //! The list of what leaves a lender unprotected covers all of its nodes.
 
+use interlock_torture::consortium::without_activity_rules;
 use interlock_wire::v1;
 
 use crate::cluster::fixture::Cluster;
@@ -14,7 +15,7 @@ const POLICY: &str = include_str!("../../../../node-config/policy.toml");
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn every_node_shows_what_one_standby_has_seen() {
-    let mut consortium = Consortium::found_with(&["acme"], POLICY);
+    let mut consortium = Consortium::found_with(&["acme"], &without_activity_rules(POLICY));
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [first, second]) = cluster.roles().await;
     let standby = &cluster.nodes[first];

@@ -152,8 +152,11 @@ impl Driver<'_> {
                 // Previews do not ask the counter about disputes.
                 if self.model.uses_counter() && expected.items.is_empty() {
                     got.items.clear();
-                    if let (Some(got), Some(expected)) = (&mut got.effect, &expected.effect) {
-                        got.measures_hidden = expected.measures_hidden;
+                    // A write that goes to the counter hides the measures.
+                    let is_hidden = got.effect.as_ref().is_some_and(|it| it.measures_hidden);
+                    if let Some(effect) = expected.effect.as_mut().filter(|_| is_hidden) {
+                        effect.measures_hidden = true;
+                        effect.measures.clear();
                     }
                 }
             }

@@ -108,7 +108,7 @@ mod tests {
     fn an_offset_is_named_long_before_the_node_stops() {
         let directory = tempfile::tempdir().expect("a directory");
         let file = directory.path().join("node.toml");
-        let text = "charter = \"c\"\nmember = \"acme\"\nfeed_key = \"f\"\npepper = \"p\"\ndata = \"d\"\n[api]\nsocket = \"s\"\n";
+        let text = "charter = \"c\"\nmember = \"acme\"\nfeed_key = \"f\"\npepper = \"p\"\ndata = \"d\"\ncountry = \"CN\"\ntime_zone = \"UTC\"\n";
         std::fs::write(&file, text).expect("it is ours");
         let users = Users::of(&Config::load(&file).expect("it is right"), false);
         let found = |state: v1::ClockState, ahead: Option<i64>, problem: &str| {

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { checkAllWidths, eventually, follow, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
+import { ONE_REVIEWER, checkAllWidths, eventually, follow, idNumber, navigating, signIn, startConsortium, subject } from "./harness/index.mjs";
 
 const HOSTILE = '</text><img src=x onerror="alert(1)">';
 const [acme, bolt, cedar, dune] = await startConsortium({
   members: [
-    { id: "acme", name: "Acme Credit", quota: "100000/1h" },
-    { id: "bolt", name: "Bolt Finance", config: "brake = { customers = 1, within = '1h' }" },
+    { id: "acme", name: "Acme Credit", quota: "100000/1h", config: ONE_REVIEWER },
+    { id: "bolt", name: "Bolt Finance", config: `brake = { customers = 1, within = '1h' }\n${ONE_REVIEWER}` },
     { id: "cedar", name: "Cedar Loans" },
     { id: "dune", name: HOSTILE, quota: "1/1h" },
   ],

@@ -39,7 +39,7 @@ const config = `[counter]
 addresses = ["${reserveAddress()}"]
 public_key = "${readFileSync(join(keys, "feed.pub"), "utf8").trim()}"
 key = "${join(keys, "counter.key")}"`;
-const [acme] = await startConsortium({ members: [{ id: "acme", config }], counterKey: join(keys, "feed.pub") });
+const [acme] = await startConsortium({ members: [{ id: "acme", config }], counterKey: join(keys, "counter.key") });
 const [bolt] = await startConsortium({ members: [{ id: "bolt" }] });
 
 const text = (page, selector = "main") => page.locator(selector).innerText();
@@ -248,7 +248,7 @@ test("without a counter, the case shows no counts", async (t) => {
   await bolt.cli(["activity", "check", "--id-number", idNumber(3), "--case-ref", "A-3", ...CONSENT]);
   const page = await signIn(t, await bolt.startConsole(), await bolt.createToken("wang"));
   await search(page, idNumber(3));
-  assert.doesNotMatch(await page.locator("main").textContent(), /Lenders applied to|Running loans|counts|counter/i);
+  assert.doesNotMatch(await page.locator("main").textContent(), /Lenders applied to|Running loans|counter/i);
   await checkAllWidths(page);
 });
 

@@ -71,7 +71,7 @@ test("a draft shows its changes, their effect here and the missing signers", asy
   assert.equal(await text("h1"), "Draft of charter version 2 from Bolt Finance");
   assert.match(await text("#changes tbody"), /Bolt Finance \(bolt\) · Contact for borrowers[^]*150 risk points/);
   assert.match(await text(".policy-warnings"), /A higher severity scores fewer points/);
-  assert.match(await text(".policy-warnings"), /The rules need 5 independent lenders[^]*One lender alone could impose/);
+  assert.match(await text(".policy-warnings"), /No rule asks for proof[^]*One lender alone could impose/);
   assert.equal(await page.locator(".policy-groups").count(), 0);
   await previewEffect(page);
   assert.match(await text("#effect .error"), /Our brake would engage/);

@@ -460,11 +460,11 @@ test("an import that the node's restart interrupts says what remains, and contin
 
   // Customers are removed after the new ones are added, so the restart comes between two calls.
   await plan(30, "remove");
-  await interruptApply(page, "B-29", () => acme.node.stop("SIGKILL"));
+  await interruptApply(page, "B-0", () => acme.node.stop("SIGKILL"));
   await acme.start();
   await acme.ready();
   await page.reload();
-  assert.match(await text(page), /30 entries remain to be sent/);
+  assert.match(await text(page), /\b30 entries remain to be sent/);
   await checkAllWidths(page);
   await press(page, "Continue");
   await press(page, "Apply");

@@ -74,7 +74,7 @@ async function signInAs(t, name, account, target = site) {
 
 test("a clerk signs in and protects a victim, and an auditor sees who did it", async (t) => {
   const clerk = await signInAs(t, "li.na", { groups: ["desk", "canteen"] });
-  assert.deepEqual(await navigationPaths(clerk), ["/", "/borrower"]);
+  assert.deepEqual(await navigationPaths(clerk), ["/", "/borrower", "/work"]);
   await search(clerk, idNumber(1));
   await follow(clerk.locator('a[href*="/action/protect?"]'));
   await submitAction(clerk);

@@ -31,7 +31,7 @@ const MEMBERS = [
  * @param {string} [options.policy] The name of a sample policy, or a policy's text. Without a counter, it loses its rules on activity.
  * @param {string} [options.quota] Such as "5/1h" or "none".
  * @param {string} [options.config] TOML for node.toml: top-level keys first, then any tables but `[api]`.
- * @param {string} [options.counterKey] The public key file of a counter that the charter names. Each `config` needs its table.
+ * @param {string} [options.counterKey] The file with the key of a counter that the charter names. Each `config` needs its table.
  * @param {boolean} [options.governed] Whether members get keys, in `../governance/ID` beside their directories.
  * @param {number} [options.running] Starts only the first members, which then sign without waiting for the others.
  * @returns {Promise<Member[]>}

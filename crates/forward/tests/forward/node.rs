@@ -61,6 +61,7 @@ impl Node {
             let request = v1::CreateTokenRequest {
                 name: "forward".into(),
                 roles,
+                backend: true,
                 ..Default::default()
             };
             node.token = node.backend.0.call(&request).await.expect("a token").text;
@@ -73,7 +74,7 @@ impl Node {
         let config = format!(
             "charter = '../charter.toml'\nmember = '{member}'\nfeed = 1\nfeed_key = 'feed.key'\n\
              pepper = '../pepper.key'\ndata = 'data'\ncountry = 'CN'\ntime_zone = 'UTC'\n\
-             [api]\nsocket = 'api.sock'\nlisten = '{address}'\ntokens = 'tokens.toml'\n"
+             [api]\nsocket = 'api.sock'\nlisten = '{address}'\n"
         );
         write_secret(&home.join("node.toml"), &config);
         let command = program::node(&interlock(), &home.join("node.toml"));

@@ -241,7 +241,9 @@ impl Cohort {
         expect: ExpectedAnswer,
     ) -> Vec<u8> {
         let answer = call(node, request).await;
-        assert_eq!(answer.complete, !answer.counts_recovering, "{answer:?}");
+        let mut readiness = answer.freshness.iter().flat_map(|it| &it.readiness);
+        let is_complete = readiness.any(|it| it.ready) && !answer.counts_recovering;
+        assert_eq!(answer.complete, is_complete, "{answer:?}");
         if answer.counts_recovering {
             assert_ne!(expect, ExpectedAnswer::Right, "{answer:?}");
         } else if expect != ExpectedAnswer::Anything {

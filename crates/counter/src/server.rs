@@ -14,7 +14,6 @@ use interlock_counter_core::transaction::Consortium;
 use interlock_counter_core::validate;
 use interlock_node::config::MetricsConfig;
 use interlock_node::custody::TransportKeys;
-use interlock_node::system::shutdown::{Shutdown, ShutdownTrigger};
 use interlock_node::transport::{
     API_CONNECTION_WINDOW, API_MAX_STREAMS, Credentials, Network, PeerConnection, PeerIdentity,
     Refusals, RefusedConnection, Roster, Tcp, Transport, with_limits,
@@ -31,6 +30,7 @@ use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 use tokio_stream::StreamExt as _;
+use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::transport::Server;
 use tonic::{Request, Response, Status};
 
@@ -132,7 +132,7 @@ pub struct Counter {
     /// Where it listens.
     pub addresses: Vec<SocketAddr>,
     pub(crate) shared: Arc<InstanceState>,
-    shutdown: ShutdownTrigger,
+    shutdown: DropGuard,
     server: JoinSet<()>,
     tasks: JoinSet<()>,
 }
@@ -196,10 +196,15 @@ impl Counter {
             roster: shared.clone(),
             clock,
         };
-        let (trigger, shutdown) = Shutdown::channel();
+        let shutdown = CancellationToken::new();
+        let running = shutdown.clone().drop_guard();
         let (refused, refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
         let listening = transport
-            .listen(address, Refusals::new(refused), shutdown.begun())
+            .listen(
+                address,
+                Refusals::new(refused),
+                shutdown.clone().cancelled_owned(),
+            )
             .await;
         let (addresses, incoming) =
             listening.with_context(|| format!("cannot listen at {address}"))?;
@@ -229,13 +234,13 @@ impl Counter {
                     .filter_map(Result::ok)
                     .filter_map(shared.clone().admission())
                     .map(std::io::Result::Ok),
-                shutdown.begun(),
+                shutdown.cancelled_owned(),
             );
         server.spawn(async move { _ = serving.await });
         Ok(Self {
             addresses,
             shared,
-            shutdown: trigger,
+            shutdown: running,
             server,
             tasks,
         })
@@ -270,15 +275,9 @@ impl Counter {
             () = stop => {}
             ended = self.tasks.join_next() => anyhow::bail!("a task of the counter has ended: {ended:?}"),
         }
-        self.shutdown.shut_down();
+        self.shutdown.token().cancel();
         let _ = tokio::time::timeout(SHUTDOWN_GRACE, self.server.join_next()).await;
         Ok(())
-    }
-}
-
-impl Drop for Counter {
-    fn drop(&mut self) {
-        self.shutdown.shut_down();
     }
 }
 

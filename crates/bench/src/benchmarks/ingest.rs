@@ -18,7 +18,6 @@ use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::custody::last_signed::LastSigned;
 use interlock_node::metrics::WriterMeters;
 use interlock_node::system::clock::Clock;
-use interlock_node::system::shutdown::Shutdown;
 use interlock_node::writer::Progress;
 use interlock_node::writer::commit::{self, StoreDisk};
 use interlock_record::{
@@ -27,6 +26,7 @@ use interlock_record::{
 use interlock_rules::charter::Charter;
 use interlock_store::Store;
 use interlock_trials::consortium::{Consortium, Shape, feed};
+use tokio_util::sync::CancellationToken;
 
 use crate::harness::cpu::Processes;
 use crate::harness::measurement::{Budget, Case, Schedule, Turn};
@@ -138,13 +138,16 @@ impl Node {
         let path = last_signed.with_extension("commit");
         let mut last_commit = LastCommitFile::open(&path, Clock::system())?;
         last_commit.follow(&self.store)?;
+        // A full disk fails the commit, instead of making it wait.
+        let shutdown = CancellationToken::new();
+        shutdown.cancel();
         Ok(StoreDisk {
             store: self.store.clone(),
             last_signed: LastSigned::open(last_signed, feed)?,
             last_commit,
             meters: WriterMeters::default(),
             progress: Progress::default(),
-            shutdown: Shutdown::channel().1,
+            shutdown,
         })
     }
 

@@ -8,12 +8,12 @@ use interlock_engine::local::Actor;
 use interlock_oidc::{IdToken, Identity, TOO_MANY_GROUPS};
 use interlock_record::Time;
 use interlock_wire::{ErrorReason, refusal, v1};
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use super::Token;
 use super::provider_keys::ProviderKeys;
 use super::sso_config::SsoConfig;
-use crate::system::shutdown::Shutdown;
 
 /// Begins these callers' names and ids. A stored token's name cannot contain a slash.
 pub(crate) const PREFIX: &str = "sso/";
@@ -50,10 +50,10 @@ impl Sso {
     }
 
     /// Keeps the provider's keys current until the node shuts down.
-    pub(crate) async fn reload_keys(self: Arc<Self>, shutdown: Shutdown) {
+    pub(crate) async fn reload_keys(self: Arc<Self>, shutdown: CancellationToken) {
         tokio::select! {
             () = self.keys.keep_current() => {}
-            () = shutdown.begun() => {}
+            () = shutdown.cancelled() => {}
         }
     }
 

@@ -13,10 +13,10 @@ use interlock_record::{SubjectTag, Time};
 use interlock_store::Store;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
+use tokio_util::sync::CancellationToken;
 
 pub(crate) use self::rows::{findings_of, new_row, note_degradation, reasons, recorded_check};
 use crate::readiness::disk_space::DiskWatch;
-use crate::system::shutdown::Shutdown;
 use crate::writer::WriterView;
 
 /// How many checks wait at most. Further ones are dropped.
@@ -151,7 +151,11 @@ impl CheckLog {
 }
 
 /// Writes queued checks until the node shuts down.
-pub(crate) async fn write_checks(checks: Arc<CheckLog>, writer: WriterView, shutdown: Shutdown) {
+pub(crate) async fn write_checks(
+    checks: Arc<CheckLog>,
+    writer: WriterView,
+    shutdown: CancellationToken,
+) {
     let write = async {
         loop {
             checks.added.notified().await;
@@ -163,7 +167,7 @@ pub(crate) async fn write_checks(checks: Arc<CheckLog>, writer: WriterView, shut
     };
     tokio::select! {
         () = write => {}
-        () = shutdown.begun() => {}
+        () = shutdown.cancelled() => {}
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use interlock_cluster::{Error, Fetched, Head, LEASE, Lease, Position};
+use tokio_util::sync::CancellationToken;
 
 use interlock_store::StoreError;
 use interlock_wire::sibling::{LeaderState, Step};
@@ -24,7 +25,6 @@ use crate::metrics::WriterMeters;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::startup::Node;
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::transport::{Credentials, Network};
 
@@ -90,7 +90,7 @@ pub(super) struct Candidate<N> {
     pub last_signed: LastSigned,
     pub first_signature: FirstSignature,
     /// Begins when the node must stop leading permanently.
-    pub resigning: Shutdown,
+    pub resigning: CancellationToken,
     /// Closes the connections of the last term.
     pub closing: Option<JoinHandle<()>>,
     pub back_off: BackOff,
@@ -112,15 +112,15 @@ impl<N: Network> Candidate<N> {
     ///
     /// # Errors
     /// When the store fails, or has fallen behind the start of the log.
-    pub(super) async fn run(mut self, stop: Shutdown) -> anyhow::Result<()> {
+    pub(super) async fn run(mut self, stop: CancellationToken) -> anyhow::Result<()> {
         let mut observed = None;
         let mut not_before = Instant::now();
         let mut own_term = None;
-        while !stop.has_begun() {
+        while !stop.is_cancelled() {
             self.handles.writer.progress().note();
             let is_current = tokio::select! {
                 is_current = self.follow(&mut observed) => is_current?,
-                () = stop.begun() => break,
+                () = stop.cancelled() => break,
             };
 
             let due = observed.as_mut().filter(|seen| {

@@ -12,6 +12,7 @@ use interlock_wire::sibling::LeaderState;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
+use tokio_util::sync::CancellationToken;
 
 use super::admin::is_blank;
 use super::discarded::{Backup, Discarded};
@@ -32,7 +33,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::startup::{Node, spawn_local_tasks};
 use crate::storage::destroyer::{PurgeHandle, Scope};
-use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network};
 use crate::writer::{self, Report, WriterSide};
 
@@ -64,7 +64,8 @@ pub(crate) async fn run<N: Network>(
     require_unique_name(config, &database, &siblings).await?;
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
 
-    let (trigger, shutdown) = Shutdown::channel();
+    let shutdown = CancellationToken::new();
+    let running = shutdown.clone().drop_guard();
     let mut tasks = JoinSet::new();
     let (handles, cluster, copy, queue) =
         open(&node, keys, database, siblings, &shutdown, &mut tasks)?;
@@ -88,8 +89,10 @@ pub(crate) async fn run<N: Network>(
         address: config.advertise().to_owned(),
         retention: config.log_retention(),
     };
-    let (resign, resigning) = Shutdown::channel();
-    let (stop_following, following) = Shutdown::channel();
+    let resigning = CancellationToken::new();
+    let standing = resigning.clone().drop_guard();
+    let stop_following = CancellationToken::new();
+    let following = stop_following.clone().drop_guard();
     let meters = WriterMeters::default();
     let candidate = Candidate {
         node: node.clone(),
@@ -109,7 +112,7 @@ pub(crate) async fn run<N: Network>(
     // These outlast the listeners, whose last calls still need a leader.
     let mut background = JoinSet::new();
     background.spawn(delegate::run(queue, cluster.clone(), copy));
-    let mut candidate = tokio::spawn(candidate.run(following));
+    let mut candidate = tokio::spawn(candidate.run(stop_following));
 
     let serve = async {
         settle(&cluster).await;
@@ -136,7 +139,7 @@ pub(crate) async fn run<N: Network>(
         handles.read.checks.flush(&handles.read.writer),
     )
     .await;
-    resign.shut_down();
+    drop(standing);
     let mut leader = cluster.leader.subscribe();
     let _ = timeout(
         RESIGN_TIMEOUT,
@@ -144,7 +147,7 @@ pub(crate) async fn run<N: Network>(
     )
     .await;
 
-    trigger.shut_down();
+    drop(running);
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
     handles.read.lookup_log.flush().await;
@@ -154,7 +157,7 @@ pub(crate) async fn run<N: Network>(
     )
     .await;
 
-    stop_following.shut_down();
+    drop(following);
     let ended = match failed {
         Some(ended) => ended,
         None => candidate.await,
@@ -241,7 +244,7 @@ fn open(
     keys: Keys,
     database: Database,
     siblings: Siblings,
-    shutdown: &Shutdown,
+    shutdown: &CancellationToken,
     tasks: &mut JoinSet<()>,
 ) -> anyhow::Result<(NodeHandles, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
     let (store, last_commit, content_keys) = node.open_stores()?;

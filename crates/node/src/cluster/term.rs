@@ -13,6 +13,7 @@ use interlock_wire::v1::DegradedReason;
 use tokio::sync::{RwLock, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
+use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 
 use super::Leader;
@@ -28,7 +29,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::startup::{Writing, start_of};
 use crate::services::ReadState;
-use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::system::threads::run_blocking;
 use crate::transport::Network;
 use crate::writer::WriterHandle;
@@ -104,7 +104,8 @@ impl<N: Network> Candidate<N> {
         let was_alive = self.cluster.view().has_recent_verdict();
         let lease = TermLease::new(lease, self.cluster.clone());
         let mut keeper = tokio::spawn(lease.clone().keep());
-        let (trigger, shutdown) = Shutdown::channel();
+        let shutdown = CancellationToken::new();
+        let _leading = shutdown.clone().drop_guard();
         let mut tasks = JoinSet::new();
         let start = Opening {
             lease: lease.clone(),
@@ -112,14 +113,14 @@ impl<N: Network> Candidate<N> {
             resumes,
             was_alive,
             previous,
-            shutdown,
+            shutdown: shutdown.clone(),
         };
         let end = match self.open(start, &mut tasks).await {
-            Ok(running) => self.serve(running, &mut keeper, &trigger).await,
+            Ok(running) => self.serve(running, &mut keeper, &shutdown).await,
             Err(error) => Ok(End::Unfit(error)),
         };
 
-        trigger.shut_down();
+        shutdown.cancel();
         if let Ok(End::Lost(error)) = &end {
             self.write_failed(error);
         }
@@ -277,7 +278,7 @@ impl<N: Network> Candidate<N> {
             mut writer_ended,
         }: Running,
         keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
-        trigger: &ShutdownTrigger,
+        shutdown: &CancellationToken,
     ) -> anyhow::Result<End> {
         self.cluster.take_successor();
         self.cluster
@@ -299,7 +300,7 @@ impl<N: Network> Candidate<N> {
         if matches!(end, Some(End::HandedOver(_))) {
             let _ = timeout(FINISH_CALLS, term.calls.write()).await;
         }
-        trigger.shut_down();
+        shutdown.cancel();
         writer.shutdown().await;
         let ended = match failed {
             Some(ended) => ended,
@@ -353,7 +354,7 @@ impl<N: Network> Candidate<N> {
                 .view()
                 .successor(&self.cluster.name, "")
                 .is_some();
-            if self.resigning.has_begun() || (should_yield && has_successor) {
+            if self.resigning.is_cancelled() || (should_yield && has_successor) {
                 return None;
             }
             tokio::select! {
@@ -373,5 +374,5 @@ struct Opening {
     /// Whether there was a leader until a moment ago.
     was_alive: bool,
     previous: Option<LeaderState>,
-    shutdown: Shutdown,
+    shutdown: CancellationToken,
 }

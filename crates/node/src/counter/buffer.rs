@@ -164,7 +164,7 @@ pub(crate) async fn forward_copies(node: CounterContext, leader: impl Fn() -> Op
     let mut is_running = true;
     while is_running {
         is_running = tokio::select! {
-            () = node.shutdown.begun() => false,
+            () = node.shutdown.cancelled() => false,
             () = sleep(STORE_EVERY) => true,
         };
         counter.buffer.forward(leader()).await;

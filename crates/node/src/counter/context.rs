@@ -5,6 +5,7 @@ use std::sync::Arc;
 use interlock_engine::local::LocalSettings;
 use interlock_record::{MemberId, Time};
 use interlock_store::Store;
+use tokio_util::sync::CancellationToken;
 
 use super::Counter;
 use super::monitor::CounterMonitor;
@@ -13,7 +14,6 @@ use crate::checks::CheckLog;
 use crate::readiness::cluster::ClusterNode;
 use crate::system::clock::Clock;
 use crate::system::shared::Shared;
-use crate::system::shutdown::Shutdown;
 use crate::writer::WriterView;
 
 /// Read access to the node for this module. A node without `[counter]` has one too. Cheap to clone.
@@ -35,7 +35,7 @@ pub(crate) struct CounterState {
     pub writer: WriterView,
     pub settings: Arc<LocalSettings>,
     pub clock: Clock,
-    pub shutdown: Shutdown,
+    pub shutdown: CancellationToken,
 }
 
 impl From<CounterState> for CounterContext {

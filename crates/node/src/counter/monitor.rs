@@ -112,7 +112,7 @@ pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut 
 
 async fn until_shutdown(node: CounterContext, task: impl Future<Output = ()>) {
     tokio::select! {
-        () = node.shutdown.begun() => {}
+        () = node.shutdown.cancelled() => {}
         () = task => {}
     }
 }

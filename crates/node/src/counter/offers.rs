@@ -46,7 +46,7 @@ impl CharterOffer {
             let _running = running;
             tokio::select! {
                 biased;
-                () = self.node.shutdown.begun() => Err(shutting_down()),
+                () = self.node.shutdown.cancelled() => Err(shutting_down()),
                 sent = Box::pin(self.send()) => sent,
             }
         });

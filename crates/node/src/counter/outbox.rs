@@ -62,7 +62,7 @@ pub(crate) async fn keep_connected(node: CounterContext) {
     };
 
     tokio::select! {
-        () = node.shutdown.begun() => {}
+        () = node.shutdown.cancelled() => {}
         () = poll => {}
     }
 }
@@ -132,7 +132,7 @@ pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle
     };
 
     tokio::select! {
-        () = node.shutdown.begun() => {}
+        () = node.shutdown.cancelled() => {}
         () = send => {}
         () = copy => {}
         () = Box::pin(copies.run()) => {}

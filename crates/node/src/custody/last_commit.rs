@@ -21,10 +21,10 @@ use interlock_engine::ledger::{Changes, Column, MetaKey};
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{LastCommit, Store, StoreError};
 use sha2::{Digest as _, Sha256};
+use tokio_util::sync::CancellationToken;
 
 use crate::custody::salts::Salts;
 use crate::system::clock::{Clock, random};
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 
 /// The file has two places of this size, written in turn: one of them is whole whenever a write
@@ -172,10 +172,10 @@ impl LastCommitFile {
     /// When the file cannot be opened once more.
     pub fn sync_forever(
         &self,
-        shutdown: &Shutdown,
+        shutdown: &CancellationToken,
     ) -> io::Result<impl Future<Output = ()> + Send + use<>> {
         let file = self.file.as_ref().map(File::try_clone).transpose()?;
-        let shutdown = shutdown.begun();
+        let shutdown = shutdown.clone().cancelled_owned();
         Ok(async move {
             let Some(file) = file else { return };
             tokio::pin!(shutdown);

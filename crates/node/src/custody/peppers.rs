@@ -13,10 +13,10 @@ use anyhow::ensure;
 use interlock_engine::ledger::rows::PepperId;
 use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 use interlock_rules::charter::{Charter, Charters};
+use tokio_util::sync::CancellationToken;
 
 pub(crate) use self::required::RequiredPeppers;
 use crate::charter_watch::CharterWatch;
-use crate::system::shutdown::Shutdown;
 
 /// What an operator does about a missing or wrong pepper.
 pub const FETCH_ADVICE: &str = "run `interlock key fetch-pepper`, and restart the node";
@@ -212,7 +212,7 @@ impl Peppers {
     pub(crate) async fn warn_of_missing(
         self: Arc<Self>,
         mut charters: CharterWatch,
-        shutdown: Shutdown,
+        shutdown: CancellationToken,
     ) {
         let mut logged = None;
         loop {
@@ -229,7 +229,7 @@ impl Peppers {
             logged = missing;
             tokio::select! {
                 () = charters.changed() => {}
-                () = shutdown.begun() => return,
+                () = shutdown.cancelled() => return,
             }
         }
     }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
 
 use super::TransportKeys;
 use super::external::ExternalSigner;
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::transport::Credentials;
 
@@ -20,7 +20,7 @@ pub(crate) async fn monitor_signer(
     signer: Arc<ExternalSigner>,
     keys: TransportKeys,
     credentials: Arc<Credentials>,
-    shutdown: Shutdown,
+    shutdown: CancellationToken,
 ) {
     let polling = async {
         let mut retry = FIRST_RETRY;
@@ -43,6 +43,6 @@ pub(crate) async fn monitor_signer(
     };
     tokio::select! {
         () = polling => {}
-        () = shutdown.begun() => {}
+        () = shutdown.cancelled() => {}
     }
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_record::{ConsortiumId, FeedId, Signer, SigningFailed, Span, Time};
+use tokio_util::sync::CancellationToken;
 
 use crate::system::clock::Clock;
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::transport::{Binding, Credentials, IdentityError, TransportIdentity};
 
@@ -72,7 +72,7 @@ impl TransportKeys {
     pub fn keep_valid(
         self,
         credentials: Arc<Credentials>,
-        shutdown: Shutdown,
+        shutdown: CancellationToken,
     ) -> impl Future<Output = ()> {
         let started_at = self.clock.now();
         async move {
@@ -101,13 +101,13 @@ impl TransportKeys {
     }
 
     /// Renews the transport key until the node shuts down. Open connections keep the old one.
-    async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: Shutdown) {
+    async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: CancellationToken) {
         let mut tried_at = self.clock.now();
         let mut wait = TRANSPORT_KEY_RENEWAL;
         loop {
             tokio::select! {
                 () = self.clock.sleep_from(tried_at, wait) => {}
-                () = shutdown.begun() => return,
+                () = shutdown.cancelled() => return,
             }
             // A stepped clock may move by months while the key is signed.
             tried_at = self.clock.now();
@@ -192,8 +192,7 @@ mod tests {
             clock: clock.clone(),
         };
         let credentials = Arc::new(Credentials::new(keys.fresh().expect("it signs")));
-        let (_trigger, shutdown) = Shutdown::channel();
-        tokio::spawn(keys.renew_forever(credentials, shutdown));
+        tokio::spawn(keys.renew_forever(credentials, CancellationToken::new()));
         tokio::task::yield_now().await;
         move_by(&clock, Span::from_days(30));
         let renewed = signatures.wait_for(|count| *count == 3);
@@ -228,8 +227,8 @@ mod tests {
                 .to_vec()
         };
         let first = shown();
-        let (trigger, shutdown) = Shutdown::channel();
-        let renewing = tokio::spawn(keys.renew_forever(credentials.clone(), shutdown));
+        let shutdown = CancellationToken::new();
+        let renewing = tokio::spawn(keys.renew_forever(credentials.clone(), shutdown.clone()));
         tokio::time::sleep(TRANSPORT_KEY_RENEWAL.mul_f64(0.99)).await;
         assert_eq!(shown(), first, "not yet");
         let changed = async |from: &[u8]| {
@@ -251,7 +250,7 @@ mod tests {
             "{:?}",
             before.elapsed()
         );
-        trigger.shut_down();
+        shutdown.cancel();
         renewing.await.expect("it ends");
     }
 }

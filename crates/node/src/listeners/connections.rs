@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use tokio::task::{self, JoinSet};
 use tokio::time::{Instant, sleep};
 use tokio_stream::{Stream, StreamExt as _};
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 use tonic::service::Routes;
 use tonic::transport::server::Connected;
@@ -27,7 +28,6 @@ use super::json::JsonGateway;
 use super::server::{builder, serve_one};
 use crate::peers::Links;
 use crate::readiness::probes::VerdictSource;
-use crate::system::shutdown::Shutdown;
 use crate::transport::AcceptFailures;
 
 /// How long a connection has had no call before it may be closed to make room for another.
@@ -55,7 +55,7 @@ pub(super) struct ApiListener {
     /// Counts refused connections.
     pub links: Arc<Links>,
     /// Tells when the node shuts down.
-    pub shutdown: Shutdown,
+    pub shutdown: CancellationToken,
 }
 
 /// What the listener knows of a connection.
@@ -173,7 +173,7 @@ impl ApiListener {
         let mut failures = AcceptFailures::of(self.name);
         let mut connections = OpenConnections::default();
         let mut next_log = Instant::now();
-        let shutdown = self.shutdown.begun();
+        let shutdown = self.shutdown.cancelled();
         tokio::pin!(incoming, shutdown);
 
         loop {
@@ -224,7 +224,7 @@ impl ApiListener {
         connection: Arc<Connection>,
         at_most: Option<Duration>,
     ) -> impl Future<Output = ()> + Send + 'static {
-        let shutdown = self.shutdown.begun();
+        let shutdown = self.shutdown.clone().cancelled_owned();
         async move {
             tokio::select! {
                 () = shutdown => {}

@@ -19,12 +19,12 @@ pub(crate) use siblings::open as open_siblings;
 
 use anyhow::Context as _;
 use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
 
 use crate::config::{Config, MetricsConfig};
 use crate::metrics;
 use crate::peers::PeerContext;
 use crate::runtime::handles::NodeHandles;
-use crate::system::shutdown::Shutdown;
 use crate::transport::{Network, Transport};
 
 /// Opens the listeners for the API and for metrics.
@@ -69,7 +69,7 @@ async fn serve_metrics(
     config: &MetricsConfig,
     network: &impl Network,
     source: metrics::Source,
-    shutdown: &Shutdown,
+    shutdown: &CancellationToken,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
     let MetricsConfig { listen, .. } = config;
@@ -77,6 +77,10 @@ async fn serve_metrics(
         .listen(&listen.to_string())
         .await
         .with_context(|| format!("cannot listen at {listen} for metrics"))?;
-    listeners.spawn(metrics::serve(listener, source, shutdown.begun()));
+    listeners.spawn(metrics::serve(
+        listener,
+        source,
+        shutdown.clone().cancelled_owned(),
+    ));
     Ok(())
 }

@@ -13,6 +13,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
+use tokio_util::sync::DropGuard;
 use tonic::transport::Server;
 
 use crate::custody::peppers::Peppers;
@@ -21,7 +22,6 @@ use crate::peers::link_error::NotListening;
 use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
 use crate::system::open_files::OpenFiles;
-use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::transport::{
     Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
 };
@@ -98,7 +98,7 @@ struct PeerListener {
     /// When to close it, if the charter no longer names its address.
     closes_at: Option<Instant>,
     /// Closes it when dropped.
-    _trigger: ShutdownTrigger,
+    _open: DropGuard,
 }
 
 impl PeerListener {
@@ -113,9 +113,9 @@ impl PeerListener {
 impl<N: Network> PeerListeners<N> {
     /// Listens at one more address.
     async fn open(&mut self, address: &str) -> io::Result<()> {
-        let (trigger, closing) = Shutdown::channel();
-        let shutdown = self.context.shutdown.clone();
-        let close = || either(shutdown.begun(), closing.begun());
+        let closing = self.context.shutdown.child_token();
+        let open = closing.clone().drop_guard();
+        let close = || closing.clone().cancelled_owned();
         let (refused, refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
         let (bound, incoming) = self
             .transport
@@ -148,7 +148,7 @@ impl<N: Network> PeerListeners<N> {
         self.open.push(PeerListener {
             bound,
             closes_at: None,
-            _trigger: trigger,
+            _open: open,
         });
         Ok(())
     }
@@ -165,14 +165,15 @@ impl<N: Network> PeerListeners<N> {
         let (opened, connections) = mpsc::channel(1);
         self.spawn_server(
             ReceiverStream::new(connections),
-            self.context.shutdown.begun(),
+            self.context.shutdown.clone().cancelled_owned(),
         );
 
         let links = self.context.links.clone();
         let most = self.max_connections();
         let transport = self.transport.clone();
-        self.tasks
-            .spawn(either(self.context.shutdown.begun(), async move {
+        self.tasks.spawn(either(
+            self.context.shutdown.clone().cancelled_owned(),
+            async move {
                 let mut dialling = JoinSet::new();
                 loop {
                     let (member, address) = links.callbacks.next_request().await;
@@ -195,7 +196,8 @@ impl<N: Network> PeerListeners<N> {
                         }
                     });
                 }
-            }));
+            },
+        ));
     }
 
     fn spawn_server(
@@ -223,7 +225,7 @@ impl<N: Network> PeerListeners<N> {
     async fn stay(mut self, configured: String) {
         let me = self.context.me;
         let mut charters = self.context.charters.clone();
-        let shutdown = self.context.shutdown.begun();
+        let shutdown = self.context.shutdown.clone().cancelled_owned();
         tokio::pin!(shutdown);
         loop {
             let named = charters.address_of(me);
@@ -246,7 +248,7 @@ impl<N: Network> PeerListeners<N> {
     async fn follow_charter(mut self) {
         let me = self.context.me;
         let mut charters = self.context.charters.clone();
-        let shutdown = self.context.shutdown.begun();
+        let shutdown = self.context.shutdown.clone().cancelled_owned();
         tokio::pin!(shutdown);
         loop {
             let named = charters.address_of(me);

@@ -40,7 +40,7 @@ pub(crate) async fn open<N: Network>(
     let listening = transport.listen(
         address,
         Refusals::new(refused),
-        handles.read.shutdown.begun(),
+        handles.read.shutdown.clone().cancelled_owned(),
     );
     let (_, mut incoming) = listening
         .await
@@ -74,7 +74,8 @@ pub(crate) async fn open<N: Network>(
                     Some(Ok(stream)) => {
                         // The other node waits for this one's first bytes, so none can be sniffed.
                         let server = builder().http2_only();
-                        connections.spawn(serve_one(server, stream, calls.clone(), shutdown.begun()));
+                        let closing = shutdown.clone().cancelled_owned();
+                        connections.spawn(serve_one(server, stream, calls.clone(), closing));
                     }
                     // The listener pauses by itself.
                     Some(Err(_)) => {}

@@ -14,6 +14,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 use tokio_stream::StreamExt as _;
 use tokio_stream::wrappers::ReceiverStream;
+use tokio_util::sync::CancellationToken;
 use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 
@@ -23,7 +24,6 @@ use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, PeerContext};
-use crate::system::shutdown::Shutdown;
 use crate::transport::Dialled;
 
 /// The first back-off before a peer is dialled again; it doubles with each failure.
@@ -42,7 +42,7 @@ const REFUSAL_LOG_INTERVAL: Duration = Duration::from_secs(1);
 /// that is removed may have a trustee, whose node still needs what others publish.
 pub async fn dial_members(context: PeerContext) {
     let mut charters = context.charters.clone();
-    let shutdown = context.shutdown.begun();
+    let shutdown = context.shutdown.cancelled();
     tokio::pin!(shutdown);
     let mut tasks: BTreeMap<MemberId, AbortOnDrop> = BTreeMap::new();
     loop {
@@ -92,7 +92,7 @@ impl Drop for AbortOnDrop {
 
 /// Opens a stream to `member` whenever there is none, until the node shuts down.
 async fn keep_dialing(context: PeerContext, member: MemberId) {
-    let shutdown = context.shutdown.begun();
+    let shutdown = context.shutdown.cancelled();
     tokio::pin!(shutdown);
     let mut back_off = BACK_OFF;
     let mut tries = 0u32;
@@ -137,7 +137,7 @@ pub(super) async fn keep_callback(
     context: PeerContext,
     node: FeedId,
     inbound: u64,
-    closed: Shutdown,
+    closed: CancellationToken,
 ) {
     let context = &context;
     let links = &context.links;
@@ -157,12 +157,12 @@ pub(super) async fn keep_callback(
     loop {
         tokio::select! {
             biased;
-            () = closed.begun() => return,
+            () = closed.cancelled() => return,
             () = links.wait_until(|| !links.has_better(node, kind)) => {}
         }
         wait = tokio::select! {
             biased;
-            () = closed.begun() => wait,
+            () = closed.cancelled() => wait,
             () = links.wait_until(|| links.has_better(node, kind)) => CALLBACK_AFTER,
             StreamEnd { was_open, why } = Box::pin(push(wait)) => {
                 tracing::debug!(peer = %node, why = why.to_string(), "no callback from a peer");

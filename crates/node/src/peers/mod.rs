@@ -33,6 +33,7 @@ use interlock_engine::replica::BatchLimits;
 use interlock_record::{ConsortiumId, FeedId, MemberId};
 use interlock_store::Store;
 use interlock_wire::peer::Hello;
+use tokio_util::sync::CancellationToken;
 
 pub use clocks::FrameClock;
 pub use dial::dial_members;
@@ -44,7 +45,6 @@ pub use service::{PeerServer, PeerService};
 use crate::charter_watch::CharterWatch;
 use crate::counter::keys::CounterKey;
 use crate::readiness::disk_space::DiskWatch;
-use crate::system::shutdown::Shutdown;
 use crate::transport::{Dial, DialError, Dialled, Roster};
 use crate::writer::WriterHandle;
 
@@ -100,7 +100,7 @@ pub struct PeerContext {
     /// The sizes of pulls and queues.
     pub limits: BatchLimits,
     /// Tells when the node shuts down.
-    pub shutdown: Shutdown,
+    pub shutdown: CancellationToken,
 }
 
 impl PeerContext {

@@ -42,7 +42,7 @@ pub enum PullTask {
 /// Runs the pulls that the replica starts, until the node shuts down. The replica runs one pull per
 /// peer at a time, so their number is bounded.
 pub async fn run_pulls(context: PeerContext, mut tasks: mpsc::Receiver<PullTask>) {
-    let shutdown = context.shutdown.begun();
+    let shutdown = context.shutdown.cancelled();
     tokio::pin!(shutdown);
     let mut running = JoinSet::new();
     loop {

@@ -13,6 +13,7 @@ use prost::Message as _;
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
+use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::admission::Rejected;
@@ -23,7 +24,6 @@ use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
 use super::{MAX_FRAME_BYTES, PROTOCOL, PeerCapabilities, PeerContext};
-use crate::system::shutdown::Shutdown;
 use crate::transport::PeerIdentity;
 
 /// How many replies are queued for a peer.
@@ -99,7 +99,8 @@ impl Gossip for PeerService {
             .inbound
             .register(identity.feed(), callback, replies);
         self.context.links.accepted();
-        let (open, closed) = Shutdown::channel();
+        let closed = CancellationToken::new();
+        let open = closed.clone().drop_guard();
         if callback == peer::Callback::Offered {
             tokio::spawn(keep_callback(
                 self.context.clone(),
@@ -267,7 +268,7 @@ async fn receive_frames(
 
     let admission = &context.links.admission;
     let shut_out = admission.shut_out(member);
-    let shutdown = context.shutdown.begun();
+    let shutdown = context.shutdown.cancelled();
     tokio::pin!(shut_out, shutdown);
     let status = loop {
         let next = async {

@@ -1,15 +1,15 @@
 //! Follows the verdict on the node's clock: the log tells once when the clock is found wrong.
 
 use interlock_engine::replica::{ClockState, ClockStatus};
+use tokio_util::sync::CancellationToken;
 
-use crate::system::shutdown::Shutdown;
 use crate::writer::WriterHandle;
 
 /// Follows the verdict until the node shuts down.
-pub(crate) async fn watch_clock(writer: WriterHandle, shutdown: Shutdown) {
+pub(crate) async fn watch_clock(writer: WriterHandle, shutdown: CancellationToken) {
     let mut fresh = writer.watch_freshness();
     let mut logged = Alarm::None;
-    let shutdown = shutdown.begun();
+    let shutdown = shutdown.cancelled();
     tokio::pin!(shutdown);
     loop {
         let clock = fresh.borrow_and_update().clock;

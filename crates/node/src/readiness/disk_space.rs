@@ -11,9 +11,9 @@ use std::time::Duration;
 
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 
 /// From this use of the disk on, in percent, the node warns.
@@ -112,7 +112,7 @@ impl DiskWatch {
     /// When the system does not say how much room there is.
     pub fn begin(
         path: &Path,
-        shutdown: &Shutdown,
+        shutdown: &CancellationToken,
     ) -> io::Result<(Self, impl Future<Output = ()> + Send + use<>)> {
         let space = DiskSpace::read(path, DiskState::Enough)?;
         if space.state != DiskState::Enough {
@@ -121,7 +121,7 @@ impl DiskWatch {
         let (sender, receiver) = watch::channel(space);
         Ok((
             Self(receiver),
-            look_forever(path.to_owned(), sender, shutdown.begun()),
+            look_forever(path.to_owned(), sender, shutdown.clone().cancelled_owned()),
         ))
     }
 

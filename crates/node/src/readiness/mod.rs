@@ -19,6 +19,7 @@ use interlock_record::{FeedId, Span};
 use interlock_wire::v1::{self, DegradedReason};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use self::cluster::{ClusterNode, Health};
@@ -29,7 +30,6 @@ use crate::custody::peppers::Peppers;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::system::clock::Clock;
-use crate::system::shutdown::Shutdown;
 use crate::transport::Credentials;
 use crate::writer::{Freshness, WriterHandle, WriterSide};
 
@@ -245,7 +245,7 @@ impl Readiness {
     }
 
     /// Publishes and logs each change of the verdict until the node shuts down.
-    pub(crate) async fn publish(self: Arc<Self>, shutdown: Shutdown) {
+    pub(crate) async fn publish(self: Arc<Self>, shutdown: CancellationToken) {
         loop {
             let verdict = self.verdict();
             if self.published.borrow().reasons != verdict.reasons {
@@ -260,7 +260,7 @@ impl Readiness {
             });
             tokio::select! {
                 () = tokio::time::sleep(PUBLISH_INTERVAL) => {}
-                () = shutdown.begun() => return,
+                () = shutdown.cancelled() => return,
             }
         }
     }

@@ -8,11 +8,11 @@ use hyper::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
 use hyper::{Method, Response, StatusCode};
 use serde_json::json;
 use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
 
 use super::Verdict;
-use crate::system::shutdown::Shutdown;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
 pub(crate) const BORROWER_SERVICES: [&str; 10] = [
@@ -122,13 +122,13 @@ pub(crate) async fn set_health(health: &HealthReporter, verdict: &Verdict) {
 pub(crate) async fn update_health(
     health: HealthReporter,
     mut verdicts: watch::Receiver<Verdict>,
-    shutdown: Shutdown,
+    shutdown: CancellationToken,
 ) {
     loop {
         tokio::select! {
             biased;
             Ok(()) = verdicts.changed() => {}
-            () = shutdown.begun() => return,
+            () = shutdown.cancelled() => return,
         }
         let verdict = verdicts.borrow_and_update().clone();
         set_health(&health, &verdict).await;

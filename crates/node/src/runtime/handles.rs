@@ -19,6 +19,7 @@ use interlock_wire::v1::proof_server::ProofServer;
 use interlock_wire::v1::reports_server::ReportsServer;
 use interlock_wire::v1::review_server::ReviewServer;
 use interlock_wire::v1::stepping_server::SteppingServer;
+use tokio_util::sync::CancellationToken;
 use tonic::service::{Routes, RoutesBuilder};
 
 use crate::access::Access;
@@ -34,7 +35,6 @@ use crate::services::{
     PlatformService, ProofService, ProtectionMonitor, ReadContext, ReadState, ReportsService,
     ReviewService, SteppingService, WriteContext,
 };
-use crate::system::shutdown::Shutdown;
 use crate::writer::{WriterHandle, WriterSide, WriterView};
 
 /// Handles on a running node, for the code that starts its listeners and tasks. No handler gets them.
@@ -56,7 +56,7 @@ pub struct NodeHandles {
 
 impl NodeHandles {
     /// The handles for one term as the leader of a cluster, which has a writer of its own.
-    pub(crate) fn for_term(&self, side: WriterSide, shutdown: Shutdown) -> Self {
+    pub(crate) fn for_term(&self, side: WriterSide, shutdown: CancellationToken) -> Self {
         let WriterSide {
             writer,
             links,

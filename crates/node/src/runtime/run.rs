@@ -7,6 +7,7 @@ use anyhow::Context as _;
 use interlock_engine::replica::has_unqueued_destruction;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
 
 use crate::config::LoadedConfig;
 use crate::counter::monitor::compare_members;
@@ -17,7 +18,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
 use crate::services::ReadContext;
 use crate::storage::destroyer::{PurgeHandle, Scope};
-use crate::system::shutdown::{Shutdown, ShutdownTrigger};
 use crate::transport::Network;
 use crate::writer::WriterHandle;
 use crate::writer::commit::StoreDisk;
@@ -62,7 +62,8 @@ pub async fn run(
     config.check_peppers_at_start(&node.peppers, replica.charters(), node.clock.now())?;
     let (writing, side) = Writing::new(replica, &node.clock);
     let destructions = PurgeHandle::new(Scope::of(has_unqueued_destruction(&store)?));
-    let (shutdown_trigger, shutdown) = Shutdown::channel();
+    let shutdown = CancellationToken::new();
+    let _running = shutdown.clone().drop_guard();
     let mut listeners = JoinSet::new();
     let mut peers = JoinSet::new();
     let stores = (store.clone(), content_keys, last_commit.salts());
@@ -95,7 +96,10 @@ pub async fn run(
             shutdown.clone(),
         ));
     }
-    peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
+    peers.spawn(
+        node.transport_keys()
+            .keep_valid(credentials, shutdown.clone()),
+    );
     peers.spawn(compare_members(
         handles.read.counter_context.clone(),
         handles.links.clone(),
@@ -115,7 +119,7 @@ pub async fn run(
         writer,
         writer_ended,
     };
-    let ended = tasks.run_until(stop, &shutdown_trigger).await;
+    let ended = tasks.run_until(stop, &shutdown).await;
     // Aborting the destroyer does not end its thread, for which the process would wait.
     handles.read.store.cancel_purges(&handles.content_keys);
     ended
@@ -135,7 +139,7 @@ impl Tasks {
     async fn run_until(
         self,
         stop: impl Future<Output = ()>,
-        shutdown: &ShutdownTrigger,
+        shutdown: &CancellationToken,
     ) -> anyhow::Result<()> {
         let Self {
             listeners,
@@ -152,7 +156,7 @@ impl Tasks {
         };
 
         // In this order: listeners, peers, writer; the store closes with its last holder.
-        shutdown.shut_down();
+        shutdown.cancel();
         close(listeners, "the listeners").await;
         read.lookup_log.flush().await;
         read.checks.flush(&read.writer).await;

@@ -12,6 +12,7 @@ use interlock_store::{ContentKeys, Store};
 use interlock_types::claims::MissingHead;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
 
 use crate::access::Sso;
 use crate::charter_watch::CharterWatch;
@@ -45,7 +46,6 @@ use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
 use crate::storage::tag_filter::maintain_tag_filter;
 use crate::system::clock::Clock;
-use crate::system::shutdown::Shutdown;
 use crate::transport::{Credentials, Network, Transport};
 use crate::writer::commit::Disk;
 use crate::writer::{self, AfterCommit, WriterParts, WriterQueue, WriterSide, WriterView};
@@ -201,7 +201,7 @@ impl Node {
         (store, content_keys, salts): (Store, ContentKeys, Salts),
         side: WriterSide,
         cluster: Option<Arc<Cluster>>,
-        shutdown: &Shutdown,
+        shutdown: &CancellationToken,
         tasks: &mut JoinSet<()>,
     ) -> anyhow::Result<NodeHandles> {
         let Self {

@@ -13,6 +13,7 @@ use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
 use tokio::sync::Semaphore;
 use tokio_stream::Stream;
+use tokio_util::sync::CancellationToken;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
@@ -23,7 +24,6 @@ use super::{
 };
 use crate::access::Caller;
 use crate::storage::audit::{ReplayError, replay_store};
-use crate::system::shutdown::Shutdown;
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -136,7 +136,8 @@ impl Proof for ProofService {
         let first = Charter::clone(&self.charters.now().chain()[0]);
         let now = self.now();
         // Dropped with the call, which stops the replay.
-        let (_waiting, cancel) = Shutdown::channel();
+        let cancel = CancellationToken::new();
+        let _waiting = cancel.clone().drop_guard();
         let replay = move || match replay_store(&store, first, now, &cancel) {
             Err(ReplayError::Unreadable(fault)) => Err(fault),
             replayed => Ok(replayed),

@@ -13,6 +13,7 @@ use interlock_store::Store;
 use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use super::borrower::FirstRecord;
@@ -32,7 +33,6 @@ use crate::readiness::{Readiness, SigningProblem};
 use crate::storage::lookup_log::LookupLog;
 use crate::system::clock::Clock;
 use crate::system::shared::Shared;
-use crate::system::shutdown::Shutdown;
 use crate::writer::{Freshness, Report, WriterView};
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
@@ -94,7 +94,7 @@ pub(crate) struct ReadState {
     /// The configured contact for borrowers, which takes precedence over the charter's.
     pub borrower_contact: Option<Arc<str>>,
     /// Tells when the node shuts down, which ends the streams.
-    pub shutdown: Shutdown,
+    pub shutdown: CancellationToken,
 }
 
 impl From<ReadState> for ReadContext {

@@ -16,6 +16,7 @@ use interlock_wire::v1::review_server::Review as _;
 use interlock_wire::v1::{self, subject::By};
 use tokio::sync::{mpsc, watch};
 use tokio_stream::StreamExt as _;
+use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
@@ -38,7 +39,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::storage::destroyer::PurgeHandle;
 use crate::storage::lookup_log::{LookupLog, LookupsConfig};
 use crate::system::clock::Clock;
-use crate::system::shutdown::Shutdown;
 use crate::writer::commit::StoreDisk;
 use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
 
@@ -68,7 +68,8 @@ impl StoppedNode {
         let clock = Clock::system();
         let (writer, queue) = writer::channel(&replica, &clock);
         let (charters, charter_receiver) = watch::channel(replica.charters().clone());
-        let shutdown = Shutdown::channel().1;
+        let shutdown = CancellationToken::new();
+        shutdown.cancel();
         let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the system says it");
         let watched = CharterWatch::new(charter_receiver);
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));

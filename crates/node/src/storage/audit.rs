@@ -9,10 +9,10 @@ use interlock_engine::proof::{Recomputed, Scratch, recompute};
 use interlock_record::{ConsortiumId, Time};
 use interlock_rules::charter::Charter;
 use interlock_store::{ScratchLedger, Store, StoreError};
+use tokio_util::sync::CancellationToken;
 
 use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::system::clock::{now, random};
-use crate::system::shutdown::Shutdown;
 
 /// A replay stops when less than this many times the node's reserve is free, so that it never makes
 /// the node refuse writes.
@@ -42,7 +42,11 @@ pub enum ReplayError {
 ///
 /// # Errors
 /// When there is no store, a node has it open, or it is another consortium's; and [`ReplayError`].
-pub fn replay(data: &Path, first: Charter, cancel: &Shutdown) -> anyhow::Result<Recomputed> {
+pub fn replay(
+    data: &Path,
+    first: Charter,
+    cancel: &CancellationToken,
+) -> anyhow::Result<Recomputed> {
     // Opening a store that does not exist creates one.
     ensure!(
         data.join("CURRENT").is_file(),
@@ -60,7 +64,7 @@ pub(crate) fn replay_store(
     store: &Store,
     first: Charter,
     now: Time,
-    cancel: &Shutdown,
+    cancel: &CancellationToken,
 ) -> Result<Recomputed, ReplayError> {
     let path = store.path();
     let ledger = ScratchLedger::create(store).map_err(|error| unwritable(path, error))?;
@@ -78,13 +82,13 @@ pub(crate) fn replay_store(
 struct GuardedScratch<'a> {
     ledger: ScratchLedger,
     path: &'a Path,
-    cancel: &'a Shutdown,
+    cancel: &'a CancellationToken,
     space: fn(&Path) -> io::Result<DiskSpace>,
 }
 
 impl GuardedScratch<'_> {
     fn check_cancelled(&self) -> Result<(), ReplayError> {
-        if self.cancel.has_begun() {
+        if self.cancel.is_cancelled() {
             Err(ReplayError::Cancelled)
         } else {
             Ok(())
@@ -178,7 +182,7 @@ mod tests {
     fn a_replay_stops_before_the_disk_is_full_and_when_it_is_cancelled() {
         let directory = tempfile::tempdir().unwrap();
         let store = Store::open(directory.path(), [1; 8]).unwrap();
-        let (caller, cancel) = Shutdown::channel();
+        let cancel = CancellationToken::new();
         let mut scratch = GuardedScratch {
             ledger: ScratchLedger::create(&store).unwrap(),
             path: store.path(),
@@ -193,7 +197,7 @@ mod tests {
         write(&mut scratch).unwrap();
         scratch.space = disk::<{ 2 * RESERVED_BYTES - 1 }>;
         assert!(matches!(write(&mut scratch), Err(ReplayError::DiskFull(_))));
-        drop(caller);
+        cancel.cancel();
         assert!(matches!(write(&mut scratch), Err(ReplayError::Cancelled)));
         let read = scratch.all(Column::Log).map_err(ReplayError::from);
         assert!(matches!(read, Err(ReplayError::Cancelled)));

@@ -6,8 +6,8 @@ use std::time::Duration;
 use interlock_engine::replica::{Input, destruction_begun};
 use interlock_store::{ContentKeys, Store, StoreError};
 use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
 
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 pub use crate::writer::purge::{PurgeHandle, Scope};
@@ -21,7 +21,7 @@ pub(crate) async fn destroy_forever(
     store: Store,
     keys: ContentKeys,
     writer: WriterHandle,
-    shutdown: Shutdown,
+    shutdown: CancellationToken,
 ) {
     let mut scope = destructions.first;
     loop {
@@ -48,7 +48,7 @@ pub(crate) async fn destroy_forever(
         };
         tokio::select! {
             () = next => {}
-            () = shutdown.begun() => return,
+            () = shutdown.cancelled() => return,
         }
     }
 }

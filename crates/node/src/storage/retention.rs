@@ -7,10 +7,10 @@ use std::time::Duration;
 use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
 use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
+use tokio_util::sync::CancellationToken;
 
 use crate::charter_watch::CharterWatch;
 use crate::system::clock::{Clock, random};
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 
@@ -39,12 +39,12 @@ pub struct Retention {
 
 impl Retention {
     /// Runs rounds until the node shuts down.
-    pub async fn keep(self, shutdown: Shutdown) {
+    pub async fn keep(self, shutdown: CancellationToken) {
         let mut pause = self.every;
         loop {
             tokio::select! {
                 () = self.clock.sleep(pause) => {}
-                () = shutdown.begun() => return,
+                () = shutdown.cancelled() => return,
             }
             pause = match self.once().await {
                 Ok(round) if round.is_out_of_room() => self.every.min(CATCH_UP_EVERY),

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use interlock_store::{Store, TagFilterBuilder};
 use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::run_blocking;
 
 /// How often to check whether the filter is full.
@@ -13,9 +13,9 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_secs(600);
 
 /// Runs until the node shuts down.
-pub(crate) async fn maintain_tag_filter(store: Store, shutdown: Shutdown) {
+pub(crate) async fn maintain_tag_filter(store: Store, shutdown: CancellationToken) {
     let mut builder = TagFilterBuilder::new(store);
-    while !shutdown.has_begun() {
+    while !shutdown.is_cancelled() {
         let mut pause = CHECK_EVERY;
         if builder.has_work() {
             let Ok((result, returned)) = run_blocking(move || (builder.step(), builder)).await
@@ -27,6 +27,6 @@ pub(crate) async fn maintain_tag_filter(store: Store, shutdown: Shutdown) {
             tracing::warn!(%error, "cannot build the filter of tags, so look-ups are slower");
             pause = RETRY_AFTER;
         }
-        _ = timeout(pause, shutdown.begun()).await;
+        _ = timeout(pause, shutdown.cancelled()).await;
     }
 }

@@ -1,4 +1,4 @@
-//! The operating system as the node uses it: the clock, threads, sockets, limits and shutdown.
+//! The operating system as the node uses it: the clock, threads, sockets and limits.
 
 pub mod clock;
 pub mod hardening;
@@ -6,5 +6,4 @@ pub mod open_files;
 pub(crate) mod private_socket;
 pub(crate) mod service_manager;
 pub(crate) mod shared;
-pub mod shutdown;
 pub(crate) mod threads;

@@ -11,11 +11,11 @@ use interlock_engine::ledger::{Changes, Layers, Ledger};
 use interlock_store::{Store, StoreError};
 use interlock_types::claims::SignedHead;
 use tokio::sync::{mpsc, oneshot};
+use tokio_util::sync::CancellationToken;
 
 use super::meters::WriterMeters;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
-use crate::system::shutdown::Shutdown;
 use crate::system::threads;
 use crate::writer::Progress;
 
@@ -62,7 +62,7 @@ pub struct StoreDisk {
     /// Tells a watchdog that the node is making progress.
     pub progress: Progress,
     /// Tells when to give up on a full disk.
-    pub shutdown: Shutdown,
+    pub shutdown: CancellationToken,
 }
 
 impl StoreDisk {
@@ -72,7 +72,7 @@ impl StoreDisk {
         let mut is_waiting = false;
         loop {
             match self.store.commit(changes) {
-                Err(error) if error.is_disk_full() && !self.shutdown.has_begun() => {
+                Err(error) if error.is_disk_full() && !self.shutdown.is_cancelled() => {
                     if !is_waiting {
                         tracing::error!(%error, "nothing is written until there is room on the disk");
                     }

@@ -6,6 +6,7 @@ use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream, duplex};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
+use tokio_util::sync::DropGuard;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Streaming};
 use tonic_health::pb::health_client::HealthClient;
@@ -17,13 +18,12 @@ use crate::access::Access;
 use crate::custody::SecretAccess;
 use crate::listeners::silent_stream::{PREFACE_TIMEOUT, RefusesSilence, WRITE_TIMEOUT};
 use crate::system::clock::Clock;
-use crate::system::shutdown::ShutdownTrigger;
 
 /// A listener to which tests connect through memory.
 struct TestListener {
     access: Access,
     connect: mpsc::Sender<io::Result<DuplexStream>>,
-    _running: ShutdownTrigger,
+    _running: DropGuard,
 }
 
 /// The gate of a node without tokens. At the socket, a health check is the owner's and not a guest's.
@@ -42,8 +42,9 @@ fn listener(
     gate: Gate,
     most: usize,
     incoming: impl Stream<Item = io::Result<DuplexStream>> + Send + 'static,
-) -> ShutdownTrigger {
-    let (trigger, shutdown) = Shutdown::channel();
+) -> DropGuard {
+    let shutdown = CancellationToken::new();
+    let running = shutdown.clone().drop_guard();
     let (_, health) = tonic_health::server::health_reporter();
     let routes = Routes::new(health);
     let verdict = Arc::new(crate::readiness::Verdict::default);
@@ -57,7 +58,7 @@ fn listener(
         shutdown,
     };
     tokio::spawn(listener.serve(incoming));
-    trigger
+    running
 }
 
 impl TestListener {

@@ -94,7 +94,7 @@ async fn follow<S: Summary>(summary: Arc<Mutex<S>>, context: ReadContext) {
     };
     tokio::select! {
         () = run => {}
-        () = context.shutdown.begun() => {}
+        () = context.shutdown.cancelled() => {}
     }
 }
 

@@ -164,7 +164,7 @@ where
     F: Future<Output = Result<Vec<M>, Status>> + Send,
 {
     let mut journal = context.writer.watch_journal();
-    let shutdown = context.shutdown.begun();
+    let shutdown = context.shutdown.cancelled();
     tokio::pin!(shutdown);
     let mut sent = range.after;
     let mut last_message = Instant::now();

@@ -76,7 +76,7 @@ fn run_review(
                 review: None,
             }));
         }
-        !sender.is_closed() && !context.shutdown.has_begun()
+        !sender.is_closed() && !context.shutdown.is_cancelled()
     };
     let mut budget = ReviewBudget {
         bytes: MAX_REVIEW_BYTES,

@@ -30,7 +30,7 @@ pub(super) fn list_flag_times(
     stream(MAX_WAITING, async move |sender| {
         tokio::select! {
             sent = send_flags(&context, issuers, &sender) => sent.err(),
-            () = context.shutdown.begun() => Some(shutting_down()),
+            () = context.shutdown.cancelled() => Some(shutting_down()),
         }
     })
 }

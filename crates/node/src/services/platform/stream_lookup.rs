@@ -58,7 +58,7 @@ impl LookupAnswers {
             point: Arc::default(),
             must_flush: false,
             in_flight: JoinSet::new(),
-            shutdown: Box::pin(context.shutdown.begun()),
+            shutdown: Box::pin(context.shutdown.clone().cancelled_owned()),
         }
     }
 

@@ -86,7 +86,7 @@ where
         tokio::select! {
             sent = send_all => sent.err(),
             () = sender.closed() => None,
-            () = context.shutdown.begun() => Some(shutting_down()),
+            () = context.shutdown.cancelled() => Some(shutting_down()),
         }
     })
 }

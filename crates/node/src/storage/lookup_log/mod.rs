@@ -16,6 +16,7 @@ use interlock_record::{SubjectTag, Time};
 use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 pub use config::{LookupsConfig, RequiredField};
@@ -23,7 +24,6 @@ pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 
 use crate::access::Caller;
-use crate::system::shutdown::Shutdown;
 use crate::system::threads::spawn_thread;
 use crate::writer::WriterHandle;
 use files::LogFiles;
@@ -153,7 +153,7 @@ impl LookupLog {
     }
 
     /// Removes expired files until the node shuts down. The time is the writer's, which checks the clock.
-    pub(crate) async fn expire_forever(self, writer: WriterHandle, shutdown: Shutdown) {
+    pub(crate) async fn expire_forever(self, writer: WriterHandle, shutdown: CancellationToken) {
         let log = self.0;
         while let Ok(report) = writer.report().await {
             // If the queue is full, the next round makes up for this one.
@@ -163,7 +163,7 @@ impl LookupLog {
                     _room: room,
                 });
             }
-            if timeout(EXPIRE_EVERY, shutdown.begun()).await.is_ok() {
+            if timeout(EXPIRE_EVERY, shutdown.cancelled()).await.is_ok() {
                 return;
             }
         }

@@ -8,12 +8,12 @@ use clap::Args;
 use interlock_client::view::DiagnosticView;
 use interlock_engine::proof::Recomputed;
 use interlock_node::storage::audit::{self, ReplayError};
-use interlock_node::system::shutdown::Shutdown;
 use interlock_record::hex;
 use interlock_rules::charter::file as charter_file;
 use interlock_types::proof::Difference;
 use interlock_wire::{Diagnose as _, v1};
 use serde::Serialize;
+use tokio_util::sync::CancellationToken;
 
 use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
@@ -62,7 +62,8 @@ impl AuditReplay {
             let (first, _) = charter_file::read(&name, &read_text(charter)?)?;
             let data = data.clone();
             // Dropped on Ctrl-C, which stops the replay and so removes its temporary files.
-            let (_waiting, cancel) = Shutdown::channel();
+            let cancel = CancellationToken::new();
+            let _waiting = cancel.clone().drop_guard();
             let replayed =
                 tokio::task::spawn_blocking(move || audit::replay(&data, first, &cancel));
             let replayed = replayed.await.context("the replay was interrupted")?;

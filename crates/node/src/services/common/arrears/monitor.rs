@@ -154,7 +154,7 @@ impl ArrearsMonitor {
         let started = Instant::now();
         let status = tokio::select! {
             status = self.scan_store(&context) => status?,
-            () = context.shutdown.begun() => return Ok(()),
+            () = context.shutdown.cancelled() => return Ok(()),
         };
         let scan = FinishedScan {
             status,

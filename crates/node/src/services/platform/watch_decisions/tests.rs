@@ -7,6 +7,7 @@ use interlock_store::Store;
 use interlock_wire::v1::DegradedReason::DataLoss;
 use tokio::sync::mpsc;
 use tokio_stream::StreamExt as _;
+use tokio_util::sync::CancellationToken;
 
 use super::super::super::tests::StoppedNode;
 use super::*;
@@ -15,7 +16,6 @@ use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
 use crate::services::ReadState;
 use crate::services::common::journal_stream::send_journal_pages;
-use crate::system::shutdown::Shutdown;
 use crate::writer::{Freshness, Report, WriterSide, WriterView, mirror};
 
 /// The read context of a node that has decided about so many subjects.
@@ -149,8 +149,8 @@ async fn the_request_decides_whether_a_fault_is_reported_early() {
     for early_warnings in [false, true] {
         let directory = tempfile::tempdir().expect("a directory");
         let (context, set_loss) = with_loss_switch(&context(directory.path(), 0), directory.path());
-        // The trigger keeps the idle stream open.
-        let (_trigger, shutdown) = Shutdown::channel();
+        // A node that is not shutting down keeps the idle stream open.
+        let shutdown = CancellationToken::new();
         let context: ReadContext = ReadState {
             shutdown,
             ..ReadState::clone(&context)

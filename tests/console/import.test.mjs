@@ -210,7 +210,7 @@ test("a map is confirmed once, and a later file is asked only about what is new"
 
   await upload(page, "LOANS", list.replace("单据", "凭证").replace("<b>丙档", "了结"), "changed.csv", map);
   assert.match(await text(page), /“单据” is no longer in the file/);
-  assert.deepEqual(await page.locator(".import-choices tbody th:visible").allInnerTexts(), ["凭证", "了结"]);
+  assert.deepEqual(await page.locator(".import-choices tbody th:visible").allInnerTexts(), ["凭证", "Loan number", "了结"]);
   await checkAllWidths(page);
   await page.getByLabel("凭证").selectOption("loan");
   await page.getByLabel("了结").selectOption("SETTLED");
@@ -260,7 +260,7 @@ test("a month in another language is asked about", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await upload(page, "LOANS", `loan,id_number,dpd,closed_at\nT-1,${idNumber(66)},0,15 Mei 2026\n`);
   await acceptFields(page);
-  await page.getByLabel("Which month is this?").selectOption({ label: "Month 5" });
+  await page.getByLabel("mei", { exact: true }).selectOption({ label: "Month 5" });
   await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /Loan T-1 is repaid/);
 });

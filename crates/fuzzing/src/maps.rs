@@ -28,7 +28,7 @@ pub fn import_map(bytes: &[u8]) {
     };
     for file in ["", text] {
         let saved = map
-            .save("map", file, &[])
+            .save("map", file)
             .expect("what was read can be saved")
             .text;
         let again = Map::parse("map", &saved).unwrap_or_else(|error| panic!("{error}:\n{saved}"));

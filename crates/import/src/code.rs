@@ -32,7 +32,7 @@ const PENDING: &str = "PENDING";
 /// What a map says that a value means.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CodeMeaning {
-    /// One of the column's [choices](crate::DraftColumn::code_choices).
+    /// One of the column's possible meanings.
     pub code: &'static str,
     /// The least number of days overdue that a status stands for.
     pub days: Option<u16>,

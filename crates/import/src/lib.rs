@@ -42,10 +42,7 @@ pub mod customers;
 pub mod loans;
 
 pub use code::{BLANK, CodeMeaning};
-pub use draft::{
-    Answer, ColumnDoubt, Draft, DraftCode, DraftColumn, DraftSetting, DraftTerm, Entry, Form,
-    FormField, Question, describe_field,
-};
+pub use draft::{Choice, Control, Draft, Entry, EntryId, Round, Section, field_label, shown};
 pub use error::Error;
 pub use examples::Example;
 pub use input::Input;

@@ -21,9 +21,9 @@ async fn sheets_and_hidden_rows_are_chosen_and_saved() {
         0,
         &[
             &as_of,
-            "1 row skipped",
+            "Hidden rows 1 Skip them",
             "North, South",
-            "rows read",
+            "Hidden rows Also read",
             "3 applied",
         ],
     );
@@ -38,8 +38,8 @@ async fn a_column_gets_its_own_unit_and_qualifiers() {
     let table = "借据号,身份证号,逾期天数,逾期总额,贷款余额\nA,#1,95,1200,900000\n";
     let run = |keys| typed(&consortium.nodes[0], &list(1, ""), table, keys);
     let units = [
-        "like the other amounts",
-        "multiplied by 100",
+        "Like the other amounts",
+        "Multiplied by 100",
         "with 120000.00 in arrears",
     ];
     assert_shows(&run("- 0 9 0 9999999999 100 - 1 n"), 6, &units);
@@ -48,7 +48,7 @@ async fn a_column_gets_its_own_unit_and_qualifiers() {
         "overdue_amount 5",
         "overdue_amount, interest 5",
     ];
-    assert_shows(&run("- 0 4 qualifiers 1 4 qualifiers 2 n"), 6, &entries);
+    assert_shows(&run("- 0 4 qualifiers 0 4 qualifiers 1 n"), 6, &entries);
 }
 
 #[tokio::test]
@@ -75,7 +75,7 @@ async fn a_caption_is_given_a_meaning_and_days_a_sign() {
         &consortium.nodes[0],
         &list(1, ""),
         table,
-        "- 0 0 3 qualifiers 2 6 4 n",
+        "- 0 0 3 qualifiers 1 6 4 n",
     );
     assert_shows(
         &done,

@@ -68,7 +68,7 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
     assert_shows(
         &typed(acme, &list(5, ""), first, "y - - - n"),
         6,
-        &["Loan number ?", "nothing was done"],
+        &["CSV · UTF-8", "Loan number ?", "nothing was done"],
     );
     assert!(
         !map.exists(),
@@ -115,7 +115,7 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
         &third,
         0,
         &[
-            "单据, which was read as loan",
+            "“单据” is no longer in the file. It was read as: Loan number",
             "1 凭证 A | B ?",
             "了结",
             "Saved",
@@ -203,7 +203,11 @@ async fn an_old_map_imports_nothing_until_the_command_in_the_refusal_confirms_it
         table,
         "- 0 OVERDUE BORROWER y -",
     );
-    assert_shows(&done, 0, &["time zone +08:00", "--map old.toml", "Dry run"]);
+    assert_shows(
+        &done,
+        0,
+        &["Time zone of the dates +08:00", "--map old.toml", "Dry run"],
+    );
     assert_shows(&typed(acme, &script, table, ""), 0, &["1 applied"]);
 }
 
@@ -235,7 +239,7 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     assert_shows(
         &typing(terminal, "\n0\n0\nn\n"),
         6,
-        &["time zone Africa/Nairobi"],
+        &["Time zone of the dates Africa/Nairobi"],
     );
 }
 

@@ -4,6 +4,7 @@ mod activity;
 mod columns;
 mod countries;
 mod customers;
+mod displays;
 mod entries;
 mod life;
 mod loans;

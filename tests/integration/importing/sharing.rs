@@ -43,7 +43,7 @@ async fn a_map_remembers_the_answer_and_an_option_prevails() {
     assert_shows(
         &first,
         0,
-        &["Should other lenders count", "running loans shared"],
+        &["Should other lenders count", "Running loans Shared"],
     );
 
     for (loan, option) in [("B", ""), ("C", "--keep-private"), ("D", "--backfill")] {

@@ -163,7 +163,6 @@ ui_import_activity =
         [APPLIED] Applications
        *[other] { $kind }
     }
-ui_import_needs = Choose the column with: { $fields }.
 ui_import_or = { " or " }
 ui_import_more = More options (time zone { $zone })
 ui_import_zone = Time zone of the dates
@@ -324,15 +323,7 @@ ui_import_qualifier =
     }
 ui_import_code_blank = (empty cell)
 ui_import_terms = Captions, months and symbols
-ui_import_term_question = Question
 ui_import_term_text = In the file
-ui_import_term =
-    { $kind ->
-        [MONTHS] Which month is this?
-        [CAPTIONS] What does this say about all rows below it?
-        [SYMBOLS] What does this mean beside a number?
-       *[other] { $kind }
-    }
 ui_import_month = Month { $month }
 ui_import_term_meaning =
     { $meaning ->
@@ -370,6 +361,11 @@ ui_import_setting_value =
         [COMMON] Like the other amounts
         [CENTS] In cents: divided by 100
         [AS_WRITTEN] As written
+        [THOUSANDS] In thousands
+        [TEN_THOUSANDS] In ten thousands
+        [LAKHS] In lakhs (100,000)
+        [MILLIONS] In millions
+        [CRORES] In crores (10,000,000)
         [UNKNOWN] Unknown: send no amounts
         [ALL] All loans
         [RUNNING] Running loans only

@@ -159,7 +159,6 @@ ui_import_activity =
         [APPLIED] 借款申请
        *[other] { $kind }
     }
-ui_import_needs = 请指定哪一列是{ $fields }。
 ui_import_or = 或
 ui_import_more = 更多选项（时区 { $zone }）
 ui_import_zone = 日期所用的时区
@@ -320,15 +319,7 @@ ui_import_qualifier =
     }
 ui_import_code_blank = （空白）
 ui_import_terms = 标题、月份和符号
-ui_import_term_question = 问题
 ui_import_term_text = 文件中的文字
-ui_import_term =
-    { $kind ->
-        [MONTHS] 这是几月？
-        [CAPTIONS] 该标题对下方各行有何说明？
-        [SYMBOLS] 数字旁的这个符号表示什么？
-       *[other] { $kind }
-    }
 ui_import_month = { $month } 月
 ui_import_term_meaning =
     { $meaning ->
@@ -366,6 +357,11 @@ ui_import_setting_value =
         [COMMON] 与其他金额相同
         [CENTS] 以分为单位，除以 100
         [AS_WRITTEN] 按原数
+        [THOUSANDS] 以千为单位
+        [TEN_THOUSANDS] 以万为单位
+        [LAKHS] 以十万为单位
+        [MILLIONS] 以百万为单位
+        [CRORES] 以千万为单位
         [UNKNOWN] 不确定，不报送金额
         [ALL] 所有借款
         [RUNNING] 仅未结清的借款

@@ -1,76 +1,17 @@
-//! Takes a person's answers, and turns a draft into a map.
+//! Turns a draft into a map: a column's entry, the confirmed map, and the text of a draft.
 
-use interlock_tables::mask_identifiers;
-
-use super::form::AMOUNT;
-use super::questions::{about_gone, about_unchecked};
-use super::{Answer, Draft, DraftColumn};
+use super::{Draft, DraftColumn};
 use crate::code::look_up;
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::{GuessedEntries, IGNORE};
 use crate::notation::Unit;
 use crate::vocabulary::hints;
-use crate::{Error, Map, SavedMap, Setting, Source, TermKind};
+use crate::{Error, Map, SavedMap, Setting, Source};
 
 impl Draft {
-    /// Adds an answer to [`Self::map`]. The rest of the draft stays as it is until [`Self::refresh`].
-    pub fn answer(&mut self, answer: &Answer) {
-        let mut answer = answer.clone();
-        if let Answer::Code { title, value, .. } = &answer
-            && self
-                .columns
-                .iter()
-                .any(|it| it.read_as == Some(Field::Status.name()) && it.title == *title)
-        {
-            self.map
-                .status
-                .retain(|text, it| look_up(&[(text.clone(), *it)].into(), value).is_none());
-        }
-
-        match &mut answer {
-            Answer::Columns(columns) => {
-                for (title, name) in columns {
-                    self.assign(title, name);
-                }
-                return;
-            }
-            // The map may have the title with last month's date.
-            Answer::Code { title, .. } if !self.map.codes.contains_key(title) => {
-                *title = self.key(title);
-            }
-            Answer::Unit { title, .. } if !self.map.units.contains_key(title) => {
-                *title = self.key(title);
-            }
-            // A new caption may give another unit, or put another date first.
-            Answer::Term {
-                kind: TermKind::Caption,
-                text,
-                ..
-            } if self.map.is_confirmed() && self.map.term(TermKind::Caption, text).is_none() => {
-                self.map.reopen(Setting::AmountUnit);
-                self.map.reopen(Setting::CaptionDate);
-            }
-            // With another unit, the old captions must stop an import in their turn.
-            Answer::Setting(Setting::AmountUnit, unit)
-                if unit != "1" || !self.given.has_plain_amounts() =>
-            {
-                self.map
-                    .terms
-                    .retain(|(_, key), _| !self.lost_captions.contains(key));
-            }
-            _ => {}
-        }
-
-        self.map.answer(&answer);
-    }
-
     /// The title under which the map has a column's entries.
-    pub(super) fn key(&self, title: &str) -> String {
-        let key = self
-            .columns
-            .iter()
-            .find(|it| it.title == title)
-            .and_then(|it| it.key.as_ref());
+    pub(super) fn key(&self, position: usize) -> String {
+        let DraftColumn { title, key, .. } = &self.columns[position];
         let is_own = |key: &&String| {
             self.columns
                 .iter()
@@ -78,11 +19,12 @@ impl Draft {
                 .count()
                 == 1
         };
-        key.filter(is_own).map_or(title, String::as_str).to_owned()
+        key.as_ref().filter(is_own).unwrap_or(title).clone()
     }
 
-    pub(super) fn assign(&mut self, title: &str, name: &str) {
-        let key = self.key(title);
+    /// Reads a column as the field with this name, or ignores it.
+    pub(super) fn assign(&mut self, position: usize, name: &str) {
+        let key = self.key(position);
         if self
             .map
             .columns
@@ -92,8 +34,9 @@ impl Draft {
             return;
         }
 
-        let column = self.columns.iter().find(|it| it.title == title);
-        let mut entry = column.map_or(name.to_owned(), |it| it.entry_for(name));
+        let column = &self.columns[position];
+        let title = &column.title;
+        let mut entry = column.entry_for(name);
         self.map.assign(&key, &entry);
 
         // Without a confirmed map, the title gives the qualifiers and the unit each time.
@@ -175,36 +118,19 @@ impl Draft {
     /// # Errors
     /// [`Error::File`] if the text is not a map.
     pub fn save(&self, source: &Source, file: &str, text: &str) -> Result<SavedMap, Error> {
-        let mut questions = self.questions();
         if self.map.is_confirmed() {
-            questions.extend(self.gone.iter().map(|(title, _)| about_gone(title)));
-            return self.given.add_to(file, text, &questions);
-        }
-
-        // These include the questions that follow once the table opens.
-        if self.problem.is_some() {
-            for question in self.questions_behind_obstacles(source)? {
-                if questions
-                    .iter()
-                    .all(|it| it.entry.line != question.entry.line)
-                {
-                    questions.push(question);
-                }
-            }
-        }
-
-        for suggestion in self.suggestions() {
-            questions.retain(|it| it.entry.line != suggestion.entry.line);
-            questions.push(suggestion);
+            return self
+                .given
+                .add_to(file, text, &self.to_dos_of_confirmed_map());
         }
 
         let mut map = self.with_guesses();
-        let unchecked = self.unchecked_columns();
         // Merely setting `confirmed` must not ignore these columns.
-        for column in unchecked.iter().filter(|it| it.read_as.is_none()) {
-            map.guessed.columns.remove(column.name());
+        for column in self.unchecked_columns() {
+            if column.read_as.is_none() {
+                map.guessed.columns.remove(column.name());
+            }
         }
-        questions.extend(about_unchecked(&unchecked));
 
         for (title, _) in &self.gone {
             map.columns.extend(
@@ -214,26 +140,7 @@ impl Draft {
                     .map(|it| (title.clone(), it.clone())),
             );
         }
-        map.add_to(file, text, &questions)
-    }
-
-    /// For a map file, which has no form: the columns that may have a field that was not found.
-    fn unchecked_columns(&self) -> Vec<&DraftColumn> {
-        // The header of a table that does not open may be data.
-        let is_unknown =
-            |it: &DraftColumn| it.read_as.is_none() && mask_identifiers(&it.title) == it.title;
-        let has_no_known_title = self.problem.is_some() && self.columns.iter().all(is_unknown);
-        let lacks_amount = self.has_fields() && !self.reads(AMOUNT);
-        let is_unchecked = |it: &&DraftColumn| match it.read_as {
-            _ if it.key.is_some() || it.doubt.is_some() => false,
-            None => {
-                has_no_known_title
-                    || (self.has_fields() && it.is_telling)
-                    || (lacks_amount && it.has_sums)
-            }
-            Some(name) => name == Field::Arrears.name() && lacks_amount && it.has_sums,
-        };
-        self.columns.iter().filter(is_unchecked).collect()
+        map.add_to(file, text, &self.to_dos_of_draft(source)?)
     }
 
     fn with_guesses(&self) -> Map {
@@ -283,7 +190,7 @@ impl Draft {
 
 impl DraftColumn {
     /// Its field and qualifiers as a map writes them, or `ignore`.
-    pub fn entry(&self) -> String {
+    pub(super) fn entry(&self) -> String {
         self.read_as.map_or(IGNORE.to_owned(), |name| {
             format!("{name}{}", self.qualifiers)
         })

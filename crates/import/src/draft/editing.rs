@@ -1,19 +1,13 @@
-//! What the terminal and the console offer to change in a draft, beside its questions.
+//! Which units and qualifiers a draft offers to change.
 
 use super::{Draft, DraftColumn};
 use crate::Setting;
 use crate::field::{Field, Qualifier};
 
 impl Draft {
-    /// Whether a person has nothing to confirm.
-    pub fn is_settled(&self) -> bool {
-        let fits = self.map.is_confirmed() && !self.has_changes();
-        self.is_complete() && (fits || self.needs_no_map)
-    }
-
     /// The positions of the columns that have a unit of their own, or may need one because
     /// `amount_unit` applies to several.
-    pub fn unit_columns(&self) -> Vec<usize> {
+    pub(super) fn unit_columns(&self) -> Vec<usize> {
         let shares_unit = |it: &DraftColumn| {
             it.unit.is_none()
                 && it
@@ -28,19 +22,7 @@ impl Draft {
         self.positions(|it| it.unit.is_some() || (is_shared && shares_unit(it)))
     }
 
-    /// Replaces the qualifiers of the column at a position. Like an answer, it shows after [`Self::refresh`].
-    pub fn qualify(&mut self, position: usize, qualifiers: &[&str]) {
-        let column = &self.columns[position];
-        let Some(field) = column.settled_field() else {
-            return;
-        };
-        // Even without a qualifier, the comma keeps any from being guessed.
-        let entry = format!("{}, {}", field.name(), qualifiers.join(", "));
-        let key = self.key(&column.title);
-        self.map.assign(&key, &entry);
-    }
-
-    fn positions(&self, filter: impl Fn(&DraftColumn) -> bool) -> Vec<usize> {
+    pub(super) fn positions(&self, filter: impl Fn(&DraftColumn) -> bool) -> Vec<usize> {
         (0..self.columns.len())
             .filter(|it| filter(&self.columns[*it]))
             .collect()
@@ -49,7 +31,7 @@ impl Draft {
 
 impl DraftColumn {
     /// The qualifiers that it has and those that its field often needs, each with whether it has it.
-    pub fn qualifier_choices(&self) -> Vec<(&'static str, bool)> {
+    pub(super) fn qualifier_choices(&self) -> Vec<(&'static str, bool)> {
         use Qualifier as Is;
         let usual: &[Qualifier] = match self.settled_field() {
             None | Some(Field::Remark) => return Vec::new(),
@@ -77,7 +59,7 @@ impl DraftColumn {
             .collect()
     }
 
-    fn settled_field(&self) -> Option<Field> {
+    pub(super) fn settled_field(&self) -> Option<Field> {
         if self.doubt.is_some() {
             return None;
         }

@@ -10,6 +10,7 @@ use interlock_record::{Country, IdType};
 use interlock_tables::{Concern, usual_name};
 
 use super::profile::ValueType;
+use super::wording::shown;
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::field::Qualifier;
 use crate::loans::Sharing;
@@ -56,7 +57,7 @@ const FIELDS: [&str; 20] = [
 
 /// The guesses and answers so far. Columns are named by their positions in [`Draft::columns`].
 #[derive(Debug, Clone)]
-pub struct Form {
+pub(crate) struct Form {
     /// The country whose identity numbers are expected.
     country: Country,
     /// What each column is read as, or `ignore`.
@@ -70,13 +71,9 @@ pub struct Form {
 
 /// One line of a [`Form`].
 #[derive(Debug, Clone)]
-pub struct FormField {
+pub(crate) struct FormField {
     /// Its name in a map, or `bvn`.
     pub name: &'static str,
-    /// Its name for staff.
-    pub label: Message,
-    /// Which column to choose, or why one is needed.
-    pub hint: Message,
     /// The columns that have it.
     pub columns: Vec<usize>,
     /// Whether several columns can.
@@ -87,7 +84,7 @@ pub struct FormField {
 
 impl Form {
     /// The fields, in the order in which to show them.
-    pub fn fields(&self) -> Vec<FormField> {
+    pub(crate) fn fields(&self) -> Vec<FormField> {
         let names = FIELDS
             .into_iter()
             .filter(|it| *it != BVN || self.country == Country::NIGERIA);
@@ -95,17 +92,6 @@ impl Form {
     }
 
     fn field(&self, name: &'static str) -> FormField {
-        let field = name.to_ascii_uppercase();
-        let (label, hint) = match self.country.number_name() {
-            Some(number) if name == ID_NUMBER => (
-                msg!(ui_import_form_number, number),
-                msg!(ui_import_form_agreed),
-            ),
-            _ => (
-                msg!(ui_import_field, field),
-                msg!(ui_import_form_hint, field),
-            ),
-        };
         let takes_several = [
             "phone",
             DAYS,
@@ -120,8 +106,6 @@ impl Form {
         let is_open = self.open_fields.contains(name);
         FormField {
             name,
-            label,
-            hint,
             columns: self.columns(name),
             takes_several,
             is_open,
@@ -129,17 +113,17 @@ impl Form {
     }
 
     /// Whether the form shows the columns that a map reads under this name.
-    pub fn shows(name: &str) -> bool {
+    pub(super) fn shows(name: &str) -> bool {
         name == IGNORE || FIELDS.contains(&form_field(name))
     }
 
     /// The columns that are not read.
-    pub fn unread_columns(&self) -> Vec<usize> {
+    pub(super) fn unread_columns(&self) -> Vec<usize> {
         self.columns(IGNORE)
     }
 
     /// Gives a field exactly these columns. A field that loses its last column to it needs a new answer.
-    pub fn choose(&mut self, field: &'static str, columns: &[usize]) {
+    pub(crate) fn choose(&mut self, field: &'static str, columns: &[usize]) {
         let before = self.fields();
         let is_number = |name: &str| [ID_NUMBER, BVN].contains(&name);
         // A row has only one identity number.
@@ -147,11 +131,11 @@ impl Form {
             name == field || (is_number(name) && is_number(field) && !columns.is_empty())
         };
 
-        let shown = self.columns(field);
+        let former = self.columns(field);
         for (column, name) in self.names.iter_mut().enumerate() {
             if columns.contains(&column) {
                 *name = match (field, self.value_types[column]) {
-                    _ if shown.contains(&column) => *name,
+                    _ if former.contains(&column) => *name,
                     (DAYS, ValueType::Dates) => OVERDUE_SINCE,
                     (OTHER_DEBT, ValueType::Dates) => "unpaid_since",
                     (OTHER_DEBT, ValueType::Codes) => "classification",
@@ -159,7 +143,7 @@ impl Form {
                     _ => field,
                 };
             } else if is_replaced(form_field(name))
-                || (columns.is_empty() && shown.contains(&column))
+                || (columns.is_empty() && former.contains(&column))
             {
                 *name = IGNORE;
             } else {
@@ -206,6 +190,11 @@ impl Draft {
     /// Whether it is a loan list whose columns are known.
     pub fn has_fields(&self) -> bool {
         self.kind == Kind::Loans && !self.columns.is_empty()
+    }
+
+    /// Whether the form is open, so that its fields are the entries.
+    pub const fn has_form(&self) -> bool {
+        self.form.is_some()
     }
 
     /// Opens the form with the columns as they are read now.
@@ -368,16 +357,15 @@ impl Draft {
         };
         self.drop_doubts_about_unread_columns();
         for &column in &form.answered_columns {
-            let title = self.columns[column].title.clone();
-            let key = self.key(&title);
+            let key = self.key(column);
             match form.names[column] {
                 ID_NUMBER => self.map.assign(&key, ID_NUMBER),
                 BVN => self.map.assign(&key, "id_number, bvn"),
                 AMOUNT if form.columns(AMOUNT).len() > 1 => {
-                    self.assign(&title, AMOUNT);
+                    self.assign(column, AMOUNT);
                     self.map.assign(&key, "overdue_amount, part");
                 }
-                name => self.assign(&title, name),
+                name => self.assign(column, name),
             }
         }
     }
@@ -391,15 +379,12 @@ impl Draft {
         }
     }
 
-    /// What a person should know before confirming a new map for loans. `show_title` masks a column's title.
-    pub fn cautions(&self, show_title: fn(&str) -> String) -> Vec<Message> {
+    /// What a person should know before confirming a new map for loans.
+    pub fn cautions(&self) -> Vec<Message> {
         if !self.has_fields() || self.map.is_confirmed() {
             return Vec::new();
         }
-        let unread: Vec<_> = self
-            .telling_columns()
-            .map(|it| show_title(&it.title))
-            .collect();
+        let unread: Vec<_> = self.telling_columns().map(|it| shown(&it.title)).collect();
         let has_days = [DAYS, "other_days_overdue", OVERDUE_SINCE]
             .iter()
             .any(|it| self.reads(it));

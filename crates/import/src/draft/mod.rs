@@ -1,26 +1,30 @@
 //! Drafts a map from a file, for a person to complete and confirm.
+//!
+//! `entries` lists all that a person can decide, and `answer` takes the answers. The terminal, the
+//! console and the comments in a map (`to_do`) only display that list.
 
 mod answer;
 mod confirm;
 mod doubts;
 mod editing;
+mod entries;
+mod entry;
 mod form;
 mod profile;
-mod questions;
 mod settings;
 mod survey;
+mod to_do;
 mod wording;
 
 use std::collections::BTreeSet;
 
 use interlock_tables::{Concern, Layout, OpenError, Zone};
 
-pub use self::answer::Answer;
-pub use self::form::{Form, FormField};
+pub use self::entry::{Choice, Control, Entry, EntryId, Round, Section};
+use self::form::Form;
 use self::profile::ValueType;
-pub use self::questions::{Entry, Question};
-pub use self::settings::DraftSetting;
-pub use self::wording::describe_field;
+use self::settings::DraftSetting;
+pub use self::wording::{field_label, shown};
 use crate::code::Codes;
 use crate::field::{Field, Qualifiers};
 use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, TermKind};
@@ -28,34 +32,36 @@ use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, TermKind};
 /// How a file is read with a map, and what that leaves open.
 #[derive(Debug, Clone)]
 pub struct Draft {
-    /// The given map with the answers so far, and without the titles that are [gone](Self::gone).
+    /// The given map with the answers so far, and without the titles that the file lacks.
     pub map: Map,
     /// The names of a workbook's non-empty sheets, and whether each is read.
-    pub sheets: Vec<(String, bool)>,
+    pub(crate) sheets: Vec<(String, bool)>,
     /// The first captions and notes around the table, with identifiers masked.
     pub captions: Vec<String>,
     /// The columns of the sheets that are read.
-    pub columns: Vec<DraftColumn>,
+    pub(crate) columns: Vec<DraftColumn>,
     /// The form of a loan list, until a person accepts it.
-    pub form: Option<Form>,
+    pub(crate) form: Option<Form>,
     /// The settings that matter for this file.
-    pub settings: Vec<DraftSetting>,
+    pub(crate) settings: Vec<DraftSetting>,
     /// Its months, captions and symbols.
-    pub terms: Vec<DraftTerm>,
+    pub(crate) terms: Vec<DraftTerm>,
     /// The titles of the given map that the file lacks, each with its field or `ignore`.
-    pub gone: Vec<(String, &'static str)>,
+    pub(crate) gone: Vec<(String, &'static str)>,
     /// Whether the file has only our own titles and codes.
-    pub needs_no_map: bool,
+    pub(crate) needs_no_map: bool,
     /// The format, if the table could be opened.
-    pub layout: Option<Layout>,
-    /// Why it could not: the map has to be corrected.
+    pub(crate) layout: Option<Layout>,
+    /// The encoding of a text file, even if the table could not be opened.
+    encoding: Option<&'static str>,
+    /// Why the table could not be opened: the map has to be corrected.
     pub problem: Option<OpenError>,
     /// Columns without which no row is usable. Each entry lists alternatives.
-    pub missing: Vec<&'static [&'static str]>,
+    pub(crate) missing: Vec<&'static [&'static str]>,
     /// The number of data rows.
-    pub data_rows: u64,
+    pub(crate) data_rows: u64,
     /// The number of hidden rows that are skipped.
-    pub hidden_rows: u64,
+    pub(crate) hidden_rows: u64,
     /// A generous estimate of the memory that a plan needs, in bytes.
     pub plan_bytes: u64,
     kind: Kind,
@@ -78,7 +84,7 @@ pub struct Draft {
 /// One column of a file.
 #[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts")]
-pub struct DraftColumn {
+pub(crate) struct DraftColumn {
     /// Its name in a [`Map`].
     pub title: String,
     /// Its first values, with identifiers masked.
@@ -119,7 +125,7 @@ pub struct DraftColumn {
 
 /// One value of a coded column.
 #[derive(Debug, Clone)]
-pub struct DraftCode {
+pub(crate) struct DraftCode {
     /// The value.
     pub value: String,
     /// How many rows have it.
@@ -136,7 +142,7 @@ pub struct DraftCode {
 
 /// A month, a caption or a symbol.
 #[derive(Debug, Clone)]
-pub struct DraftTerm {
+pub(crate) struct DraftTerm {
     /// Which of them it is.
     pub kind: TermKind,
     /// Its key in a [`Map`].
@@ -151,7 +157,7 @@ pub struct DraftTerm {
 
 /// Why a column is an open question.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ColumnDoubt {
+pub(crate) enum ColumnDoubt {
     /// The confirmed map lacks it.
     New,
     /// Its title is almost one of ours.
@@ -166,21 +172,6 @@ pub enum ColumnDoubt {
     Contradicts,
     /// It is recognised as a check, but its values may be names or notes.
     UnclearCheck,
-}
-
-impl ColumnDoubt {
-    /// Its name for programs.
-    pub const fn name(&self) -> &'static str {
-        match self {
-            Self::New => "NEW",
-            Self::Misspelt => "MISSPELT",
-            Self::LooksLike(_) => "LOOKS_LIKE",
-            Self::Owner(_) => "OWNER",
-            Self::Key => "KEY",
-            Self::Contradicts => "CONTRADICTS",
-            Self::UnclearCheck => "UNCLEAR_CHECK",
-        }
-    }
 }
 
 impl Draft {
@@ -331,28 +322,20 @@ impl Draft {
         self.map.zone()
     }
 
+    /// Whether a person has nothing to confirm.
+    pub fn is_settled(&self) -> bool {
+        let fits = self.map.is_confirmed() && !self.has_changes();
+        self.is_complete() && (fits || self.needs_no_map)
+    }
+
     /// Whether nothing about the file itself is left open.
-    pub fn is_complete(&self) -> bool {
-        self.problem.is_none()
-            && self.form.is_none()
-            && self.missing.is_empty()
-            && self
-                .columns
-                .iter()
-                .all(|it| it.doubt.is_none() && it.codes.iter().all(|it| !it.is_open))
-            && self.settings.iter().all(|it| it.value.is_some())
-            && self.terms.iter().all(|it| it.meaning.is_some())
+    pub(crate) fn is_complete(&self) -> bool {
+        self.problem.is_none() && self.form.is_none() && self.questions().is_empty()
     }
 
     /// Whether the file differs from those for which the map was confirmed.
     pub fn has_changes(&self) -> bool {
         self.map.is_confirmed()
-            && (!self.gone.is_empty()
-                || self
-                    .columns
-                    .iter()
-                    .any(|it| it.is_new || it.codes.iter().any(|it| it.is_new))
-                || self.terms.iter().any(|it| it.is_new)
-                || self.settings.iter().any(|it| it.is_new))
+            && (!self.gone.is_empty() || self.map_entries().iter().any(|it| it.is_new))
     }
 }

@@ -11,7 +11,7 @@ const LARGE_AMOUNT: u64 = 100_000;
 
 /// A setting that matters for a file.
 #[derive(Debug, Clone)]
-pub struct DraftSetting {
+pub(crate) struct DraftSetting {
     /// The setting.
     pub setting: Setting,
     /// Its value; `None` if a person has to choose it.

@@ -43,6 +43,7 @@ impl Draft {
             gone: Vec::new(),
             needs_no_map: false,
             layout: outline.table.as_ref().ok().map(|it| it.layout().clone()),
+            encoding: outline.encoding,
             problem: None,
             missing: Vec::new(),
             data_rows: 0,

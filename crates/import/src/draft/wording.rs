@@ -1,179 +1,162 @@
-//! The English of the questions about a file.
+//! The catalogue's words for fields, codes and settings, and how text from a file is shown.
 
-use std::fmt::Write as _;
+use interlock_i18n::{Message, msg};
+use interlock_record::{Country, Measure};
+use interlock_tables::{Concern, identifier_column, mask_identifiers};
 
-use interlock_tables::mask_identifiers;
-
-use super::{ColumnDoubt, DraftColumn};
+use super::entries::COMMON_UNIT;
+use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting};
+use crate::code::BLANK;
 use crate::map::IGNORE;
-use crate::{Setting, TermKind};
+use crate::{Setting, Status};
 
-/// The most characters of a sample value that are shown.
-const MAX_SAMPLE_CHARS: usize = 20;
+/// The most characters of a title or a code that are shown. Long titles often differ only at the end.
+const MAX_TITLE_CHARS: usize = 80;
+/// The most characters of a sample that are shown.
+const MAX_SAMPLE_CHARS: usize = 40;
 
-/// A column's title and its first values.
-pub(super) fn described(column: &DraftColumn) -> String {
-    let short = |value: &String| {
-        value
-            .chars()
-            .take(MAX_SAMPLE_CHARS)
-            .collect::<String>()
-            .replace(['\r', '\n'], " ")
-    };
-    let samples: Vec<_> = column.samples.iter().map(short).collect();
-    let title = quoted(&mask_identifiers(&column.title));
-    if samples.is_empty() {
-        title
-    } else {
-        format!("{title} ({})", samples.join(", "))
+/// The name for staff of the field with this name in a map.
+pub fn field_label(name: &str) -> Message {
+    if name == IGNORE {
+        return msg!(ui_import_not_read);
+    }
+    msg!(ui_import_field, field = name.to_ascii_uppercase())
+}
+
+/// A title, a code or a sheet's name as it may be shown: with identifiers masked, and not too long.
+pub fn shown(text: &str) -> String {
+    shortened(&mask_identifiers(text), MAX_TITLE_CHARS)
+}
+
+/// Values whose identifiers are masked already, as they are shown.
+pub(super) fn samples(values: &[String]) -> Vec<String> {
+    let shorten = |it: &String| shortened(it, MAX_SAMPLE_CHARS);
+    values.iter().map(shorten).collect()
+}
+
+fn shortened(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
     }
 }
 
-/// What the field with this name holds, in English.
-pub fn describe_field(name: &str) -> &str {
-    match name {
-        IGNORE => "something else: do not read it",
-        "loan" | "case_ref" => "the loan number",
-        "reference" => "the customer reference",
-        "days_overdue" => "the days overdue",
-        "status" => "the loan's status",
-        "closed_at" => "the date on which the loan was repaid in full",
-        "id_number" => "the borrower's identity number",
-        "phone" => "the borrower's phone",
-        "bank_card" => "the borrower's bank card",
-        "classification" => "a risk grade or a second status, to check the row against",
-        "settled" => "whether the loan is repaid in full (yes or no)",
-        "remark" => "a remark, to check the row against",
-        "contract_no" => "the contract number",
-        "application_no" => "the application number",
-        "application" => "the number under which the application was checked",
-        "granted_at" | "observed_at" => "the date of the loan",
-        "other_days_overdue" => "another count of days overdue",
-        "overdue_amount" => "the amount in arrears",
-        "balance" => "the outstanding balance",
-        "arrears" => "a sign of arrears: zero or empty for a current loan",
-        "sold" => "whether or when the loan was sold",
-        "written_off" => "whether or when the loan was written off",
-        "recovered" => "whether, when or how much of a write-off was recovered",
-        "role" => "whether the row is about the borrower",
-        "owed" => "a sum that may be in arrears",
-        "interest" => "unpaid interest",
-        "remaining" => "another sum that a repaid loan does not have",
-        "unpaid_since" => "the oldest unpaid due date",
-        "overdue_since" => "the date on which the arrears began",
-        "matures_at" => "the maturity date",
-        "list_day" => "the day of the list",
-        "list_month" => "the month of the list",
-        "report_date" => "a date near the list's, such as that of the export",
-        "applied_measure" => "the measure that you applied",
-        "notice_ref" => "the reference of your notice to the borrower",
-        "document_type" => "the type of the identity document",
-        "buyer" => "who bought the loan",
-        "extended" => "whether the loan was extended",
-        "not_granted" => "whether the payout failed",
-        "paid_by_other" => "whether a guarantor or insurer has paid",
-        "enforced" => "whether a lawsuit is under way",
-        "impersonated" => "whether the borrower's identity was stolen",
-        "instalment" => "the number of an instalment",
-        "currency" => "the currency or unit of the row's amounts",
-        "as_of" => "the date of the list",
-        name => name,
+impl Draft {
+    /// The file's format, its encoding and its number of rows, as far as they are known.
+    pub fn description(&self) -> Option<Message> {
+        let mut parts = Vec::new();
+        let format = self.layout.as_ref().map(|it| it.format.to_string());
+        parts.extend(format.map(Message::verbatim));
+        parts.extend(self.encoding.map(|it| Message::verbatim(it.to_uppercase())));
+        if self.layout.is_some() {
+            parts.push(msg!(ui_import_rows, count = self.data_rows));
+        }
+        Message::list(parts, Message::verbatim(" · "))
     }
-}
 
-/// A TOML string on one line.
-pub(super) fn quoted(text: &str) -> String {
-    let mut quoted = String::from('"');
-    for letter in text.chars() {
-        let _ = match letter {
-            '"' | '\\' => write!(quoted, "\\{letter}"),
-            _ if letter.is_control() => write!(quoted, "\\u{:04x}", u32::from(letter)),
-            _ => write!(quoted, "{letter}"),
+    /// The field and the quoted title of each column that is read.
+    pub fn read_columns(&self) -> Vec<(Message, Message)> {
+        let describe = |column: &DraftColumn| {
+            let title = Message::verbatim(format!("“{}”", shown(&column.title)));
+            Some((field_label(column.read_as?), title))
         };
+        self.columns.iter().filter_map(describe).collect()
     }
-    quoted + "\""
-}
 
-/// Why a column is asked about.
-pub(super) fn reason(column: &DraftColumn) -> String {
-    match &column.doubt {
-        Some(ColumnDoubt::Owner(by)) => {
-            let held = column.concern.map_or("identifiers".to_owned(), |it| it.to_string());
-            format!("It has {held}, but {} suggests that they are not the borrower's.", quoted(by))
-        }
-        Some(ColumnDoubt::LooksLike(concern)) => format!("It looks like {concern}."),
-        Some(ColumnDoubt::Misspelt) => "Its title may be misspelt.".to_owned(),
-        Some(ColumnDoubt::Key) => "The loan number must differ between all of your loans, and it is not clear which column does.".to_owned(),
-        Some(ColumnDoubt::Contradicts) => "It looks like a debt, but current or repaid loans have it too. If it is read, those rows are refused, except for remainders below your minimum.".to_owned(),
-        Some(ColumnDoubt::UnclearCheck) => "It may show that a loan is unpaid, written off or sold.".to_owned(),
-        Some(ColumnDoubt::New) | None => "The map does not have it.".to_owned(),
+    /// A sentence about each column of the given map that the file lacks.
+    pub fn lost_columns(&self) -> Vec<Message> {
+        let describe = |(title, name): &(String, &str)| {
+            let field = (*name != IGNORE).then(|| field_label(name));
+            msg!(ui_import_gone, title = shown(title), field)
+        };
+        self.gone.iter().map(describe).collect()
     }
 }
 
-pub(super) const fn setting_question(setting: Setting) -> &'static str {
-    match setting {
-        Setting::DateFormat => "Do dates begin with the day or the month?",
-        Setting::DecimalMark => "Is the decimal mark a point or a comma?",
-        Setting::AmountUnit => "What unit are the amounts in?",
-        Setting::DaysApplyTo => {
-            "Some repaid loans have days overdue. To which loans do the days apply?"
-        }
-        Setting::DaysSince => "The days overdue are counted from a date. Which date is it?",
-        Setting::RunningLoans => {
-            "Should other lenders count the running loans? That needs each borrower's consent."
-        }
-        Setting::CaptionDate => {
-            "Which date above the header, counted from 1, is the date of the list?"
-        }
+/// The label and the hint of a field on the form.
+pub(super) fn form_field(name: &str, country: Country) -> (Message, Message) {
+    match country.number_name() {
+        Some(number) if name == "id_number" => (
+            msg!(ui_import_form_number, number),
+            msg!(ui_import_form_agreed),
+        ),
+        _ => (
+            field_label(name),
+            msg!(ui_import_form_hint, field = name.to_ascii_uppercase()),
+        ),
     }
 }
 
-pub(super) fn setting_choice(value: &str) -> &str {
-    match value {
-        "DMY" => "the day first",
-        "MDY" => "the month first",
-        "YMD" => "the year first",
-        "." => "a point, as in 1,250.50",
-        "," => "a comma, as in 1.250,50",
-        "1" => "as written",
-        "1000" => "in thousands",
-        "1000000" => "in millions",
-        "10000" => "in ten thousands",
-        "100000" => "in lakhs (100,000)",
-        "10000000" => "in crores (10,000,000)",
-        "0.01" => "in cents",
-        "unknown" => "unknown: check the amounts, but do not send them",
-        "running" => "running loans only: the others keep an old count",
-        "all" => "all loans: refuse these rows",
-        "due_date" => "the oldest unpaid due date: until it has passed, nothing is overdue",
-        "first_day" => "the first day of the arrears: refuse a date in the future",
-        "shared" => "shared, so the counter counts them",
-        "private" => "private, so only arrears reach other lenders",
-        "per_import" => "each import says so, with --record-activity or --keep-private",
-        value => value,
+pub(super) fn doubt(doubt: &ColumnDoubt) -> Message {
+    let doubt = match doubt {
+        ColumnDoubt::LooksLike(concern) => {
+            let field = field_label(match *concern {
+                Concern::Status => "status",
+                Concern::RepaymentDate => "closed_at",
+                Concern::Identifier(id_type) => identifier_column(id_type).name,
+            });
+            return msg!(ui_import_concern, field);
+        }
+        ColumnDoubt::Owner(other) => return msg!(ui_import_owner, other = shown(other)),
+        ColumnDoubt::New => "NEW",
+        ColumnDoubt::Misspelt => "MISSPELT",
+        ColumnDoubt::Key => "KEY",
+        ColumnDoubt::Contradicts => "CONTRADICTS",
+        ColumnDoubt::UnclearCheck => "UNCLEAR_CHECK",
+    };
+    msg!(ui_import_doubt, doubt)
+}
+
+pub(super) fn code(value: &str) -> Message {
+    if value == BLANK {
+        return msg!(ui_import_code_blank);
+    }
+    Message::verbatim(shown(value))
+}
+
+pub(super) fn code_meaning(code: &str) -> Message {
+    if Status::ALL.iter().any(|(_, name)| *name == code) {
+        msg!(ui_import_status, status = code)
+    } else if let Ok(measure) = code.parse::<Measure>() {
+        msg!(ui_measure, measure)
+    } else {
+        msg!(ui_import_code, code)
     }
 }
 
-impl TermKind {
-    /// One of its choices, in English.
-    pub fn describe(self, meaning: &str) -> &str {
-        match (self, meaning) {
-            (Self::Month, "none") => "not a month",
-            (Self::Caption, "NEUTRAL") => "nothing about the rows",
-            (Self::Caption, "SETTLED") => "the loans are repaid",
-            (Self::Caption, "WRITTEN_OFF") => "the loans are written off, sold or paid by others",
-            (Self::Caption, "OTHER_PERSON") => "the rows are not about borrowers",
-            (Self::Symbol, "SAME_UNIT") => "the list's usual currency, or days",
-            (Self::Symbol, "OTHER_UNIT") => "another unit: do not send such numbers",
-            _ => meaning,
+pub(super) fn setting_value(found: &DraftSetting, value: &str) -> Message {
+    let number = value.parse::<usize>().ok();
+    let caption = number.and_then(|it| found.samples.get(it.checked_sub(1)?));
+    match (found.setting, value, caption) {
+        (Setting::AmountUnit, ..) => unit(value),
+        (Setting::CaptionDate, _, Some(date)) => {
+            Message::verbatim(shortened(date, MAX_TITLE_CHARS))
         }
+        (_, ".", _) => msg!(ui_import_setting_value, value = "POINT"),
+        (_, ",", _) => msg!(ui_import_setting_value, value = "COMMA"),
+        _ => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
     }
+}
 
-    pub(super) fn question(self, text: &str) -> String {
-        match self {
-            Self::Month => format!("Which month is {text}?"),
-            Self::Caption => format!("What does the caption {text} say?"),
-            Self::Symbol => format!("What does {text} beside a number mean?"),
-        }
+pub(super) fn unit(value: &str) -> Message {
+    let value = match value {
+        "1" => "AS_WRITTEN",
+        "1000" => "THOUSANDS",
+        "10000" => "TEN_THOUSANDS",
+        "100000" => "LAKHS",
+        "1000000" => "MILLIONS",
+        "10000000" => "CRORES",
+        "0.01" => "CENTS",
+        "unknown" => "UNKNOWN",
+        COMMON_UNIT => "COMMON",
+        factor => return msg!(ui_import_unit, factor),
+    };
+    msg!(ui_import_setting_value, value)
+}
+
+pub(super) fn term_meaning(value: &str) -> Message {
+    if value.parse::<u8>().is_ok() {
+        return msg!(ui_import_month, month = value);
     }
+    msg!(ui_import_term_meaning, meaning = value.to_ascii_uppercase())
 }

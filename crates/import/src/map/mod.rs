@@ -11,13 +11,14 @@ use interlock_tables::{HiddenRows, Options, Zone};
 use sha2::{Digest as _, Sha256};
 
 pub use self::save::SavedMap;
+pub(crate) use self::save::ToDo;
 pub use self::setting::Setting;
 pub use self::terms::TermKind;
 pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
+use crate::CodeMeaning;
 use crate::code::{Codes, look_up};
 use crate::field::{Field, field_of};
 use crate::notation::Unit;
-use crate::{Answer, CodeMeaning};
 
 /// The newest version of the format. A map without a number has version 1.
 const VERSION: i64 = 2;
@@ -71,46 +72,6 @@ impl Map {
     pub(crate) fn zone(&self) -> &Zone {
         static UTC: Zone = Zone::UTC;
         self.time_zone.as_ref().unwrap_or(&UTC)
-    }
-
-    /// Adds an answer, in place of any earlier entry for the same thing. An invalid one is dropped.
-    pub fn answer(&mut self, answer: &Answer) {
-        match answer {
-            Answer::Sheets(names) => self.sheets.clone_from(names),
-            Answer::Term {
-                kind,
-                text,
-                meaning,
-            } if kind.choices().contains(meaning) => {
-                self.terms.insert((*kind, kind.key(text)), meaning);
-            }
-            Answer::Columns(columns) => {
-                for (title, name) in columns {
-                    self.assign(title, name);
-                }
-            }
-            Answer::Code {
-                title,
-                value,
-                meaning,
-            } if meaning.is_valid() => {
-                self.codes
-                    .entry(title.clone())
-                    .or_default()
-                    .insert(value.clone(), *meaning);
-            }
-            Answer::Setting(setting, value) if setting.check(value).is_ok() => {
-                self.settings.insert(*setting, value.clone());
-            }
-            Answer::Unit { title, unit } if Setting::AmountUnit.check(unit).is_ok() => {
-                self.units
-                    .extend(Unit::parse(unit).map(|it| (title.clone(), it)));
-            }
-            Answer::Code { .. }
-            | Answer::Setting(..)
-            | Answer::Unit { .. }
-            | Answer::Term { .. } => {}
-        }
     }
 
     /// Each title with its field and qualifiers, or with `ignore`.

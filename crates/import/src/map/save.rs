@@ -4,7 +4,7 @@ use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
 use super::{GuessedEntries, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
 use crate::field::field_of;
-use crate::{CodeMeaning, Error, Question};
+use crate::{CodeMeaning, Error};
 
 /// Begins the comments that are written anew each time.
 const TO_DO: &str = "# To do: ";
@@ -19,23 +19,35 @@ pub struct SavedMap {
     pub conflicts: Vec<String>,
 }
 
+/// An open question, which a map file has as a comment.
+pub(crate) struct ToDo {
+    /// The question on one line, without sample values.
+    pub text: String,
+    /// The keys of the table that takes the answer; none for the top level.
+    pub path: Vec<String>,
+    /// The entry that answers it, with a gap or a placeholder; empty if an existing one has to change.
+    pub line: String,
+    /// How to complete or change that entry.
+    pub hint: String,
+}
+
 impl Map {
-    /// Writes this map into the text of a map file, which may be empty, and the open questions as
-    /// comments; `file` is its name, for messages. A confirmed map replaces the file's entries, and any
-    /// other only adds to them. A person's comments stay.
+    /// Writes this map into the text of a map file, which may be empty; `file` is its name, for
+    /// messages. A confirmed map replaces the file's entries, and any other only adds to them. A
+    /// person's comments stay.
     ///
     /// # Errors
     /// [`Error::File`] if the text is not a map.
-    pub fn save(&self, file: &str, text: &str, questions: &[Question]) -> Result<SavedMap, Error> {
+    pub fn save(&self, file: &str, text: &str) -> Result<SavedMap, Error> {
         if !self.is_confirmed {
-            return self.add_to(file, text, questions);
+            return self.add_to(file, text, &[]);
         }
         let old = Self::parse(file, text)?;
         let mut document = document(file, text)?;
         self.remove_other_entries(&old, &mut document);
         set(document.as_item_mut(), "version", VERSION.into());
         set(document.as_item_mut(), "confirmed", true.into());
-        let mut saved = self.add_to(file, &document.to_string(), questions)?;
+        let mut saved = self.add_to(file, &document.to_string(), &[])?;
         // The comments above entries that were removed.
         let lost =
             own_lines(text).filter(|line| line.starts_with('#') && !saved.text.contains(line));
@@ -48,7 +60,7 @@ impl Map {
         &self,
         file: &str,
         text: &str,
-        questions: &[Question],
+        questions: &[ToDo],
     ) -> Result<SavedMap, Error> {
         let old = Self::parse(file, text)?;
         let mut document = document(file, text)?;
@@ -349,16 +361,10 @@ fn written(CodeMeaning { code, days }: CodeMeaning) -> Value {
     }
 }
 
-fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
+fn with_questions(mut document: DocumentMut, questions: &[ToDo]) -> String {
     let mut top = String::new();
-    for Question {
-        text,
-        without_samples,
-        entry,
-        ..
-    } in questions
-    {
-        let text = without_samples.as_ref().unwrap_or(text);
+    for entry in questions {
+        let text = &entry.text;
         let comment = match (&entry.line, &entry.hint) {
             (line, hint) if line.is_empty() => format!("{TO_DO}{text}\n{ANSWER}{hint}."),
             (line, hint) => {

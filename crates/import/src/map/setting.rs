@@ -128,6 +128,11 @@ impl Map {
         matches!(self.amount_unit(), None | Some(Unit::Times(1)))
     }
 
+    /// Gives a setting a value that [`Setting::check`] has accepted.
+    pub(crate) fn set(&mut self, setting: Setting, value: &str) {
+        self.settings.insert(setting, value.to_owned());
+    }
+
     /// Removes a setting, so that it is asked for again.
     pub(crate) fn reopen(&mut self, setting: Setting) {
         self.settings.remove(&setting);

@@ -3,7 +3,8 @@
 use interlock_record::Country;
 
 use super::{ID, customers, loan_list, refused_lines, source, source_in};
-use crate::{ColumnDoubt, Draft, DraftColumn, Kind, Map, RowOutcome};
+use crate::draft::{ColumnDoubt, DraftColumn};
+use crate::{Draft, Kind, Map, RowOutcome};
 
 const OTHER: &str = "932682198501010017";
 const PHONE: &str = "13912345678";

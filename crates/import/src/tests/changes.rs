@@ -283,7 +283,7 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
     let saved = draft
         .confirm()
         .expect("no questions")
-        .save("map", "", &[])
+        .save("map", "")
         .expect("a map")
         .text;
     for (name, is_covered) in [

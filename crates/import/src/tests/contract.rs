@@ -112,7 +112,7 @@ fn anything_new_stops_the_import_and_is_the_only_question() {
             &parsed(MAP),
             &answer.split(';').collect::<Vec<_>>(),
         );
-        let saved = map.save("map", MAP, &[]).expect("a map").text;
+        let saved = map.save("map", MAP).expect("a map").text;
         assert!(
             saved.contains("# Agreed") && parsed(&saved) == map,
             "{saved}"

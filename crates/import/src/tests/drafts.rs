@@ -1,12 +1,12 @@
-//! What a draft asks about, and how a list is read once its map is confirmed.
+//! Drafts as map files, and the helpers that answer and confirm a draft.
 
-use super::{loan_list, loans, now, options, source};
+use super::{loan_list, now, options, source};
 use crate::activity::Book;
+use crate::code::BLANK;
 use crate::customers::CustomerList;
+use crate::draft::ColumnDoubt;
 use crate::loans::LoanList;
-use crate::{
-    Answer, BLANK, CodeMeaning, ColumnDoubt, Draft, Error, Kind, Map, Question, Setting, Source,
-};
+use crate::{Draft, Entry, EntryId, Error, Kind, Map, Setting, Source};
 
 /// Each loan's number, state, days and overdue amount, then the refused rows; or the error.
 pub(super) fn reports(file: Source, map: &Map) -> String {
@@ -42,26 +42,16 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
             "{wanted} is not asked for: {text}"
         );
         let (key, value) = wanted.split_once('=').expect("an answer");
-        let (name, days) = value
-            .split_once(' ')
-            .map_or((value, None), |it| (it.0, it.1.parse().ok()));
-        let mut choices = draft
-            .questions()
-            .into_iter()
-            .flat_map(|it| it.choices)
-            .map(|it| it.1);
-        let found = choices.find(|it| match it {
-            Answer::Columns(columns) => columns[0].0 == key && columns[0].1 == name,
-            Answer::Code { value, meaning, .. } => value == key && meaning.code == name,
-            Answer::Setting(setting, value) => setting.name() == key && value == name,
-            Answer::Term { text, meaning, .. } => text == key && *meaning == name,
-            _ => false,
+        let questions = draft.questions();
+        let mut answers = questions.iter().filter_map(|entry| {
+            let choice = offered(&draft, entry, key, value)?;
+            Some((entry.id, choice))
         });
-        let mut answer = found.unwrap_or_else(|| panic!("{wanted}: {:?}", draft.questions()));
-        if let Answer::Code { meaning, .. } = &mut answer {
-            *meaning = CodeMeaning { days, ..*meaning };
-        }
-        draft.answer(&answer);
+        let (id, choice) = answers
+            .next()
+            .unwrap_or_else(|| panic!("{wanted}: {questions:?}"));
+        let values: Vec<_> = choice.split(' ').collect();
+        draft.choose(id, &values).expect(wanted);
         draft.refresh(&file).expect(text);
         // An answer can call for another field.
         super::form::fill(&mut draft, &[]);
@@ -69,7 +59,7 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
     let map = draft
         .confirm()
         .unwrap_or_else(|| panic!("{text}: {:?}", draft.questions()));
-    let saved = map.save("map", "", &[]).expect("a map").text;
+    let saved = map.save("map", "").expect("a map").text;
     assert_eq!(parsed(&saved), map, "{saved}");
     assert!(
         !Draft::read(&file, kind, &map).expect(text).has_changes(),
@@ -78,12 +68,36 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
     map
 }
 
+/// The values that answer `key=value` to an entry, if it is about that key and offers that value.
+fn offered(draft: &Draft, entry: &Entry, key: &str, value: &str) -> Option<String> {
+    let own_key: &str = match entry.id {
+        EntryId::Missing(name) if name == value => {
+            let column = draft.columns.iter().position(|it| it.title == key)?;
+            return Some(column.to_string());
+        }
+        EntryId::Column(column) => &draft.columns[column].title,
+        EntryId::Code(column, code) => &draft.columns[column].codes[code].value,
+        EntryId::Setting(setting) => setting.name(),
+        EntryId::Term(term) => &draft.terms[term].text,
+        _ => return None,
+    };
+    let name = value.split(' ').next()?;
+    let is_offered = entry
+        .choices
+        .iter()
+        .any(|it| it.is_likely && it.value == name);
+    (own_key == key && is_offered).then(|| value.to_owned())
+}
+
 /// The map of a person who accepts every guess, reads no doubtful identifier, and refuses unknown
 /// codes. An empty status says nothing, and an unknown currency is another.
 pub(super) fn accepted(file: &Source, kind: Kind, map: &Map) -> Map {
     const ROUNDS: usize = 10;
+    if map.is_confirmed() {
+        return map.clone();
+    }
     let draft = Draft::read(file, kind, map).ok();
-    let Some(mut draft) = draft.filter(|it| !map.is_confirmed() && !it.needs_no_map) else {
+    let Some(mut draft) = draft.filter(|it| !it.needs_no_map) else {
         return map.clone();
     };
     for _ in 0..ROUNDS {
@@ -94,33 +108,38 @@ pub(super) fn accepted(file: &Source, kind: Kind, map: &Map) -> Map {
             draft.accept_form();
         } else if let Some(confirmed) = draft.confirm() {
             return confirmed;
-        } else if let Some(answer) = draft.questions().first().and_then(|it| guess(&draft, it)) {
-            draft.answer(&answer);
+        } else if let Some(entry) = draft.questions().first()
+            && let Some(value) = guess(&draft, entry)
+        {
+            draft.choose(entry.id, &[value]).expect(value);
         }
         draft.refresh(file).expect("a table");
     }
     map.clone()
 }
 
-fn guess(draft: &Draft, question: &Question) -> Option<Answer> {
-    let is_guess = |answer: &Answer| match answer {
-        Answer::Columns(entries) => draft.columns.iter().any(|column| {
-            let is_doubted = matches!(column.doubt, Some(ColumnDoubt::Owner(_)));
-            let name = column.read_as.filter(|_| !is_doubted).unwrap_or("ignore");
-            column.title == entries[0].0 && name == entries[0].1
-        }),
-        Answer::Code { value, meaning, .. } if value == BLANK => meaning.code == "RUNNING",
-        Answer::Code { meaning, .. } => ["OTHER_UNIT", "REFUSE"].contains(&meaning.code),
-        Answer::Setting(Setting::DaysApplyTo, value) => value == "all",
-        Answer::Setting(Setting::DaysSince, value) => value == "first_day",
-        Answer::Setting(Setting::CaptionDate, value) => value == "none",
+fn guess<'a>(draft: &Draft, entry: &'a Entry) -> Option<&'a str> {
+    let field_of = |column: usize| {
+        let column = &draft.columns[column];
+        match column.doubt {
+            Some(ColumnDoubt::Owner(_)) => "ignore",
+            _ => column.read_as.unwrap_or("ignore"),
+        }
+    };
+    let is_guess = |value: &&str| match entry.id {
+        EntryId::Column(column) => *value == field_of(column),
+        EntryId::Missing(name) => name == field_of(value.parse().expect("a position")),
+        EntryId::Code(column, code) if draft.columns[column].codes[code].value == BLANK => {
+            *value == "RUNNING"
+        }
+        EntryId::Code(..) => ["OTHER_UNIT", "REFUSE"].contains(value),
+        EntryId::Setting(Setting::DaysApplyTo) => *value == "all",
+        EntryId::Setting(Setting::DaysSince) => *value == "first_day",
+        EntryId::Setting(Setting::CaptionDate) => *value == "none",
         _ => true,
     };
-    question
-        .choices
-        .iter()
-        .map(|it| it.1.clone())
-        .find(is_guess)
+    let likely = entry.choices.iter().filter(|it| it.is_likely);
+    likely.map(|it| it.value.as_str()).find(is_guess)
 }
 
 /// Reads a list as a script does.
@@ -138,273 +157,6 @@ pub(super) fn written(text: &str, before: &str) -> String {
         .save(&source(text), "map", before)
         .expect("a map")
         .text
-}
-
-/// A list, the answers to its questions, and the beginning of its reports.
-const CASES: &[(&str, &[&str], &str)] = &[
-    (
-        "loan,id_number,status\nA,ID,3\nB,ID,-3\n",
-        &["3=SETTLED", "-3=SOLD"],
-        "A Settled 0, B Sold 0",
-    ),
-    (
-        "loan,id_number,dpd,客户类型\nA,ID,9,2\nB,ID,9,1\n",
-        &["1=BORROWER", "2=OTHER_PERSON"],
-        "B Overdue 9",
-    ),
-    (
-        "loan,id_number,status,Sisa\nA,ID,repaid,700\n",
-        &["balance:Sisa", "amount_unit=1"],
-        "refused 2",
-    ),
-    (
-        "loan,id_number,dpd,Hapus Buku\nA,ID,0,Ya\n",
-        &["written_off:Hapus Buku", "Ya=YES"],
-        "A WrittenOff 0",
-    ),
-    (
-        "loan,id_number,dpd,Risk Class\nA,ID,0,E\nB,ID,0,A\n",
-        &["E=LOSS", "A=NORMAL"],
-        "B Current 0, refused 2",
-    ),
-    (
-        "loan,Nama,phone,dpd,Penjamin,Id No\nA,Sari,13912345678,9,Budi,ID\n",
-        &["Id No=ignore"],
-        "A Overdue 9",
-    ),
-    (
-        "Posisi per 03/02/2026\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "f.csv:1: \"Posisi per",
-    ),
-    (
-        "Posisi per 01/06/2026\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "A Current 0",
-    ),
-    (
-        "Dalam jutaan\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n",
-        &["amount_unit=1000000"],
-        "A Overdue 9 250000000",
-    ),
-    (
-        "loan,id_number,dpd,Past Due Amount\nA,ID,9,2.500\n",
-        &["decimal_mark=,"],
-        "A Overdue 9 250000",
-    ),
-    (
-        "loan,id_number,dpd,Past Due Amount\nA,ID,9,\"2,50,000\"\n",
-        &["amount_unit=1"],
-        "A Overdue 9 25000000",
-    ),
-    (
-        "Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n",
-        &["loan:Folio"],
-        "F-7001 Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n",
-        &["date_format=DMY"],
-        "A Settled 0",
-    ),
-    (
-        "loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n",
-        &["date_format=MDY"],
-        "A Current 0",
-    ),
-    (
-        "loan,id_number,dpd,Payoff Date\nA,ID,0,17.05.2026 09:30\n",
-        &[],
-        "A Settled 0",
-    ),
-    (
-        "loan,id_number,status\nA,ID,Mora 31-60\n",
-        &["Mora 31-60=OVERDUE 31"],
-        "A Overdue 31",
-    ),
-    (
-        "loan,id_number,status,dpd\nA,ID,repaid,-4\nB,ID,late,8\n",
-        &["days_apply_to=running"],
-        "A Settled 0, B Overdue 8",
-    ),
-    (
-        "loan,id_number,dpd,Overdue Threshold\nA,ID,0,25\n",
-        &["Overdue Threshold=ignore"],
-        "A Current 0",
-    ),
-    (
-        "loan,id_number,dpd,Overdue Handler\nA,ID,9,Budi\n",
-        &["Overdue Handler=ignore"],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,Kol\nA,ID,0,1\nB,ID,0,1\nC,ID,0,2\nD,ID,0,2\nE,ID,0,5\n",
-        &["arrears:Kol", "1=NORMAL", "2=NORMAL", "5=LOSS"],
-        "A Current 0, B Current 0, C Current 0, D Current 0, refused 6",
-    ),
-    (
-        "loan,id_number,dpd,Castigo,IFRS9 Stage\nA,ID,9,,1\n",
-        &[
-            "written_off:Castigo",
-            "IFRS9 Stage=classification",
-            "1=NORMAL",
-        ],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,status\nA,ID,0,?\n",
-        &["?=REFUSE"],
-        "refused 2",
-    ),
-    (
-        "loan,id_number,dpd,Tipo,Pago\nA,ID,9,Aval,\nB,ID,9,Aval,\nC,ID,0,Titular,17/05/2026\n",
-        &[
-            "role:Tipo",
-            "Aval=OTHER_PERSON",
-            "Titular=BORROWER",
-            "closed_at:Pago",
-        ],
-        "C Settled 0",
-    ),
-    (
-        "Al 31 de marzo de 2026\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "f.csv:1: \"Al 31 de marzo de 2026",
-    ),
-    (
-        "Corte May-31\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "A Current 0",
-    ),
-    (
-        "Corte Mar-31\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "f.csv:1: \"Corte Mar-31",
-    ),
-    (
-        "Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=1"],
-        "f.csv:1: \"Mes",
-    ),
-    (
-        "loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n",
-        &["7=PASSPORT"],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,status\nA,ID,odd\nB,ID,sold\n",
-        &["odd=REFUSE"],
-        "B Sold 0, refused 2",
-    ),
-    (
-        "Folio;Clave;Atraso 2026\nF-1;ID;9\n",
-        &["loan:Folio", "id_number:Clave", "days_overdue:Atraso 2026"],
-        "F-1 Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,Estado\nA,ID,9,Mora\nB,ID,0,Castigado\n",
-        &["status:Estado", "Mora=OVERDUE", "Castigado=WRITTEN_OFF"],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,Loan Status\nA,ID,0,\n",
-        &["(blank)=WRITTEN_OFF"],
-        "A WrittenOff 0",
-    ),
-    (
-        "loan,id_number,status\nA,ID,10010002\n",
-        &["10010002=SETTLED"],
-        "A Settled 0",
-    ),
-    (
-        "loan,id_number,dpd,Castigo\nA,ID,0,50000\n",
-        &["written_off:Castigo", "amount_unit=1"],
-        "A WrittenOff 0 5000000",
-    ),
-    (
-        "loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n",
-        &["Tidak=NO"],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd\nA,ID,-6\nB,ID,9\n",
-        &[],
-        "A Current 0, B Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd\nA,ID,9 hari\n",
-        &["hari=SAME_UNIT"],
-        "A Overdue 9",
-    ),
-    (
-        "loan,id_number,dpd,Payoff Date\nA,ID,0,15-Mei-2026\n",
-        &["mei=5"],
-        "A Settled 0",
-    ),
-    (
-        "Bulan Agustus 2025\nloan,id_number,dpd\nA,ID,0\n",
-        &["agustus=8", "caption_date=1"],
-        "f.csv:1: \"Bulan",
-    ),
-    (
-        "Printed 2026-06-01\nloan,id_number,dpd\nA,ID,0\n",
-        &["caption_date=none"],
-        "A Current 0",
-    ),
-    (
-        "已核销贷款清单\nloan,id_number,dpd\nA,ID,0\n",
-        &[],
-        "refused 3",
-    ),
-    (
-        "loan,id_number,dpd,最早未还日期\nA,ID,0,2026-01-05\n",
-        &[],
-        "refused 2",
-    ),
-    (
-        "loan,id_number,dpd,余额(元),未还利息(元)\nA,ID,95,0,300\n",
-        &[],
-        "A Overdue 95",
-    ),
-];
-
-#[test]
-fn what_is_ambiguous_is_asked_and_then_read_as_answered() {
-    for (text, answers, expected) in CASES {
-        let got = reports(
-            source(text),
-            &confirmed(text, Kind::Loans, &Map::default(), answers),
-        );
-        assert!(got.starts_with(expected), "{text}: {got}");
-    }
-}
-
-#[test]
-fn a_written_draft_imports_nothing_and_cannot_be_confirmed_with_open_questions() {
-    for (text, answers, _) in CASES {
-        let draft = written(text, "");
-        let refusal = scripted(text, &parsed(&draft)).err();
-        assert!(
-            answers.is_empty() || refusal.is_some_and(|it| it.asks_for_map()),
-            "{draft}"
-        );
-        assert_eq!(written(text, &draft), draft);
-        assert!(
-            ![super::ID, "Sari", "Budi", "F-7001"]
-                .iter()
-                .any(|it| draft.contains(it)),
-            "{draft}"
-        );
-        let forced = loans(
-            text,
-            &parsed(&draft.replace("confirmed = false", "confirmed = true")),
-        );
-        assert_eq!(
-            matches!(forced, Err(Error::MapOutdated(_))),
-            !answers.is_empty(),
-            "{draft}"
-        );
-    }
 }
 
 #[test]
@@ -545,61 +297,6 @@ fn books_and_customer_lists_have_maps_too() {
         read("reference,id_number\nC,ID\n"),
         Err(Error::MapOutdated(_))
     ));
-}
-
-#[test]
-fn no_unit_is_guessed_where_a_caption_or_another_column_casts_doubt_on_it() {
-    for (caption, titles, cells) in [
-        ("金额单位：人民币万元", "逾期金额", "8200"),
-        ("All amounts in RMB '000", "overdue amount", "8200"),
-        ("币种：美元", "逾期金额", "8200"),
-        ("", "贷款余额(万元),逾期金额", "20,8200"),
-        ("", "贷款金额,逾期金额", "20,8"),
-        ("", "逾期金额", "0.8213"),
-    ] {
-        let text = format!("{caption}\n借据号,身份证号,逾期天数,{titles}\nA,ID,40,{cells}\n");
-        let draft = Draft::read(&source(&text), Kind::Loans, &Map::default()).expect(&text);
-        let unit = draft
-            .settings
-            .iter()
-            .find(|it| it.setting == Setting::AmountUnit);
-        assert_eq!(unit.expect(&text).value, None, "{text}");
-    }
-}
-
-#[test]
-fn a_value_without_a_safe_meaning_is_asked_about() {
-    for (title, value) in [
-        ("客户类型", "抵押客户"),
-        ("客户关系", "友好"),
-        ("转让对象", "某资产公司"),
-        ("证件类型", "营业执照"),
-        ("证件类型", "01"),
-        ("IFRS9 Stage", "3"),
-        ("减值阶段", "第三阶段"),
-        ("诉讼状态", "已撤诉"),
-    ] {
-        let got = super::agreement::outcome(&format!("逾期天数,{title}"), &format!("0,{value}"));
-        assert_eq!(
-            got,
-            format!("{title} {value:?}: the map refuses this value")
-        );
-    }
-}
-
-#[test]
-fn units_and_empty_dates_are_asked_about() {
-    for (title, cell, answers) in [
-        ("Bakaya", "42000", &["balance:Bakaya", "amount_unit=1"][..]),
-        ("Payoff Date", "", &["date_format=DMY"]),
-    ] {
-        confirmed(
-            &format!("loan,id_number,dpd,{title}\nA,ID,9,{cell}\n"),
-            Kind::Loans,
-            &Map::default(),
-            answers,
-        );
-    }
 }
 
 #[test]

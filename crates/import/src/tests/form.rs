@@ -194,7 +194,7 @@ fn an_unread_mark_of_a_current_loan_is_named_and_amounts_are_legible() {
         "loan,id_number,dpd,Overdue Amount,Plafon,Hapus,Fax\nA,ID,0,0,7500000,Ya,\nB,ID,0,0,8500000,,\nC,ID,9,1250000100,9500000,,\n",
     ));
     let caution = interlock_i18n::msg!(ui_import_caution, caution = "UNREAD", columns = "Hapus");
-    assert_eq!(draft.cautions(str::to_owned), [caution]);
+    assert_eq!(draft.cautions(), [caution]);
     assert_eq!(
         [&draft.columns[3].samples[1], &draft.columns[4].samples[0]],
         ["1250000100", "7500000"]

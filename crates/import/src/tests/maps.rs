@@ -2,7 +2,7 @@
 
 use super::drafts::{parsed, reports, written};
 use super::{loans, source};
-use crate::{Answer, CodeMeaning, Draft, Kind, Map};
+use crate::{CodeMeaning, Draft, Kind, Map};
 
 /// The draft of a list of customers, and its text.
 fn drafted(text: &str) -> (Draft, String) {
@@ -50,26 +50,21 @@ fn an_obstacle_does_not_hide_the_other_questions() {
 fn saving_keeps_a_persons_entries_and_comments() {
     let text =
         "# Agreed with the risk department.\nignore = '甲'\nstatus = { '完结' = 'SETTLED' }\n";
-    assert_eq!(
-        Map::default().save("map", text, &[]).expect("a map").text,
-        text
-    );
+    assert_eq!(Map::default().save("map", text).expect("a map").text, text);
     let mut map = Map::default();
-    map.answer(&Answer::Columns(vec![
-        ("甲".into(), "loan"),
-        ("乙".into(), "ignore"),
-        ("丙".into(), "phone"),
-    ]));
+    map.assign("甲", "loan");
+    map.assign("乙", "ignore");
+    map.assign("丙", "phone");
     map.status.insert("代偿".into(), CodeMeaning::of("OVERDUE"));
-    map.answer(&Answer::Sheets(vec!["明细".into()]));
-    let merged = map.save("map", text, &[]).expect("a map");
+    map.sheets = vec!["明细".into()];
+    let merged = map.save("map", text).expect("a map");
     assert_eq!(merged.conflicts, ["甲"]);
     assert!(merged.text.starts_with("# Agreed"), "{}", merged.text);
-    map.answer(&Answer::Columns(vec![("甲".into(), "ignore")]));
+    map.assign("甲", "ignore");
     map.status.insert("完结".into(), CodeMeaning::of("SETTLED"));
     map.ignore.reverse();
     assert_eq!(Map::parse("map", &merged.text).expect("a map"), map);
-    assert!(map.save("map", "loan,dpd", &[]).is_err());
+    assert!(map.save("map", "loan,dpd").is_err());
 }
 
 #[test]
@@ -89,7 +84,8 @@ fn a_map_that_names_a_title_without_its_group_still_applies() {
 fn a_draft_has_no_sample_values() {
     let (draft, text) = drafted("借据号,身份证号,dpd,进度\nA,ID,0,张三已结清\n");
     let open = draft.questions();
-    assert!(open.iter().any(|it| it.text.contains("张三")), "{open:?}");
+    let mut samples = open.iter().flat_map(|it| &it.samples);
+    assert!(samples.any(|it| it.contains("张三")), "{open:?}");
     assert!(text.contains("进度") && !text.contains("张三"), "{text}");
 }
 

@@ -7,10 +7,12 @@ mod cells;
 mod changes;
 mod contract;
 mod drafts;
+mod entries;
 mod form;
 mod life;
 mod maps;
 mod node_context;
+mod questions;
 mod repayments;
 mod signs;
 

@@ -6,7 +6,7 @@ use interlock_tables::moment;
 use super::drafts::parsed;
 use super::{ID, form, options};
 use crate::loans::{LoanList, Options, Sharing};
-use crate::{Answer, Draft, Kind, Map, NodeContext, Setting, Source};
+use crate::{Draft, EntryId, Kind, Map, NodeContext, Setting, Source};
 
 const CONFIRMED: &str = "version = 2\nconfirmed = true\n\
     columns = { a = 'loan', b = 'id_number', c = 'days_overdue', d = 'closed_at' }\n";
@@ -72,9 +72,10 @@ fn only_a_new_map_must_say_whether_running_loans_are_shared() {
     let mut draft = Draft::read(&file, Kind::Loans, &Map::default()).expect("a table");
     form::fill(&mut draft, &[]);
     assert!(draft.confirm().is_none());
-    assert_eq!(draft.questions()[0].entry.line, "running_loans = \"\"");
+    let id = EntryId::Setting(Setting::RunningLoans);
+    assert_eq!(draft.questions()[0].id, id);
 
-    draft.answer(&Answer::Setting(Setting::RunningLoans, "shared".into()));
+    draft.choose(id, &["shared"]).expect("it is offered");
     draft.refresh(&file).expect("a table");
     let fields = draft
         .form
@@ -87,7 +88,7 @@ fn only_a_new_map_must_say_whether_running_loans_are_shared() {
             .any(|it| it.name == "granted_at" && it.is_open)
     );
     form::fill(&mut draft, &[]);
-    let saved = draft.confirm().expect("a map").save("map", "", &[]);
+    let saved = draft.confirm().expect("a map").save("map", "");
     assert_eq!(
         parsed(&saved.expect("a map").text).sharing(),
         Some(Sharing::Shared)

@@ -21,7 +21,7 @@ fn read(unit: &str, entries: &[&str], cells: &str) -> String {
         columns.join(", ")
     ));
     assert_eq!(
-        parsed(&map.save("map", "", &[]).expect("a map").text).amount_unit(),
+        parsed(&map.save("map", "").expect("a map").text).amount_unit(),
         map.amount_unit()
     );
     reports(

@@ -6,14 +6,17 @@ use interlock_client::ActivityKind;
 use interlock_i18n::{Message, msg};
 use interlock_import::customers::Others;
 use interlock_import::loans::Sharing;
-use interlock_import::{Answer, Draft, Error, Kind, loans};
+use interlock_import::{Control, Draft, Entry, Error, Kind, Section, loans};
 use interlock_tables::{Zone, moment};
 use serde::Deserialize;
 
+use super::causes;
 use super::plan::Request;
-use super::{causes, entries, form};
 use crate::effect::EffectSummary;
 use crate::problem::describe;
+
+/// The choice for a field that no column has.
+pub(super) const NONE: &str = "none";
 
 /// A form whose fields depend on the file.
 #[derive(Default, Deserialize)]
@@ -52,16 +55,41 @@ impl Fields {
         }
     }
 
-    /// A field's value, if it has one that differs from the one shown.
-    pub(super) fn changed(&self, name: &str, shown: Option<&str>) -> Option<String> {
-        Some(self.get(name))
-            .filter(|it| !it.is_empty() && Some(*it) != shown)
-            .map(str::to_owned)
+    /// The answer to an entry, if it differs from the current one or settles an open entry.
+    fn answer<'a>(&'a self, entry: &'a Entry) -> Option<Vec<&'a str>> {
+        let name = entry.id.to_string();
+        let selected = self.get(&name);
+        let is_ticked = |value: &str| self.has(&format!("{name}-{value}"));
+        let is_chosen = |value: &&str| {
+            *value == selected || (entry.control == Control::Several && is_ticked(value))
+        };
+
+        let choices = entry.choices.iter().map(|it| it.value.as_str());
+        let mut values = match entry.control {
+            Control::Text => vec![selected],
+            Control::Toggle => vec![entry.choices[usize::from(self.has(&name))].value.as_str()],
+            _ => choices.filter(is_chosen).collect(),
+        };
+        let days = self.get(&format!("{name}-days"));
+        if entry.control == Control::OneWithDays && !values.is_empty() && !days.is_empty() {
+            values.push(days);
+        }
+
+        let is_answered = !values.is_empty() || selected == NONE;
+        let is_wanted = if entry.section == Section::Sheets && self.has("reread") {
+            true
+        } else if entry.is_open {
+            is_answered
+        } else {
+            // A browser sends nothing for boxes that are not ticked.
+            (is_answered || entry.control == Control::Several) && values != entry.chosen
+        };
+        is_wanted.then_some(values)
     }
 }
 
-/// What a form has changed in a draft.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// What a form has changed in a draft, from least to most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Edit {
     Nothing,
     /// The time zone, or whether hidden rows are read.
@@ -72,69 +100,56 @@ pub(super) enum Edit {
 }
 
 /// Applies the person's corrections to the draft that was shown. After an error it is unchanged.
-pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<Edit, Trouble> {
-    let zone = fields
-        .get("zone")
-        .parse()
-        .map_err(|_| Trouble::Answer("ZONE"))?;
-    let mut days = fields
-        .0
-        .keys()
-        .filter(|it| it.starts_with("code") && it.ends_with("-days"));
-    if days.any(|it| fields.has(it) && fields.get(it).parse::<u16>().is_err()) {
-        return Err(Trouble::Answer("DAYS"));
-    }
+pub(super) fn correct(draft: &mut Draft, fields: &Fields) -> Result<Edit, Trouble> {
+    let entries = draft.entries();
+    let qualifiers = entries.iter().filter_map(|it| it.qualifiers.as_deref());
+    let answers: Vec<_> = qualifiers
+        .chain(&entries)
+        .filter_map(|entry| Some((entry, fields.answer(entry)?)))
+        .collect();
+    let changed: Vec<_> = answers
+        .iter()
+        .filter(|(entry, values)| *values != entry.chosen)
+        .map(|(entry, _)| entry.id)
+        .collect();
 
-    let mut edit = Edit::Entries;
-    let mut answers = entries::answers(fields, draft, kind);
-    let has_form = draft.form.is_some();
-    let mut qualifiers = if has_form {
-        Vec::new()
-    } else {
-        entries::qualifiers(fields, draft)
-    };
-
-    let sheets = || draft.sheets.iter().enumerate();
-    let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
-    let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
-    if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
-        let ticked = sheets().filter(|(index, _)| is_ticked(*index));
-        let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
-        if names.is_empty() {
-            return Err(Trouble::Answer("SHEETS"));
+    let mut corrected = draft.clone();
+    let mut edit = Edit::Nothing;
+    let mut taken_columns = Vec::new();
+    for (entry, mut values) in answers {
+        if changed.iter().any(|it| entry.id.depends_on(*it)) {
+            continue;
         }
-        // Other sheets may have other titles.
-        if is_changed || (answers.is_empty() && qualifiers.is_empty()) {
-            edit = Edit::Sheets;
-            answers.clear();
-            qualifiers.clear();
+        if entry.section == Section::Fields && !take_columns(entry, &mut values, &mut taken_columns)
+        {
+            continue;
         }
-        answers.push(Answer::Sheets(names));
+        corrected
+            .choose(entry.id, &values)
+            .map_err(Trouble::Other)?;
+        edit = edit.max(match entry.section {
+            Section::Options => Edit::Options,
+            Section::Sheets => Edit::Sheets,
+            _ => Edit::Entries,
+        });
     }
 
-    let options = (Some(zone), fields.has("hidden_rows"));
-    if answers.is_empty() && qualifiers.is_empty() {
-        let is_same = options == (Some(draft.zone().clone()), draft.map.read_hidden_rows);
-        edit = if is_same {
-            Edit::Nothing
-        } else {
-            Edit::Options
-        };
+    if corrected.has_form() && edit != Edit::Sheets {
+        corrected.accept_form();
+        edit = Edit::Entries;
     }
-    (draft.map.time_zone, draft.map.read_hidden_rows) = options;
-
-    // An answer that gives a column another field replaces these.
-    for (position, names) in qualifiers {
-        draft.qualify(position, &names);
-    }
-    for answer in &answers {
-        draft.answer(answer);
-    }
-    if has_form && edit != Edit::Sheets {
-        form::submit(draft, fields);
-        return Ok(Edit::Entries);
-    }
+    *draft = corrected;
     Ok(edit)
+}
+
+/// Leaves a column to the earlier field that it has just been chosen for: it may still be ticked for
+/// this one, and a BVN must not pass for a NIN. Returns whether this field still has an answer.
+fn take_columns<'a>(field: &Entry, columns: &mut Vec<&'a str>, taken: &mut Vec<&'a str>) -> bool {
+    let is_none = columns.is_empty();
+    let was_chosen = |column: &str| field.chosen.iter().any(|it| it == column);
+    columns.retain(|it| !(taken.contains(it) && (field.is_open || was_chosen(it))));
+    taken.extend(columns.iter().copied());
+    is_none || !field.is_open || !columns.is_empty()
 }
 
 /// The import that the answers describe.
@@ -200,7 +215,7 @@ impl From<Error> for Trouble {
                 ..
             } => {
                 let first = msg!(ui_import_exceeds_approval, id = import.to_string());
-                let first = EffectSummary::new(&measures[..]).appended_to(first);
+                let first = EffectSummary::of_changes(&measures).appended_to(first);
                 Self::Other(msg!(
                     ui_sentences,
                     first,

@@ -3,20 +3,18 @@
 use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
-use interlock_import::{Draft, Example, Form, Kind, RowOutcome};
-use interlock_tables::mask_identifiers;
+use interlock_import::{Draft, Entry, EntryId, Example, Kind, RowOutcome};
+use jiff::tz::TimeZone;
+
+pub(super) use interlock_import::shown;
 
 use super::answers::{Fields, Trouble};
 use super::causes;
-use super::entries::{self, IGNORE, MapEntry, MapSection};
-use super::field;
+use super::entries::{MapSection, tables};
 use super::form::FieldsForm;
 use super::job::{MapStatus, Stage, State, Upload};
 use crate::filters;
 use crate::staff::Staff;
-
-/// The most characters of a title or value that are shown.
-const MAX_SHOWN_CHARS: usize = 40;
 
 #[derive(Template)]
 #[template(path = "import/check.html")]
@@ -31,7 +29,9 @@ struct CheckPage<'a> {
     situation: &'static str,
     /// What has to be corrected in the map.
     requests: Vec<Message>,
-    sheets: Vec<(String, bool)>,
+    sheets: Option<Entry>,
+    hidden_rows: Option<Entry>,
+    zone: Option<Entry>,
     form: Option<FieldsForm>,
     /// The entries to check.
     groups: Vec<MapSection>,
@@ -61,7 +61,10 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
 
     let (trouble, examples) = match &state.stage {
         Stage::Checking(trouble) => (trouble.as_ref(), None),
-        Stage::Confirming(examples) => (None, Some(examples.iter().map(sentence).collect())),
+        Stage::Confirming(examples) => {
+            let sentences = examples.iter().map(|it| sentence(it, &staff.locale.zone));
+            (None, Some(sentences.collect()))
+        }
         _ => (None, None),
     };
     let situation = match (state.needs_confirmation(), state.map.is_confirmed()) {
@@ -72,24 +75,20 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         (true, _) => "DRAFT",
     };
 
-    let mut groups = entries::groups(draft, upload.kind);
-    let mut settled = Vec::new();
-    if draft.form.is_some() {
-        groups.clear();
-    } else if !matches!(situation, "DRAFT" | "EDITED") {
-        settled.extend(groups.iter_mut().map(|it| it.split_off_settled(|_| true)));
-    } else if draft.has_fields() {
-        // The first two tables have the columns.
-        settled.extend(
-            groups
-                .iter_mut()
-                .take(2)
-                .map(|it| it.split_off_settled(Form::shows)),
-        );
-    }
-    for list in [&mut groups, &mut settled] {
-        list.retain(|group| !group.entries.is_empty());
-    }
+    let mut entries = draft.entries();
+    let requests = requests(draft, &entries);
+    let mut take = |id: EntryId| entries.extract_if(.., |it| it.id == id).next();
+    let sheets = take(EntryId::Sheets);
+    let hidden_rows = take(EntryId::HiddenRows);
+    let zone = take(EntryId::TimeZone);
+    let form = draft
+        .has_form()
+        .then(|| FieldsForm::new(std::mem::take(&mut entries)));
+
+    let is_draft = matches!(situation, "DRAFT" | "EDITED");
+    let (to_check, settled) = entries
+        .into_iter()
+        .partition(|it| it.is_open || it.is_new || (is_draft && !it.is_on_form));
 
     let removals = match trouble {
         Some(Trouble::TooManyRemovals { missing, .. }) => Some(missing.to_string()),
@@ -110,89 +109,52 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         trouble: trouble.map(Trouble::message),
         draft,
         situation,
-        requests: requests(draft, &groups),
-        sheets: draft
-            .sheets
-            .iter()
-            .map(|(name, is_read)| (shown(name), *is_read))
-            .collect(),
-        groups,
-        settled,
+        requests,
+        sheets,
+        hidden_rows,
+        zone,
+        groups: tables(to_check),
+        settled: tables(settled),
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
         sharing: sharing_choices(staff),
         has_measure_column: draft.reads("applied_measure"),
-        form: draft.form.as_ref().map(|it| FieldsForm::new(draft, it)),
-        cautions: draft.cautions(shown),
+        form,
+        cautions: draft.cautions(),
         removals,
         today: today.unwrap_or_default(),
     })
 }
 
 fn sharing_choices(staff: &Staff) -> Vec<(&'static str, Message)> {
-    let choices = ["shared", "private"]
-        .into_iter()
-        .filter(|_| staff.uses_counter);
+    if !staff.uses_counter {
+        return Vec::new();
+    }
     let label = |it: &str| msg!(ui_import_setting_value, value = it.to_ascii_uppercase());
-    choices.map(|it| (it, label(it))).collect()
+    ["shared", "private"].map(|it| (it, label(it))).into()
 }
 
-/// Text from a file as it may appear on a page.
-pub(super) fn shown(text: &str) -> String {
-    shortened(&mask_identifiers(text))
-}
-
-pub(super) fn shortened(text: &str) -> String {
-    match text.char_indices().nth(MAX_SHOWN_CHARS) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
-}
-
-fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
+fn requests(draft: &Draft, entries: &[Entry]) -> Vec<Message> {
     let mut requests = Vec::new();
-    if let Some(form) = &draft.form {
-        let is_open = form.fields().iter().any(|it| it.is_open);
-        requests.extend(is_open.then(|| msg!(ui_import_problem, problem = "UNDECIDED")));
-        return requests;
+    if !draft.has_form() {
+        let problem = draft.problem.as_ref();
+        requests.extend(problem.map(|it| causes::message(&it.error.cause)));
+        requests.extend(draft.lost_columns());
     }
-    requests.extend(
-        draft
-            .problem
-            .iter()
-            .map(|it| causes::message(&it.error.cause)),
-    );
-    for (title, name) in &draft.gone {
-        let field = (*name != IGNORE).then(|| field(name));
-        requests.push(msg!(ui_import_gone, title = shown(title), field));
-    }
-    if groups
-        .iter()
-        .flat_map(|group| &group.entries)
-        .any(MapEntry::is_open)
-    {
+    if entries.iter().any(|it| it.is_open) {
         requests.push(msg!(ui_import_problem, problem = "UNDECIDED"));
-    }
-    for names in &draft.missing {
-        let fields = Message::list(names.iter().copied().map(field), msg!(ui_import_or));
-        requests.extend(fields.map(|fields| msg!(ui_import_needs, fields)));
     }
     requests
 }
 
 /// What a row says, and what the node would do about it.
-fn sentence(example: &Example) -> Message {
-    let cause = example.cause.as_ref().map(causes::message);
+fn sentence(example: &Example, zone: &TimeZone) -> Message {
+    let cause = example.cause.as_ref().map(|it| causes::in_zone(it, zone));
     let line = example.line.to_string();
     let first = match (example.fate, &example.key, example.state) {
         (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
             let days = msg!(days, count = example.days_overdue);
-            let mut row = msg!(
-                ui_import_example,
-                state,
-                key = shortened(key),
-                days = days.clone()
-            );
+            let mut row = msg!(ui_import_example, state, key, days = days.clone());
             if state == "CURRENT" || (example.days_overdue > 0 && state != "OVERDUE") {
                 row = msg!(ui_import_example_days, row, days);
             }

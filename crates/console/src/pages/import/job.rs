@@ -151,7 +151,7 @@ impl Upload {
         let mut started = None;
         let mut result = Ok(());
         self.state
-            .send_modify(|state| (started, result) = state.begin(self.kind, version, task));
+            .send_modify(|state| (started, result) = state.begin(version, task));
         let Some(task) = started else { return result };
         let caller = Caller {
             client: staff.client.clone(),
@@ -336,14 +336,14 @@ impl State {
     }
 
     /// Takes the form of the check page, and returns the task that it asks for.
-    fn submit(&mut self, kind: Kind, fields: Fields) -> Result<Task, Trouble> {
+    fn submit(&mut self, fields: Fields) -> Result<Task, Trouble> {
         let is_shared = |fields: &Fields| fields.sharing() == Some(Sharing::Shared);
         let starts_sharing = is_shared(&fields) && !is_shared(&self.answers);
         self.answers = Arc::new(fields);
         let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else {
             return Ok(Task::Inspect);
         };
-        let edit = answers::correct(draft, kind, &self.answers)?;
+        let edit = answers::correct(draft, &self.answers)?;
         match edit {
             // A person confirms only a map whose rows they have seen.
             Edit::Nothing => {
@@ -366,12 +366,7 @@ impl State {
     }
 
     /// Returns the task to run, if any, and whether the person gets what they asked for.
-    fn begin(
-        &mut self,
-        kind: Kind,
-        version: u64,
-        task: Task,
-    ) -> (Option<Task>, Result<(), Outdated>) {
+    fn begin(&mut self, version: u64, task: Task) -> (Option<Task>, Result<(), Outdated>) {
         if let Task::Apply(why) = &task {
             self.why.clone_from(why);
         }
@@ -384,7 +379,7 @@ impl State {
                 (task, Ok(()))
             }
             (Task::Apply(_), _) => (Task::Plan, Err(Outdated)),
-            (Task::Submit(fields), _) => match self.submit(kind, fields) {
+            (Task::Submit(fields), _) => match self.submit(fields) {
                 Ok(task) => (task, Ok(())),
                 Err(trouble) => {
                     self.stage = Stage::Checking(Some(trouble));

@@ -26,7 +26,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Form, Router};
 use interlock_i18n::{Message, msg};
-use interlock_import::{Error, Kind, Map, Progress};
+use interlock_import::{Error, Kind, Map, Progress, field_label as field};
 use serde::Deserialize;
 use tokio::sync::Semaphore;
 
@@ -239,7 +239,7 @@ async fn map(staff: Staff, Path(id): Path<String>) -> Page {
 }
 
 fn map_file(map: &Map, kind: &str) -> Page {
-    let saved = map.save("map", "", &[]).map_err(|_| {
+    let saved = map.save("map", "").map_err(|_| {
         Problem::Other(
             StatusCode::INTERNAL_SERVER_ERROR,
             msg!(ui_import_problem, problem = "FAILED"),
@@ -278,11 +278,6 @@ const fn kind_code(kind: Kind) -> &'static str {
         Kind::Customers => "CUSTOMERS",
         Kind::Activity => "ACTIVITY",
     }
-}
-
-/// The name of one of an import's columns.
-fn field(name: &str) -> Message {
-    msg!(ui_import_field, field = name.to_ascii_uppercase())
 }
 
 impl Shared {

@@ -430,10 +430,7 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
         msg!(ui_import_zone),
         Message::verbatim(draft.zone().to_string()),
     ));
-    for column in &draft.columns {
-        let title = || Message::verbatim(format!("“{}”", shown(&column.title)));
-        settings.extend(column.read_as.map(|name| (field(name), title())));
-    }
+    settings.extend(draft.read_columns());
     settings
 }
 

@@ -119,7 +119,7 @@ impl Destination<'_> {
             default.display()
         )))
         .await;
-        match line.as_deref().map(str::trim) {
+        match line.as_deref() {
             None => Err(Failure::new(Exit::Interrupted, "nothing was done")),
             Some("" | "y" | "Y" | "yes") => Ok(default.to_owned()),
             Some(name) => Ok(name.into()),
@@ -136,7 +136,7 @@ impl Destination<'_> {
             .await?;
         }
         let saved = map
-            .save(&name, before.as_deref().unwrap_or_default(), &[])
+            .save(&name, before.as_deref().unwrap_or_default())
             .map_err(failure)?;
         write(path, &saved.text)
     }

@@ -67,7 +67,6 @@ impl ImportArgs {
             let list = confirmation::List {
                 name: &self.file.display().to_string(),
                 source: &source,
-                kind,
                 as_of: reading.as_of.as_deref(),
             };
             let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await?;

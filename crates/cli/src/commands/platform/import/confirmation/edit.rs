@@ -1,330 +1,206 @@
-//! Asks for the value of one entry of a draft. An empty answer leaves the entry as it is.
+//! Asks for the answer to one entry of a draft. An empty line leaves the entry as it is.
 
 use std::fmt::Write as _;
-use std::num::NonZeroU16;
 
-use interlock_i18n::{Language, msg};
-use interlock_import::{
-    Answer, CodeMeaning, Draft, DraftColumn, DraftTerm, Kind, Question, Setting, Source,
-    describe_field,
-};
-use interlock_tables::mask_identifiers;
+use interlock_i18n::Language::English;
+use interlock_i18n::msg;
+use interlock_import::{Choice, Control, Draft, Entry, Section, Source};
 
 use super::super::failure;
-use super::view::{Entry, explanation, setting_name, setting_value};
 use super::{numbered, read_line};
-use crate::exit::Failure;
+use crate::exit::{Failure, say};
 use crate::output::printable;
 
-/// `None` if the person gave no answer.
-type Reply<T> = Result<Option<T>, Failure>;
+/// What a person types for the last line of a menu, which leads to another menu.
+const ALL: &str = "all";
+const QUALIFIERS: &str = "qualifiers";
 
-/// Asks each open question once, including those that an answer raises.
-pub(super) async fn answer_questions(
-    draft: &mut Draft,
-    kind: Kind,
-    source: &Source,
-) -> anyhow::Result<()> {
+/// Which choices a menu has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Menu {
+    Likely,
+    All,
+}
+
+/// Asks each open question once, including those that an answer raises. The file is read again
+/// after each round.
+pub(super) async fn answer_questions(draft: &mut Draft, source: &Source) -> anyhow::Result<()> {
     let mut asked = Vec::new();
-    while draft.form.is_none() {
+    while !draft.has_form() {
         let mut questions = draft.questions();
-        questions.retain(|it| !it.choices.is_empty() && !asked.contains(&it.text));
-        let changes_others =
-            |it: &Question| matches!(it.choices[0].1, Answer::Columns(_) | Answer::Term { .. });
-        // Answers about columns and captions change the other questions. So they come first,
-        // and the file is read once for each group.
-        if questions.iter().any(|it| column_of(it, draft).is_some()) {
-            questions.retain(|it| column_of(it, draft).is_some());
-        } else if questions.iter().any(changes_others) {
-            questions.retain(changes_others);
-        }
-        if questions.is_empty() {
+        questions.retain(|it| !asked.contains(&it.question));
+        let Some(round) = questions.first().map(|it| it.round) else {
             break;
-        }
-        for question in questions {
-            if let Some(answer) = ask_question(&question, draft, kind).await? {
-                draft.answer(&answer);
-            }
-            asked.push(question.text);
+        };
+        for entry in questions.into_iter().filter(|it| it.round == round) {
+            answer(draft, &entry, Menu::Likely).await?;
+            asked.push(entry.question);
         }
         draft.refresh(source).map_err(failure)?;
     }
     Ok(())
 }
 
-/// Changes one entry. The draft has to be refreshed afterwards.
-pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Result<(), Failure> {
-    let answer = match entry {
-        Entry::Column(column) => field(draft, column, kind).await?,
-        Entry::Code { column, code } => meaning(&draft.columns[column], code).await?,
-        Entry::Setting(index) if draft.settings[index].setting == Setting::AmountUnit => unit()
-            .await?
-            .map(|unit| Answer::Setting(Setting::AmountUnit, unit)),
-        Entry::Setting(index) => {
-            let detected = &draft.settings[index];
-            let choices: Vec<_> = detected
-                .choices
-                .iter()
-                .map(|value| (setting_value(detected, value), value.clone()))
-                .collect();
-            let question = format!("Format: {}", setting_name(detected.setting));
-            let value = choose(&question, &choices).await?;
-            value.map(|value| Answer::Setting(detected.setting, value))
+/// Asks about one entry, and gives the answer to the draft.
+pub(super) async fn answer(draft: &mut Draft, entry: &Entry, menu: Menu) -> Result<(), Failure> {
+    match entry.control {
+        Control::One | Control::OneWithDays | Control::OneOrFactor => {
+            choose_one(draft, entry, menu).await
         }
-        Entry::Unit { column } => {
-            let title = draft.columns[column].title.clone();
-            unit().await?.map(|unit| Answer::Unit { title, unit })
+        Control::Optional | Control::Several => choose_several(draft, entry).await,
+        Control::Toggle => {
+            let other = &entry.choices[usize::from(entry.has_chosen(&entry.choices[0]))];
+            accept(draft, entry, &other.value);
+            Ok(())
         }
-        Entry::Term(index) => term(&draft.terms[index]).await?,
-        Entry::Sheets => sheets(draft).await?,
-        Entry::TimeZone => {
-            let request = "Type the dates' time zone, such as Asia/Jakarta or +07:00: ";
-            let zone = ask("", request, |text| text.parse().ok()).await?;
-            draft.map.time_zone = zone.or(draft.map.time_zone.take());
-            None
+        Control::Text => {
+            let request = format!("{}: ", entry.label.text(English));
+            let parse = |text: &str| draft.choose(entry.id, &[text]).ok();
+            ask(&introduction(entry, &[]), &request, parse).await?;
+            Ok(())
         }
-        Entry::HiddenRows => {
-            draft.map.read_hidden_rows = !draft.map.read_hidden_rows;
-            None
-        }
+    }
+}
+
+/// An entry's question, with its hint and samples.
+pub(super) fn question(entry: &Entry) -> String {
+    let text = entry.text().text(English);
+    if entry.samples.is_empty() || matches!(entry.section, Section::Codes(..)) {
+        return text;
+    }
+    format!("{text} The file has: {}", entry.samples.join("; "))
+}
+
+/// A choice is made by its number or by its value.
+async fn choose_one(draft: &mut Draft, entry: &Entry, menu: Menu) -> Result<(), Failure> {
+    let mut lines: Vec<_> = entry
+        .choices
+        .iter()
+        .filter(|it| menu == Menu::All || it.is_likely)
+        .map(line)
+        .collect();
+    let next = if lines.len() < entry.choices.len() {
+        lines.push((ALL, "Another field: show all".to_owned()));
+        entry
+    } else if let Some(qualifiers) = &entry.qualifiers {
+        lines.push((QUALIFIERS, qualifiers.label.text(English)));
+        qualifiers.as_ref()
+    } else {
+        entry
     };
 
-    if let Some(answer) = answer {
-        draft.answer(&answer);
+    let takes_factor = entry.control == Control::OneOrFactor && menu == Menu::All;
+    let factor = if takes_factor {
+        " or a larger factor"
+    } else {
+        ""
+    };
+    let request = format!("Type 1 to {}{factor}, or Enter to skip: ", lines.len());
+    let parse = |text: &str| {
+        let line = if text.parse::<u64>().is_ok() {
+            numbered(&lines, text)
+        } else {
+            lines.iter().find(|it| it.0.eq_ignore_ascii_case(text))
+        };
+        match line {
+            Some((value, _)) => Some((*value).to_owned()),
+            None if takes_factor && draft.choose(entry.id, &[text]).is_ok() => {
+                Some(text.to_owned())
+            }
+            None => None,
+        }
+    };
+    let Some(value) = ask(&introduction(entry, &lines), &request, parse).await? else {
+        return Ok(());
+    };
+
+    let choice = entry.choices.iter().find(|it| it.value == value);
+    match choice {
+        Some(choice) => accept(draft, entry, &choice.value),
+        None if takes_factor => {}
+        None => Box::pin(answer(draft, next, Menu::All)).await?,
+    }
+    if choice.is_some_and(|it| it.takes_days) {
+        let request = format!("{}: ", msg!(ui_import_code_days).text(English));
+        let parse = |days: &str| draft.choose(entry.id, &[&value, days]).ok();
+        ask("", &request, parse).await?;
     }
     Ok(())
 }
 
-/// A question about one column lists only its likely fields, so a last choice leads to all others.
-async fn ask_question(question: &Question, draft: &mut Draft, kind: Kind) -> Reply<Answer> {
-    let column = column_of(question, draft);
-    let choice = |(label, answer): &(String, Answer)| match answer {
-        Answer::Code { meaning, .. } => (explained(meaning.code), Some(answer.clone())),
-        _ => (label.clone(), Some(answer.clone())),
-    };
-    let mut choices: Vec<_> = question.choices.iter().map(choice).collect();
-    choices.extend(column.map(|_| ("another field: show all".to_owned(), None)));
-    match (choose(&question.text, &choices).await?, column) {
-        (Some(None), Some(column)) => field(draft, column, kind).await,
-        (answer, _) if question.takes_days => with_days(answer.flatten()).await,
-        (answer, _) => Ok(answer.flatten()),
+/// The choices are made by their numbers, and 0 chooses none.
+async fn choose_several(draft: &mut Draft, entry: &Entry) -> Result<(), Failure> {
+    let numbers = || (1_usize..).zip(&entry.choices);
+    let lines: Vec<_> = entry.choices.iter().map(line).collect();
+    let mut menu = introduction(entry, &lines) + "  0  none\n";
+    let current: Vec<_> = numbers()
+        .filter(|it| entry.has_chosen(it.1))
+        .map(|it| it.0.to_string())
+        .collect();
+    if !current.is_empty() {
+        let _ = writeln!(menu, "Your answer replaces: {}", current.join(", "));
     }
-}
 
-/// The position of the one column that a question is about.
-fn column_of(question: &Question, draft: &Draft) -> Option<usize> {
-    match question.choices.first() {
-        Some((_, Answer::Columns(entries))) if entries.len() == 1 && entries[0].1 == "ignore" => {
-            draft.columns.iter().position(|it| it.title == entries[0].0)
+    let (most, expected) = match entry.control {
+        Control::Several => (usize::MAX, "one or more numbers"),
+        _ => (1, "a number"),
+    };
+    let request = format!("{}, type {expected}: ", entry.label.text(English));
+    let parse = |text: &str| {
+        if text == "0" || text.eq_ignore_ascii_case("none") {
+            return draft.choose(entry.id, &[]).ok();
         }
-        _ => None,
-    }
-}
-
-fn explained(code: &str) -> String {
-    format!("{code:17}  {}", explanation(code))
-}
-
-/// Asks for a column's field. A last choice keeps that, and changes the qualifiers in the draft.
-async fn field(draft: &mut Draft, position: usize, kind: Kind) -> Reply<Answer> {
-    let column = &draft.columns[position];
-    let label = |name: &str, description: &str| format!("{name:18}  {description}");
-    let choice = |name: &'static str| {
-        let description = Some(describe_field(name))
-            .filter(|it| *it != name)
-            .unwrap_or_default();
-        (
-            label(name, description),
-            Some(Answer::Columns(vec![(column.title.clone(), name)])),
-        )
-    };
-    let mut choices: Vec<_> = ["ignore"]
-        .into_iter()
-        .chain(kind.column_names())
-        .map(choice)
-        .collect();
-    if !column.qualifier_choices().is_empty() {
-        choices.push((
-            label(
-                "qualifiers",
-                "keep the field, and say what exactly it holds",
-            ),
-            None,
-        ));
-    }
-
-    let question = format!("What is column \"{}\"?", mask_identifiers(&column.title));
-    let Some(answer) = choose(&question, &choices).await? else {
-        return Ok(None);
-    };
-    if answer.is_none()
-        && let Some(names) = qualifiers(column).await?
-    {
-        draft.qualify(position, &names);
-    }
-    Ok(answer)
-}
-
-async fn qualifiers(column: &DraftColumn) -> Reply<Vec<&'static str>> {
-    let choice = |(name, _): (&'static str, bool)| {
-        let description = msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase());
-        (
-            format!("{name:11}  {}", description.text(Language::English)),
-            Some(name),
-        )
-    };
-    let mut choices = vec![("none of these".to_owned(), None)];
-    choices.extend(column.qualifier_choices().into_iter().map(choice));
-    let chosen = choose_several("What exactly does the column hold?", &choices).await?;
-    Ok(chosen.map(|names| names.into_iter().flatten().collect()))
-}
-
-async fn unit() -> Reply<String> {
-    let request =
-        "Type how much of your currency an amount of 1 is, such as 1000 or 0.01, or unknown: ";
-    ask("", request, |text| {
-        Setting::AmountUnit
-            .check(text)
-            .is_ok()
-            .then(|| text.to_owned())
-    })
-    .await
-}
-
-async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
-    let entry = &column.codes[index];
-    let choice = |&code: &&'static str| {
-        let title = column.title.clone();
-        let value = entry.value.clone();
-        (
-            explained(code),
-            Answer::Code {
-                title,
-                value,
-                meaning: CodeMeaning { code, days: None },
-            },
-        )
-    };
-    let choices: Vec<_> = column.code_choices.iter().map(choice).collect();
-    let question = format!("What does \"{}\" mean?", mask_identifiers(&entry.value));
-    let answer = choose(&question, &choices).await?;
-    let has_days = entry.meaning.is_some_and(|it| it.days.is_some());
-    if entry.takes_days || has_days {
-        with_days(answer).await
-    } else {
-        Ok(answer)
-    }
-}
-
-async fn term(
-    DraftTerm {
-        kind, text, sample, ..
-    }: &DraftTerm,
-) -> Reply<Answer> {
-    let choice = |&meaning: &&'static str| {
-        (
-            kind.describe(meaning).to_owned(),
-            Answer::Term {
-                kind: *kind,
-                text: text.clone(),
-                meaning,
-            },
-        )
-    };
-    let choices: Vec<_> = kind.choices().iter().map(choice).collect();
-    choose(&format!("What does \"{sample}\" mean?"), &choices).await
-}
-
-/// Adds the number of days to an answer that says that a status means OVERDUE.
-async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
-    if let Some(Answer::Code {
-        meaning: CodeMeaning {
-            code: "OVERDUE",
-            days,
-        },
-        ..
-    }) = &mut answer
-    {
-        let request = "At least how many days overdue is such a loan? ";
-        *days = ask("", request, |text| text.parse().ok().map(NonZeroU16::get)).await?;
-    }
-    Ok(answer)
-}
-
-async fn sheets(draft: &Draft) -> Reply<Answer> {
-    let choices: Vec<_> = draft
-        .sheets
-        .iter()
-        .map(|(name, _)| (mask_identifiers(name), name.clone()))
-        .collect();
-    Ok(choose_several("Which sheets have the list?", &choices)
-        .await?
-        .map(Answer::Sheets))
-}
-
-/// The choices with the typed numbers, each once and in the order of the menu.
-async fn choose_several<T: Clone + PartialEq>(
-    question: &str,
-    choices: &[(String, T)],
-) -> Reply<Vec<T>> {
-    let parse = |text: &str| {
-        let numbers = text.split([' ', ',']).filter(|it| !it.is_empty());
-        let typed: Vec<_> = numbers
-            .map(|it| numbered(choices, it))
+        let typed: Vec<_> = text
+            .split([' ', ',', '+'])
+            .filter(|it| !it.is_empty())
+            .map(|it| numbered(&lines, it).map(|it| it.0))
             .collect::<Option<_>>()?;
-        let chosen = choices
-            .iter()
-            .filter(|it| typed.contains(it))
-            .map(|it| it.1.clone());
-        (!typed.is_empty()).then(|| chosen.collect())
+        let values = lines.iter().map(|it| it.0);
+        let chosen: Vec<_> = values.filter(|it| typed.contains(it)).collect();
+        if !(1..=most).contains(&chosen.len()) {
+            return None;
+        }
+        draft.choose(entry.id, &chosen).ok()
     };
-    let labels = choices.iter().map(|it| it.0.clone());
-    ask(&menu(question, labels), "Type one or more numbers: ", parse).await
+    ask(&menu, &request, parse).await?;
+    Ok(())
 }
 
-/// A choice is made by its number, or by the first word of its label if no other begins with that.
-async fn choose<T: Clone>(question: &str, choices: &[(String, T)]) -> Reply<T> {
-    if choices.is_empty() {
-        return Ok(None);
+fn accept(draft: &mut Draft, entry: &Entry, value: &str) {
+    if let Err(problem) = draft.choose(entry.id, &[value]) {
+        say(&problem.text(English));
     }
-    let named = |text: &str| {
-        let mut matches = choices.iter().filter(|(label, _)| {
-            label
-                .split([' ', ','])
-                .next()
-                .is_some_and(|word| word.eq_ignore_ascii_case(text))
-        });
-        let first = matches.next()?;
-        matches.next().is_none().then_some(first)
-    };
-    let parse = |text: &str| {
-        numbered(choices, text)
-            .or_else(|| named(text))
-            .map(|it| it.1.clone())
-    };
-    let request = format!("Type 1 to {}, or Enter to skip: ", choices.len());
-    ask(
-        &menu(question, choices.iter().map(|it| it.0.clone())),
-        &request,
-        parse,
-    )
-    .await
 }
 
-pub(super) fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {
-    let mut text = format!("\n{}\n", printable(question));
-    for (number, label) in (1..).zip(labels) {
-        let _ = writeln!(text, "{number:>3}  {}", printable(label.trim_end()));
+/// A line of a menu: a value, and what it means.
+fn line(choice: &Choice) -> (&str, String) {
+    (&choice.value, choice.text().text(English))
+}
+
+/// The question and its menu. Fields and codes are also shown by their names in a map.
+fn introduction(entry: &Entry, lines: &[(&str, String)]) -> String {
+    let has_names = matches!(
+        entry.section,
+        Section::Columns | Section::Unread | Section::Codes(..)
+    );
+    let width = lines.iter().map(|it| it.0.len()).max().unwrap_or_default();
+    let mut text = format!("\n{}\n", printable(&question(entry)));
+    for (number, (value, meaning)) in (1..).zip(lines) {
+        let _ = if has_names {
+            writeln!(text, "{number:>3}  {value:width$}  {}", printable(meaning))
+        } else {
+            writeln!(text, "{number:>3}  {}", printable(meaning))
+        };
     }
     text
 }
 
 /// Repeats the request until the answer is empty or valid.
-pub(super) async fn ask<T>(
+async fn ask<T>(
     introduction: &str,
     request: &str,
-    parse: impl Fn(&str) -> Option<T>,
-) -> Reply<T> {
+    mut parse: impl FnMut(&str) -> Option<T>,
+) -> Result<Option<T>, Failure> {
     let mut line = read_line(&format!("{introduction}{request}")).await?;
     while !line.is_empty() {
         if let Some(value) = parse(&line) {

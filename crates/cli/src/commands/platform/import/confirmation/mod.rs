@@ -8,9 +8,10 @@ mod view;
 
 use std::env;
 
-use interlock_import::{Draft, Error, Example, Input, Kind, Map, Source};
+use interlock_import::{Draft, Entry, Error, Example, Input, Map, Source};
 
-use self::view::{Entry, Scope, Screen};
+use self::edit::Menu;
+use self::view::{Scope, Screen};
 use super::failure;
 use crate::consent::{is_interactive, prompt};
 use crate::exit::{Exit, Failure};
@@ -20,7 +21,6 @@ use crate::output::quoted;
 pub(in crate::commands) struct List<'a> {
     pub name: &'a str,
     pub source: &'a Source,
-    pub kind: Kind,
     /// The date that the command line gives a list of loans.
     pub as_of: Option<&'a str>,
 }
@@ -29,7 +29,7 @@ pub(in crate::commands) struct List<'a> {
 enum Command {
     Confirm(Box<Map>),
     AnswerQuestions,
-    Change(Entry),
+    Change(Box<Entry>),
     ShowForm,
     ShowAll,
 }
@@ -70,7 +70,6 @@ pub(in crate::commands) async fn confirm(
     List {
         name,
         source,
-        kind,
         as_of,
     }: List<'_>,
     mut draft: Draft,
@@ -85,13 +84,13 @@ pub(in crate::commands) async fn confirm(
     let mut examples = Ok(Vec::new());
 
     loop {
-        while draft.form.is_some() {
+        while draft.has_form() {
             let before = draft.map.clone();
             form::fill(name, &mut draft).await?;
             if draft.map != before {
                 draft.refresh(source).map_err(failure)?;
             }
-            edit::answer_questions(&mut draft, kind, source).await?;
+            edit::answer_questions(&mut draft, source).await?;
         }
 
         let map = draft.confirm();
@@ -105,7 +104,6 @@ pub(in crate::commands) async fn confirm(
 
         let screen = Screen {
             name,
-            kind,
             as_of,
             draft: &draft,
             scope,
@@ -114,10 +112,10 @@ pub(in crate::commands) async fn confirm(
         match read_command(&screen).await? {
             Command::Confirm(map) => return Ok(*map),
             Command::ShowAll => scope = Scope::All,
-            Command::AnswerQuestions => edit::answer_questions(&mut draft, kind, source).await?,
+            Command::AnswerQuestions => edit::answer_questions(&mut draft, source).await?,
             Command::ShowForm => draft.open_form(),
             Command::Change(entry) => {
-                edit::change(&mut draft, kind, entry).await?;
+                edit::answer(&mut draft, &entry, Menu::All).await?;
                 draft.refresh(source).map_err(failure)?;
             }
         }
@@ -125,7 +123,7 @@ pub(in crate::commands) async fn confirm(
 }
 
 async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
-    let entries = screen.entries();
+    let entries = screen.draft.entries();
     let mut map = screen.draft.confirm();
     let has_questions = !screen.draft.questions().is_empty();
     let has_form = screen.draft.has_fields() && screen.scope == Scope::All;
@@ -151,7 +149,7 @@ async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
             "f" => has_form.then_some(Command::ShowForm),
             "a" => Some(Command::ShowAll),
             "" => has_questions.then_some(Command::AnswerQuestions),
-            number => numbered(&entries, number).copied().map(Command::Change),
+            number => numbered(&entries, number).map(|it| Command::Change(it.clone().into())),
         };
         match command {
             Some(command) => return Ok(command),
@@ -167,10 +165,7 @@ fn numbered<'a, T>(items: &'a [T], number: &str) -> Option<&'a T> {
 
 /// Prompts for a line, and fails at the end of stdin.
 async fn read_line(text: &str) -> Result<String, Failure> {
-    prompt(text)
-        .await
-        .map(|line| line.trim().to_owned())
-        .ok_or_else(stopped)
+    prompt(text).await.ok_or_else(stopped)
 }
 
 fn stopped() -> Failure {

@@ -233,7 +233,6 @@ impl ListReader {
         let shown = confirmation::List {
             name: file,
             source,
-            kind: Kind::Loans,
             as_of: Some(date),
         };
         let map = confirmation::confirm(shown, draft, preview).await?;

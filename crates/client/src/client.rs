@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use interlock_rules::charter::Charters;
 use interlock_wire::{WARNING_HEADER, v1};
 use tokio::runtime::Handle;
@@ -25,10 +26,11 @@ use crate::{Error, NodeAddress, Rpc};
 
 /// How often a call is made, the first time included.
 const MAX_ATTEMPTS: u32 = 4;
-/// The wait before the second attempt; it doubles with each.
-const FIRST_RETRY: Duration = Duration::from_millis(100);
-/// The doubling stops here.
-const MAX_BACK_OFF: Duration = Duration::from_millis(400);
+/// The waits between the attempts of a call.
+const BACK_OFF: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(100))
+    .with_max_delay(Duration::from_millis(400))
+    .without_max_times();
 /// The longest wait that is worth it: a node that is busy asks for less.
 const MAX_RETRY: Duration = Duration::from_secs(10);
 /// The default of [`Options::timeout`].
@@ -208,7 +210,7 @@ impl Client {
             1
         };
         let deadline = self.deadline();
-        let mut back_off = FIRST_RETRY;
+        let mut delays = BACK_OFF.build();
         let mut attempt = 0;
         let mut outage = None;
 
@@ -220,6 +222,7 @@ impl Client {
             };
 
             attempt += 1;
+            let back_off = delays.next().expect("the delays are endless");
             let requested = error.refusal().and_then(|refusal| refusal.retry_after);
             let is_retried = error.is_transient() && !self.has_several_nodes();
             let Some(delay) = requested.or_else(|| is_retried.then_some(back_off)) else {
@@ -241,7 +244,6 @@ impl Client {
             }
 
             tokio::time::sleep(delay).await;
-            back_off = (back_off * 2).min(MAX_BACK_OFF);
         }
     }
 

@@ -8,6 +8,7 @@ use std::pin::Pin;
 use std::task::Poll;
 use std::time::Duration;
 
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use interlock_wire::v1::{self, DegradedReason};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tonic::Response;
@@ -23,10 +24,11 @@ use crate::{Client, Error, Rpc};
 /// How long a hedged call waits before it asks another node. A standby needs 250 ms to answer an
 /// application check without its leader.
 const HEDGE_AFTER: Duration = Duration::from_millis(300);
-/// The wait once every node has failed; it doubles up to [`MAX_BACK_OFF`].
-const FIRST_BACK_OFF: Duration = Duration::from_millis(25);
-/// The longest wait between two attempts, and so the most that a write adds to an election.
-const MAX_BACK_OFF: Duration = Duration::from_millis(250);
+/// The waits once every node has failed. The longest is the most that a write adds to an election.
+const BACK_OFF: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(25))
+    .with_max_delay(Duration::from_millis(250))
+    .without_max_times();
 
 /// A response, and the node that gave it.
 pub(crate) type Answer = Result<(usize, AnyResponse), Error>;
@@ -194,10 +196,10 @@ impl Client {
     }
 
     fn back_off(&self, failures: usize) -> Duration {
-        let doublings = failures.checked_sub(self.nodes.count());
-        doublings.map_or(Duration::ZERO, |n| {
-            MAX_BACK_OFF.min(FIRST_BACK_OFF * (1 << n.min(8)))
-        })
+        let retries = failures.checked_sub(self.nodes.count());
+        retries
+            .and_then(|n| BACK_OFF.build().nth(n))
+            .unwrap_or_default()
     }
 }
 

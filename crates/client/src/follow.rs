@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{
     WatchDecisionsRequest, WatchDecisionsResponse, WatchJournalRequest, WatchJournalResponse,
@@ -15,10 +16,11 @@ use crate::failover::is_locally_degraded;
 use crate::nodes::AVOID_DEGRADED_STREAM;
 use crate::{Client, Error, NodeAddress, Rpc};
 
-/// The wait before the first attempt to come back; it doubles up to [`MAX_BACK_OFF`].
-const FIRST_BACK_OFF: Duration = Duration::from_millis(250);
-/// The longest wait between two attempts.
-const MAX_BACK_OFF: Duration = Duration::from_secs(5);
+/// The waits before the attempts to reconnect.
+const BACK_OFF: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(250))
+    .with_max_delay(Duration::from_secs(5))
+    .without_max_times();
 /// How long a stream with heartbeats may be silent: three of them.
 pub(crate) const MAX_SILENCE: Duration = Duration::from_secs(15);
 /// How long a node may send nothing while it reads a snapshot or a backlog, which have no heartbeats.
@@ -302,11 +304,11 @@ impl<W: Watch> Follower<W> {
     }
 
     async fn reconnect(&mut self) -> Result<(), Error> {
-        let mut wait = FIRST_BACK_OFF;
+        let mut delays = BACK_OFF.build();
         loop {
-            tokio::time::sleep(wait).await;
+            tokio::time::sleep(delays.next().expect("the delays are endless")).await;
             match self.connect().await {
-                Err(error) if is_resumable(&error) => wait = (wait * 2).min(MAX_BACK_OFF),
+                Err(error) if is_resumable(&error) => {}
                 result => return result,
             }
         }

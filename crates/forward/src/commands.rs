@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{error, info, warn};
 
-use crate::backoff::Backoff;
+use crate::backoff::backoff_up_to;
 use crate::config::{Config, Misconfigured, Target};
 use crate::destination::{Connector, Destination as _, Superseded};
 use crate::metrics::Metrics;
@@ -98,7 +98,7 @@ async fn forward(
     connector: &impl Connector,
     metrics: &Arc<Metrics>,
 ) -> anyhow::Error {
-    let mut backoff = Backoff::up_to(MAX_REOPEN_BACKOFF);
+    let mut backoff = backoff_up_to(MAX_REOPEN_BACKOFF);
     let mut has_opened = false;
     loop {
         let error = match connector.open(metrics).await {
@@ -122,7 +122,7 @@ async fn forward(
                 metrics.deactivate();
 
                 if opened.elapsed() > MAX_REOPEN_BACKOFF {
-                    backoff.reset();
+                    backoff = backoff_up_to(MAX_REOPEN_BACKOFF);
                 }
                 error
             }
@@ -136,7 +136,7 @@ async fn forward(
             info!("taking over: the other forwarder is silent");
         } else {
             metrics.failures.inc();
-            let wait = backoff.failed();
+            let wait = backoff.next().unwrap_or(MAX_REOPEN_BACKOFF);
             error!("{connector}: {error:#}; retrying in {wait:?}");
             sleep(wait).await;
         }

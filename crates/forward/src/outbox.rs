@@ -6,12 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use backon::ExponentialBackoff;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 use tracing::warn;
 
-use crate::backoff::{Backoff, FIRST_BACKOFF};
+use crate::backoff::{FIRST_BACKOFF, backoff_up_to};
 use crate::destination::Destination;
 use crate::event::{Change, Event, sequence_after};
 use crate::metrics::Metrics;
@@ -59,7 +60,7 @@ pub(crate) struct Outbox<'a, D> {
 
 struct Queue {
     events: VecDeque<Arc<Pending>>,
-    backoff: Backoff,
+    backoff: ExponentialBackoff,
 }
 
 struct Pending {
@@ -176,7 +177,7 @@ impl<'a, D: Destination> Outbox<'a, D> {
                 self.fresh.push_back(change.reference.clone());
                 Queue {
                     events: VecDeque::new(),
-                    backoff: Backoff::up_to(MAX_RETRY_BACKOFF),
+                    backoff: backoff_up_to(MAX_RETRY_BACKOFF),
                 }
             });
         let event = Event::measure(self.source, sequence, &change);
@@ -223,7 +224,8 @@ impl<'a, D: Destination> Outbox<'a, D> {
             .get_mut(reference)
             .expect("an event in flight heads its queue");
         if let Err(error) = result {
-            let at = Instant::now() + queue.backoff.failed().saturating_sub(FIRST_BACKOFF);
+            let wait = queue.backoff.next().unwrap_or(MAX_RETRY_BACKOFF);
+            let at = Instant::now() + wait.saturating_sub(FIRST_BACKOFF);
             self.retries
                 .insert((at, pending.sequence), reference.clone());
             self.report(
@@ -235,7 +237,7 @@ impl<'a, D: Destination> Outbox<'a, D> {
         metrics.delivered.inc();
         self.unacknowledged.remove(&pending.sequence);
         queue.events.pop_front();
-        queue.backoff.reset();
+        queue.backoff = backoff_up_to(MAX_RETRY_BACKOFF);
         if queue.events.is_empty() {
             self.queues.remove(reference);
             return self.destination.record_delivered(&pending.change);

@@ -7,6 +7,7 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use backon::ExponentialBackoff;
 use interlock_client::v1::watch_decisions_response::Kind;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Error, Start, v1};
@@ -14,7 +15,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
-use crate::backoff::Backoff;
+use crate::backoff::backoff_up_to;
 use crate::config::Config;
 use crate::event::Change;
 use crate::metrics::Metrics;
@@ -46,7 +47,7 @@ pub(crate) struct Source<'a> {
     loss_acknowledged_at: Option<i64>,
     resync_due: Instant,
     resync_not_before: Instant,
-    backoff: Backoff,
+    backoff: ExponentialBackoff,
 }
 
 impl<'a> Source<'a> {
@@ -68,7 +69,7 @@ impl<'a> Source<'a> {
             loss_acknowledged_at: None,
             resync_due: Instant::now(),
             resync_not_before: Instant::now(),
-            backoff: Backoff::up_to(MAX_RECONNECT_BACKOFF),
+            backoff: backoff_up_to(MAX_RECONNECT_BACKOFF),
         }
     }
 
@@ -88,7 +89,7 @@ impl<'a> Source<'a> {
             } else {
                 warn!("{error}; reconnecting");
             }
-            sleep(self.backoff.failed()).await;
+            sleep(self.backoff.next().unwrap_or(MAX_RECONNECT_BACKOFF)).await;
         }
     }
 
@@ -130,7 +131,7 @@ impl<'a> Source<'a> {
                 }
             }
             self.advance(cursor.clone()).await;
-            self.backoff.reset();
+            self.backoff = backoff_up_to(MAX_RECONNECT_BACKOFF);
             let now = Instant::now();
             let is_due = now >= self.resync_due || self.mirror.needs_snapshot();
             let may_resync = now >= self.resync_not_before && self.trust() != Trust::Degraded;

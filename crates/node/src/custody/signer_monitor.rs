@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
@@ -12,8 +13,11 @@ use crate::system::threads::run_blocking;
 use crate::transport::Credentials;
 
 const POLL_EVERY: Duration = Duration::from_secs(5);
-/// The first pause in an outage. It doubles up to [`POLL_EVERY`].
-const FIRST_RETRY: Duration = Duration::from_millis(500);
+/// The pauses in an outage.
+const BACK_OFF: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(500))
+    .with_max_delay(POLL_EVERY)
+    .without_max_times();
 
 /// Runs until the node shuts down.
 pub(crate) async fn monitor_signer(
@@ -23,11 +27,10 @@ pub(crate) async fn monitor_signer(
     shutdown: CancellationToken,
 ) {
     let polling = async {
-        let mut retry = FIRST_RETRY;
+        let mut delays = BACK_OFF.build();
         loop {
             if signer.has_outage() || credentials.current().is_none() {
-                sleep(retry).await;
-                retry = (retry * 2).min(POLL_EVERY);
+                sleep(delays.next().unwrap_or(POLL_EVERY)).await;
                 // Only a signature shows that the outage is over, and this one cannot fork the feed.
                 let keys = keys.clone();
                 if let Ok(Ok(identity)) = run_blocking(move || keys.fresh()).await {
@@ -35,14 +38,11 @@ pub(crate) async fn monitor_signer(
                 }
             } else {
                 sleep(POLL_EVERY).await;
-                retry = FIRST_RETRY;
+                delays = BACK_OFF.build();
                 let signer = signer.clone();
                 let _ = run_blocking(move || signer.probe()).await;
             }
         }
     };
-    tokio::select! {
-        () = polling => {}
-        () = shutdown.cancelled() => {}
-    }
+    shutdown.run_until_cancelled(polling).await;
 }

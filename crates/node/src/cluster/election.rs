@@ -89,7 +89,7 @@ pub(super) struct Candidate<N> {
     pub meters: WriterMeters,
     pub last_signed: LastSigned,
     pub first_signature: FirstSignature,
-    /// Begins when the node must stop leading permanently.
+    /// Cancelled when the node must stop leading permanently.
     pub resigning: CancellationToken,
     /// Closes the connections of the last term.
     pub closing: Option<JoinHandle<()>>,
@@ -108,7 +108,7 @@ struct Observed {
 }
 
 impl<N: Network> Candidate<N> {
-    /// Follows and leads in turn, until `stop` begins.
+    /// Follows and leads in turn, until `stop` is cancelled.
     ///
     /// # Errors
     /// When the store fails, or has fallen behind the start of the log.

@@ -3,100 +3,45 @@
 use std::fmt;
 use std::ops::Range;
 
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width, presets};
+use unicode_width::UnicodeWidthStr;
 
-use crate::output::{listed, printable};
+use crate::output::printable;
 use crate::screen;
 
 /// What is between two columns.
 const GAP: &str = "  ";
-/// How far the second line of a row is set in.
-const FOLD_INDENT: usize = 4;
-/// How short a text may get.
-const MIN_TEXT: usize = 16;
+/// What precedes the further lines of a row that is folded.
+const FOLD_INDENT: &str = "    ";
+/// A cell up to this wide is not wrapped, and no wrapped column is narrower.
+const MIN_TEXT: usize = 20;
 
-/// On which side a column is aligned.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Align {
-    /// Text.
-    Left,
-    /// Numbers.
-    Right,
-}
-
-#[derive(Debug, Clone)]
-struct Column {
-    title: String,
-    align: Align,
-    /// Whether its cells may be shortened: nobody copies them.
-    is_prose: bool,
-}
-
-/// A table that knows its columns' widths.
+/// A table that wraps its text on a narrow terminal, but never an id.
 #[derive(Debug)]
 pub(crate) struct Table {
     indent: usize,
-    columns: Vec<Column>,
+    alignments: Vec<CellAlignment>,
+    /// The first row has the titles.
     rows: Vec<Vec<String>>,
-    /// The titles of columns that a narrow terminal does without, the first one first.
-    spare: Vec<&'static str>,
-}
-
-/// Which columns are beside each other, and how wide each is.
-#[derive(Debug)]
-struct Layout {
-    widths: Vec<usize>,
-    /// The columns of each line of a row. One that is too wide for the terminal has a line of its own.
-    lines: Vec<Range<usize>>,
-    /// How much fits on a line.
-    room: usize,
 }
 
 impl Table {
     /// A table with these column titles, each column aligned left.
     pub(crate) fn new(titles: &[&str]) -> Self {
-        let column = |title: &&str| Column {
-            title: (*title).to_owned(),
-            align: Align::Left,
-            is_prose: false,
-        };
-        let columns = titles.iter().map(column).collect();
         Self {
             indent: 0,
-            columns,
-            rows: Vec::new(),
-            spare: Vec::new(),
+            alignments: vec![CellAlignment::Left; titles.len()],
+            rows: vec![titles.iter().map(|title| (*title).to_owned()).collect()],
         }
     }
 
     /// The same table with these columns aligned right.
     pub(crate) fn right(mut self, titles: &[&str]) -> Self {
-        for column in self
-            .columns
-            .iter_mut()
-            .filter(|column| titles.contains(&column.title.as_str()))
-        {
-            column.align = Align::Right;
+        for (title, alignment) in self.rows[0].iter().zip(&mut self.alignments) {
+            if titles.contains(&title.as_str()) {
+                *alignment = CellAlignment::Right;
+            }
         }
-        self
-    }
-
-    /// The same table, where these columns are shortened if the terminal is too narrow.
-    pub(crate) fn prose(mut self, titles: &[&str]) -> Self {
-        for column in self
-            .columns
-            .iter_mut()
-            .filter(|column| titles.contains(&column.title.as_str()))
-        {
-            column.is_prose = true;
-        }
-        self
-    }
-
-    /// The same table, where these columns are left out if a row then takes fewer lines, the first one first. Below
-    /// the table stands which ones.
-    pub(crate) fn spare(mut self, titles: &[&'static str]) -> Self {
-        self.spare = titles.to_vec();
         self
     }
 
@@ -108,156 +53,118 @@ impl Table {
 
     /// Adds a row; it has as many cells as there are columns.
     pub(crate) fn row(&mut self, cells: impl IntoIterator<Item = String>) {
-        let cells: Vec<String> = cells.into_iter().map(|cell| printable(&cell)).collect();
-        debug_assert_eq!(cells.len(), self.columns.len(), "a cell for each column");
+        let mut cells: Vec<String> = cells.into_iter().map(|cell| printable(&cell)).collect();
+        debug_assert_eq!(cells.len(), self.alignments.len(), "a cell for each column");
+        cells.resize(self.alignments.len(), String::new());
         self.rows.push(cells);
     }
 
-    /// Whether there is no row.
+    /// Whether there is no row below the titles.
     pub(crate) fn is_empty(&self) -> bool {
-        self.rows.is_empty()
+        self.rows.len() == 1
     }
 
-    /// As wide as the widest cell of each column.
-    fn widths(&self) -> Vec<usize> {
-        let width_of = |(index, column): (usize, &Column)| {
-            let cells = self.rows.iter().filter_map(|row| row.get(index));
-            cells
-                .map(|cell| cell.width())
-                .max()
-                .unwrap_or(0)
-                .max(column.title.width())
-        };
-        self.columns.iter().enumerate().map(width_of).collect()
-    }
-
-    /// One line a row if that fits, also with shorter texts, the widest shortened first; else as many
-    /// lines as it takes.
-    fn layout(&self, room: usize) -> Layout {
-        let widths = self.widths();
-        let all = 0..widths.len();
-        let room = room.saturating_sub(self.indent);
-        let mut shorter = widths.clone();
-        while total(&shorter) > room {
-            let prose = all.clone().filter(|index| self.columns[*index].is_prose);
-            let widest = prose.max_by_key(|index| shorter[*index]);
-            match widest.filter(|index| shorter[*index] > MIN_TEXT) {
-                Some(index) => shorter[index] -= 1,
-                None => return Self::folded(widths, room),
+    /// The lines, without their indent, on a terminal that is `window` columns wide.
+    fn lines(&self, window: usize) -> Vec<String> {
+        let room = window.saturating_sub(self.indent);
+        let widths = self.widths(str::width);
+        if total(&widths) > room {
+            let least = self.widths(least_width);
+            if total(&least) <= room {
+                return self.with_wrapped_cells(&least, room);
             }
         }
-        Layout {
-            widths: shorter,
-            lines: vec![all],
-            room,
-        }
+        self.with_whole_cells(&widths, room)
     }
 
-    fn folded(widths: Vec<usize>, room: usize) -> Layout {
-        let mut lines: Vec<Range<usize>> = Vec::new();
+    /// All columns beside each other, none of them narrower than its `least` width.
+    fn with_wrapped_cells(&self, least: &[usize], room: usize) -> Vec<String> {
+        let mut grid = comfy_table::Table::new();
+        grid.load_style(presets::NOTHING)
+            .set_content_arrangement(ContentArrangement::Dynamic)
+            // The gap after the last column is not printed.
+            .set_width(saturated(room + GAP.len()))
+            .add_rows(&self.rows);
+        for (index, column) in grid.column_iter_mut().enumerate() {
+            let width = Width::Fixed(saturated(least[index] + GAP.len()));
+            column
+                .set_padding((0, saturated(GAP.len())))
+                .set_constraint(ColumnConstraint::LowerBoundary(width))
+                .set_cell_alignment(self.alignments[index]);
+        }
+        grid.lines().collect()
+    }
+
+    /// One line for each row, and further lines below it for the columns that do not fit.
+    fn with_whole_cells(&self, widths: &[usize], room: usize) -> Vec<String> {
+        let room_below = room.saturating_sub(FOLD_INDENT.len());
+        let mut groups: Vec<Range<usize>> = Vec::new();
         for index in 0..widths.len() {
-            let indent = if lines.len() > 1 { FOLD_INDENT } else { 0 };
-            match lines.last_mut() {
-                Some(line) if indent + total(&widths[line.start..=index]) <= room => {
-                    line.end = index + 1;
-                }
-                _ => lines.push(index..index + 1),
+            let room = if groups.len() > 1 { room_below } else { room };
+            match groups.last_mut() {
+                Some(group) if total(&widths[group.start..=index]) <= room => group.end += 1,
+                _ => groups.push(index..index + 1),
             }
         }
-        Layout {
-            widths,
-            lines,
-            room,
-        }
-    }
 
-    /// A row on its lines, without blanks at their ends.
-    fn write_row<'a>(
-        &self,
-        f: &mut fmt::Formatter<'_>,
-        layout: &Layout,
-        cell: impl Fn(usize) -> &'a str,
-    ) -> fmt::Result {
-        for (number, line) in layout.lines.iter().enumerate() {
-            let padded = line.clone().map(|index| {
-                let width = layout.widths[index];
-                let text = shortened(cell(index), width);
-                let blanks = " ".repeat(width - text.width());
-                match self.columns[index].align {
-                    Align::Left => text + &blanks,
-                    Align::Right => blanks + &text,
-                }
-            });
-            let text = padded.collect::<Vec<_>>().join(GAP);
-            let text = text.trim_end();
-            let below = " ".repeat(self.indent + FOLD_INDENT);
-            if number == 0 {
-                write!(f, "{}{text}", " ".repeat(self.indent))?;
-            } else if text.width() + FOLD_INDENT > layout.room {
-                for part in wrapped(text, layout.room.saturating_sub(FOLD_INDENT)) {
-                    write!(f, "\n{below}{part}")?;
-                }
-            } else if !text.is_empty() {
-                write!(f, "\n{below}{text}")?;
-            }
-        }
-        Ok(())
-    }
-
-    /// The table without these columns.
-    fn without(&self, titles: &[&str]) -> Self {
-        let stays = |column: &Column| !titles.contains(&column.title.as_str());
-        let row = |row: &Vec<String>| {
-            let cells = row
-                .iter()
-                .zip(&self.columns)
-                .filter(|(_, column)| stays(column));
-            cells.map(|(cell, _)| cell.clone()).collect()
-        };
-        Self {
-            indent: self.indent,
-            columns: self
-                .columns
-                .iter()
-                .filter(|column| stays(column))
-                .cloned()
-                .collect(),
-            rows: self.rows.iter().map(row).collect(),
-            spare: Vec::new(),
-        }
-    }
-
-    fn write(&self, f: &mut fmt::Formatter<'_>, room: usize) -> fmt::Result {
-        if self.spare.is_empty() || self.layout(room).lines.len() == 1 {
-            return self.write_all(f, room);
-        }
-        let lines = |left_out: &usize| {
-            let table = self.without(&self.spare[..*left_out]);
-            table.layout(room).lines.len()
-        };
-        let left_out = &self.spare[..(0..=self.spare.len()).min_by_key(lines).unwrap_or(0)];
-        if left_out.is_empty() {
-            return self.write_all(f, room);
-        }
-        self.without(left_out).write_all(f, room)?;
-        let note = format!("(no room for {}: -o json has all)", listed(left_out));
-        for line in wrapped(&note, room.saturating_sub(self.indent)) {
-            write!(f, "\n{}{line}", " ".repeat(self.indent))?;
-        }
-        Ok(())
-    }
-
-    fn write_all(&self, f: &mut fmt::Formatter<'_>, room: usize) -> fmt::Result {
-        let layout = self.layout(room);
-        self.write_row(f, &layout, |index| &self.columns[index].title)?;
+        let mut lines = Vec::new();
         for row in &self.rows {
-            f.write_str("\n")?;
-            self.write_row(f, &layout, |index| {
-                row.get(index).map_or("", String::as_str)
-            })?;
+            for group in &groups {
+                let cells: Vec<String> = group
+                    .clone()
+                    .map(|index| aligned(&row[index], widths[index], self.alignments[index]))
+                    .collect();
+                let text = cells.join(GAP);
+                let text = text.trim_end();
+                if group.start == 0 {
+                    lines.push(text.to_owned());
+                } else if text.width() > room_below {
+                    let parts = wrapped(text, room_below);
+                    lines.extend(parts.iter().map(|part| format!("{FOLD_INDENT}{part}")));
+                } else if !text.is_empty() {
+                    lines.push(format!("{FOLD_INDENT}{text}"));
+                }
+            }
+        }
+        lines
+    }
+
+    /// The greatest `width` among the cells of each column.
+    fn widths(&self, width: fn(&str) -> usize) -> Vec<usize> {
+        let widest = |index: usize| {
+            self.rows
+                .iter()
+                .map(|row| width(&row[index]))
+                .fold(0, usize::max)
+        };
+        (0..self.alignments.len()).map(widest).collect()
+    }
+}
+
+impl fmt::Display for Table {
+    /// The titles and the rows, no line break at the end and no blanks at the end of a line.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let indent = " ".repeat(self.indent);
+        let mut separator = "";
+        for line in self.lines(screen::columns().unwrap_or(usize::MAX)) {
+            write!(f, "{separator}{indent}{}", line.trim_end())?;
+            separator = "\n";
         }
         Ok(())
     }
+}
+
+/// The narrowest column in which a cell is readable, and each word that may be an id is whole.
+/// Only a word without ASCII letters and digits, such as a Chinese sentence, is ever split.
+fn least_width(cell: &str) -> usize {
+    cell.split(' ')
+        .filter(|word| word.bytes().any(|byte| byte.is_ascii_alphanumeric()))
+        .map(str::width)
+        .fold(cell.width().clamp(1, MIN_TEXT), usize::max)
+}
+
+fn saturated(width: usize) -> u16 {
+    u16::try_from(width).unwrap_or(u16::MAX)
 }
 
 /// How wide columns are beside each other.
@@ -267,7 +174,16 @@ fn total(widths: &[usize]) -> usize {
 
 /// The text, followed by spaces up to `width` terminal columns.
 pub(crate) fn padded(text: &str, width: usize) -> String {
-    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
+    aligned(text, width, CellAlignment::Left)
+}
+
+fn aligned(text: &str, width: usize, alignment: CellAlignment) -> String {
+    let blanks = " ".repeat(width.saturating_sub(text.width()));
+    if alignment == CellAlignment::Right {
+        blanks + text
+    } else {
+        text.to_owned() + &blanks
+    }
 }
 
 /// The text's words on as many lines as it takes; a longer word has a line of its own.
@@ -285,44 +201,16 @@ pub(crate) fn wrapped(text: &str, room: usize) -> Vec<String> {
     lines
 }
 
-/// The text, or as much of its beginning as fits with an ellipsis.
-fn shortened(text: &str, width: usize) -> String {
-    if text.width() <= width {
-        return text.to_owned();
-    }
-    let mut used = 1;
-    let fits = |c: &char| {
-        used += c.width().unwrap_or(0);
-        used <= width
-    };
-    let mut short: String = text.chars().take_while(fits).collect();
-    short.push('…');
-    short
-}
-
-impl fmt::Display for Table {
-    /// The titles and the rows, no line break at the end and no blanks at the end of a line.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write(f, screen::columns().unwrap_or(usize::MAX))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     /// The table on a terminal with so many columns.
     fn on(table: &Table, room: usize) -> Vec<String> {
-        struct Narrow<'a>(&'a Table, usize);
-        impl fmt::Display for Narrow<'_> {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                self.0.write(f, self.1)
-            }
-        }
-        Narrow(table, room)
-            .to_string()
-            .lines()
-            .map(str::to_owned)
+        let lines = table.lines(room);
+        lines
+            .iter()
+            .map(|line| line.trim_end().to_owned())
             .collect()
     }
 
@@ -347,7 +235,7 @@ mod tests {
         table.row(cells(["蚂蚁消费金融", "3"]));
         table.row(cells(["acme", "12"]));
         assert_eq!(
-            on(&table, usize::MAX),
+            on(&table, 80),
             [
                 "NAME          FLAGS",
                 "蚂蚁消费金融      3",
@@ -357,23 +245,51 @@ mod tests {
     }
 
     #[test]
-    fn only_prose_is_shortened() {
-        let mut table = Table::new(&["ID", "WHY", "BY"]).prose(&["WHY"]);
+    fn an_empty_column_takes_only_its_gap() {
+        let mut table = Table::new(&["", "CASE", "", "RESULT"]);
+        table.row(cells(["", "a", "", "ok"]));
+        assert_eq!(table.to_string(), "  CASE    RESULT\n  a       ok");
+    }
+
+    #[test]
+    fn piped_output_keeps_any_cell_on_its_line() {
+        let long = "flag, ".repeat(20_000);
+        let mut table = Table::new(&["BECAUSE OF", "BY"]);
+        table.row(cells([&long, "b"]));
+        assert!(table.to_string().ends_with(&format!("BY\n{long}  b")));
+    }
+
+    #[test]
+    fn control_characters_are_written_out() {
+        let mut table = Table::new(&["WHY", "BY"]);
+        table.row(cells(["a\n\u{1b}[2J", "b"]));
+        assert_eq!(table.to_string(), "WHY           BY\na\\n\\u{1b}[2J  b");
+    }
+
+    #[test]
+    fn a_narrow_terminal_wraps_text_and_loses_nothing() {
+        let mut table = Table::new(&["ID", "WHY", "BY"]);
         table.row(cells([
             "0123456789",
             "the borrower has repaid all of it",
             "li.na",
         ]));
-        table.row(cells(["abc", "身份证被盗用，已向公安机关报案", "li.na"]));
+        table.row(cells([
+            "abc",
+            "身份证被盗用，已向公安机关报案并取得回执",
+            "li.na",
+        ]));
         assert_eq!(
-            on(&table, 40),
+            on(&table, 39),
             [
-                "ID          WHY                    BY",
-                "0123456789  the borrower has rep…  li.na",
-                "abc         身份证被盗用，已向公…  li.na",
+                "ID          WHY                   BY",
+                "0123456789  the borrower has      li.na",
+                "            repaid all of it",
+                "abc         身份证被盗用，已向公  li.na",
+                "            安机关报案并取得回执",
             ]
         );
-        assert_eq!(on(&table, 52), on(&table, usize::MAX));
+        assert_eq!(on(&table, 59).join("\n"), table.to_string());
     }
 
     #[test]
@@ -395,34 +311,8 @@ mod tests {
     }
 
     #[test]
-    fn a_narrow_terminal_does_without_what_matters_least_and_says_so() {
-        let mut table =
-            Table::new(&["NAME", "LAG", "SEEN AT", "RULES"]).spare(&["RULES", "LAG", "SEEN AT"]);
-        table.row(cells(["acme", "0", "10:30", "2"]));
-        assert_eq!(
-            on(&table, 25),
-            ["NAME  LAG  SEEN AT  RULES", "acme  0    10:30    2"]
-        );
-        let narrow = [
-            "NAME  SEEN AT",
-            "acme  10:30",
-            "(no room for",
-            "RULES and LAG: -o",
-            "json has all)",
-        ];
-        assert_eq!(on(&table, 17), narrow);
-        // Where another line is needed all the same, nothing is left out in vain.
-        let mut table = Table::new(&["FLAG", "LAG"]).spare(&["LAG"]);
-        table.row(cells(["0123456789abcdef", "0"]));
-        assert_eq!(
-            on(&table, 30),
-            ["FLAG              LAG", "0123456789abcdef  0"]
-        );
-    }
-
-    #[test]
     fn an_id_in_a_text_is_whole_where_a_row_takes_several_lines() {
-        let mut table = Table::new(&["AT", "WHAT"]).prose(&["WHAT"]);
+        let mut table = Table::new(&["AT", "WHAT"]);
         let id = "5d41".repeat(16);
         table.row(["2026-12-24".to_owned(), format!("LOCK, statement {id}")]);
         table.row(["x".repeat(51), String::new()]);
@@ -454,17 +344,22 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn every_line_fits_unless_one_cell_does_not(
-            rows in proptest::collection::vec(proptest::array::uniform4("[a-z张 ]{0,30}"), 0..5),
-            room in 40_usize..200,
+        fn every_line_fits_and_every_id_is_whole(
+            rows in proptest::collection::vec(proptest::array::uniform4("([a-z张]{1,8} ){0,8}"), 1..5),
+            id in "[0-9a-f]{12,64}|借字2026第[0-9]{4,12}号|已结清的借据[0-9]{12}请核对后再处理",
+            column in 1_usize..4,
+            room in 68_usize..200,
         ) {
-            let mut table = Table::new(&["ONE", "TWO", "THREE", "FOUR"]).prose(&["TWO", "FOUR"]);
-            for row in rows {
+            let mut table = Table::new(&["NO.", "TWO", "THREE", "FOUR"]);
+            for (number, mut row) in rows.iter().cloned().enumerate() {
+                row[0] = number.to_string();
+                row[column].push_str(&id);
                 table.row(row);
             }
-            for line in on(&table, room) {
-                // A name of thirty Chinese characters that may not be shortened is wider than a narrow terminal.
-                proptest::prop_assert!(line.width() <= room.max(60 + FOLD_INDENT), "{line:?} in {room}");
+            let lines = on(&table, room);
+            proptest::prop_assert_eq!(lines.join("\n").matches(&id).count(), rows.len());
+            for line in lines {
+                proptest::prop_assert!(line.width() <= room, "{line:?} in {room}");
             }
         }
     }

@@ -152,9 +152,7 @@ impl Arithmetic<'_> {
     }
 
     fn write_changes(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut table = Table::new(&["AT", "FROM", "TO", "", "BECAUSE OF"])
-            .prose(&["BECAUSE OF"])
-            .indented(2);
+        let mut table = Table::new(&["AT", "FROM", "TO", "", "BECAUSE OF"]).indented(2);
         let name = |id: &String| {
             let numbered = self.flags.iter().find(|(_, flag)| flag.statement == *id);
             numbered.map_or_else(|| id.clone(), |(number, _)| format!("flag {number}"))

@@ -363,9 +363,7 @@ impl fmt::Display for Tokens {
             "STREAMS",
             "HOLDER",
         ];
-        let mut table = Table::new(&titles)
-            .right(&["CALLS A SECOND", "STREAMS"])
-            .spare(&["STREAMS", "CALLS A SECOND", "CREATED"]);
+        let mut table = Table::new(&titles).right(&["CALLS A SECOND", "STREAMS"]);
         let limit = |limit: u32| {
             if limit == 0 {
                 "any".to_owned()

@@ -75,9 +75,7 @@ impl fmt::Display for ListView {
             "ECHOES",
             "LAST RECORD",
         ];
-        let mut table = Table::new(&titles)
-            .right(&["RECORDS", "FLAGS", "ECHOES"])
-            .prose(&["NAME"]);
+        let mut table = Table::new(&titles).right(&["RECORDS", "FLAGS", "ECHOES"]);
 
         for issuer in &self.issuers {
             let feeds: Vec<String> = issuer

@@ -125,7 +125,7 @@ impl Render for DisputePage {
         ];
         let has_grounds = self.disputes.iter().any(|dispute| dispute.ground.is_some());
         titles.extend(has_grounds.then_some("GROUND"));
-        let mut table = Table::new(&titles).spare(&["SINCE", "SUBJECT"]);
+        let mut table = Table::new(&titles);
 
         for dispute in &self.disputes {
             let own = if dispute.own { "*" } else { "" };

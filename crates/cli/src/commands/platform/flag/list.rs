@@ -67,9 +67,7 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
     ];
     let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
     titles.extend(has_types.then_some("IDENTIFIER"));
-    let mut table = Table::new(&titles)
-        .right(&["POINTS"])
-        .spare(&["SUPPORTS", "POINTS"]);
+    let mut table = Table::new(&titles).right(&["POINTS"]);
     for flag in flags {
         let cells = [
             flag.statement.clone(),

@@ -188,8 +188,7 @@ impl fmt::Display for Listed {
         let mut table = Table::new(&[
             "ID", "STARTED", "KIND", "FILE", "STATE", "APPLIED", "BY", "WHY",
         ])
-        .right(&["ID", "APPLIED"])
-        .prose(&["WHY"]);
+        .right(&["ID", "APPLIED"]);
         for ImportView {
             id,
             started,

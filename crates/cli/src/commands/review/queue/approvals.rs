@@ -336,8 +336,7 @@ impl fmt::Display for Listed {
         }
 
         let mut table = Table::new(&["ID", "ACTION", "UNTIL", "BORROWER", "BY", "EXPIRES", "WHY"])
-            .right(&["ID"])
-            .prose(&["WHY"]);
+            .right(&["ID"]);
         for Pending { request, .. } in &self.approvals {
             let borrower = match &request.customers[..] {
                 [] => request.subjects.first().cloned().unwrap_or_default(),

@@ -71,8 +71,7 @@ impl Render for QueuePage {
             "FLAGS",
             "BECAUSE OF",
         ])
-        .right(&["FLAGS"])
-        .prose(&["BECAUSE OF"]);
+        .right(&["FLAGS"]);
         for item in &self.items {
             let because: Vec<String> = item
                 .flags

@@ -59,19 +59,12 @@ fn write_body(f: &mut fmt::Formatter<'_>, body: &Body) -> fmt::Result {
 
 fn table(columns: &[Column], rows: &[Vec<String>]) -> Table {
     let titles: Vec<&str> = columns.iter().map(|column| column.title.as_str()).collect();
-    let of_kind = |kind| -> Vec<&str> {
-        columns
-            .iter()
-            .filter(|it| it.kind == kind)
-            .map(|it| it.title.as_str())
-            .collect()
-    };
-    let numbers = of_kind(ColumnKind::Number);
-    let prose = of_kind(ColumnKind::Prose);
-    let mut table = Table::new(&titles)
-        .right(&numbers)
-        .prose(&prose)
-        .indented(2);
+    let numbers: Vec<&str> = columns
+        .iter()
+        .filter(|it| it.kind == ColumnKind::Number)
+        .map(|it| it.title.as_str())
+        .collect();
+    let mut table = Table::new(&titles).right(&numbers).indented(2);
     for row in rows {
         table.row(row.iter().cloned());
     }

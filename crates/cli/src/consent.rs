@@ -1,4 +1,5 @@
-//! The question before what cannot be undone. Only people at a terminal are asked: a script goes on.
+//! Prompts, and the question before what cannot be undone.
+//! Only people at a terminal are asked: a script goes on.
 
 use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -75,24 +76,25 @@ pub(crate) async fn confirm(question: &str) -> Result<(), Failure> {
     Err(Failure::new(Exit::Interrupted, "nothing was done"))
 }
 
-/// Shows a text on stderr, and reads a line from stdin; `None` at its end.
+/// As [`prompt_blocking`], for commands that Ctrl-C ends in an orderly way.
 pub(crate) async fn prompt(text: &str) -> Option<String> {
-    // Nobody can be told that stderr is closed.
-    let _ = write!(io::stderr(), "{text}");
+    let text = text.to_owned();
     let (tell, answer) = oneshot::channel();
     // Not a task: the program would wait for its end after Ctrl-C.
-    thread::spawn(move || {
-        let mut line = String::new();
-        let has_line = io::stdin()
-            .read_line(&mut line)
-            .is_ok_and(|bytes| bytes > 0);
-        let _ = tell.send(has_line.then_some(line));
-    });
+    thread::spawn(move || tell.send(prompt_blocking(&text)));
     answer.await.ok().flatten()
 }
 
+/// Shows a text on stderr, and reads a line from stdin, which it trims. `None` at the end of stdin.
+pub(crate) fn prompt_blocking(text: &str) -> Option<String> {
+    // Nobody can be told that stderr is closed.
+    let _ = write!(io::stderr(), "{text}");
+    let line = io::stdin().lines().next()?.ok()?;
+    Some(line.trim().to_owned())
+}
+
 fn is_yes(line: &str) -> bool {
-    ["y", "yes"].contains(&line.trim().to_ascii_lowercase().as_str())
+    ["y", "yes"].contains(&line.to_ascii_lowercase().as_str())
 }
 
 #[cfg(test)]
@@ -101,7 +103,7 @@ mod tests {
 
     #[test]
     fn only_yes_is_yes() {
-        assert!(["y\n", "Y\n", " yes \n", "YES"].into_iter().all(is_yes));
-        assert!(!["", "\n", "n\n", "yep\n", "no y\n"].into_iter().any(is_yes));
+        assert!(["y", "Y", "yes", "YES"].into_iter().all(is_yes));
+        assert!(!["", "n", "yep", "no y"].into_iter().any(is_yes));
     }
 }

@@ -12,12 +12,13 @@ use serde::Serialize;
 use super::files::NodeFiles;
 use super::join::{Join, charters};
 use super::new_member::MemberArgs;
-use super::questions::{answer, can_ask};
+use super::questions::answer;
 use super::values;
 use crate::chain::write_charters;
 use crate::clock::now;
 use crate::commands::governance::charter::{FirstCharter, check_first_policy, warn_founders};
 use crate::commands::simulation::policy::show::Sample;
+use crate::consent::is_interactive;
 use crate::exit::{Exit, Failure, say};
 use crate::file::read_policy_text;
 use crate::manual;
@@ -209,7 +210,7 @@ fn is_same_key(file: &Path, key: &Secret) -> bool {
 impl Purpose {
     /// Asks what a node is for. A script says it with options.
     fn ask() -> anyhow::Result<Self> {
-        if !can_ask() {
+        if !is_interactive() {
             return Ok(Self::FoundTogether);
         }
         eprintln!(

@@ -1,15 +1,7 @@
 //! Questions to whoever sits at a terminal. In scripts, every answer is an option.
 
-use std::io::{BufRead as _, IsTerminal as _, Write as _};
-
-use anyhow::Context as _;
-
+use crate::consent::{is_interactive, prompt_blocking};
 use crate::exit::Failure;
-
-/// Whether somebody is there to be asked.
-pub(super) fn can_ask() -> bool {
-    std::io::stdin().is_terminal() && std::io::stderr().is_terminal()
-}
 
 /// The answer to a question, which is asked until it is a good one. `option` is how a script says it.
 ///
@@ -21,22 +13,15 @@ pub(super) fn answer<T>(
     read: impl Fn(&str) -> Result<T, String>,
 ) -> anyhow::Result<T> {
     let unanswered = || Failure::usage(format!("expected {option}: {question}"));
-    if !can_ask() {
+    if !is_interactive() {
         return Err(unanswered().into());
     }
     loop {
-        eprint!("{question}: ");
-        std::io::stderr().flush().context("cannot ask")?;
-        let mut line = String::new();
-        let bytes = std::io::stdin()
-            .lock()
-            .read_line(&mut line)
-            .context("cannot read the answer")?;
-        if bytes == 0 {
+        let Some(line) = prompt_blocking(&format!("{question}: ")) else {
             eprintln!();
             return Err(unanswered().into());
-        }
-        match read(line.trim()) {
+        };
+        match read(&line) {
             Ok(value) => return Ok(value),
             Err(why) => eprintln!("  {why}"),
         }

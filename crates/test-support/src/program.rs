@@ -47,9 +47,7 @@ pub fn found(
     let script_file = dir.join("found.sh");
     let policy_file = dir.join("policy.toml");
     std::fs::write(&script_file, FOUND)?;
-    let mut flags_only = parse(COMPLETE_POLICY)?;
-    flags_only.remove("activity");
-    std::fs::write(&policy_file, flags_only.to_string())?;
+    std::fs::write(&policy_file, without_activity_rules(COMPLETE_POLICY))?;
 
     let mut script = command(Path::new("bash"));
     script
@@ -85,18 +83,30 @@ pub fn complete_policy(policy: &str) -> String {
     additions.fold(policy.to_owned(), |text, table| text + &table)
 }
 
+/// A policy for a consortium without a counter.
+pub fn without_activity_rules(policy: &str) -> String {
+    without_section(policy, "[[activity]]")
+}
+
+/// A TOML text without the sections that have this header.
+pub fn without_section(text: &str, header: &str) -> String {
+    let mut is_inside = false;
+    let kept = text.split_inclusive('\n').filter(|line| {
+        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
+        !is_inside
+    });
+    kept.collect()
+}
+
 /// The policy is the last table of a first charter.
 fn replace_policy(charter_file: &Path, policy: &str) -> io::Result<()> {
     let charter = std::fs::read_to_string(charter_file)?;
     let (terms, _) = charter
         .split_once("[policy]\n")
         .ok_or_else(|| io::Error::other("the charter has no policy"))?;
-    let policy = toml::Table::from_iter([("policy".to_owned(), parse(policy)?.into())]);
+    let policy: toml::Table = policy.parse().map_err(io::Error::other)?;
+    let policy = toml::Table::from_iter([("policy".to_owned(), policy.into())]);
     std::fs::write(charter_file, format!("{terms}{policy}"))
-}
-
-fn parse(text: &str) -> io::Result<toml::Table> {
-    text.parse().map_err(io::Error::other)
 }
 
 /// Copies the charter and the pepper that [`found`] created into a member's directory.

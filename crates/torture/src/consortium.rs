@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_test_support::ports;
-use interlock_test_support::program::{distribute, found, node_config};
+use interlock_test_support::program::{distribute, found, node_config, without_activity_rules};
 use interlock_test_support::wait::retry;
 
 use crate::clock::{ClockLibrary, WrongClock};
@@ -215,21 +215,6 @@ pub async fn settled<T>(
 pub(crate) fn configuration(member: &str) -> String {
     let files = "last_signed = \"disk/last-signed\"\ncontent_keys = \"disk/content-keys\"\n";
     node_config(member, "disk/data", files)
-}
-
-/// A policy for a consortium without a counter.
-pub fn without_activity_rules(policy: &str) -> String {
-    without_section(policy, "[[activity]]")
-}
-
-/// A TOML text without the sections that have this header.
-pub fn without_section(text: &str, header: &str) -> String {
-    let mut is_inside = false;
-    let kept = text.split_inclusive('\n').filter(|line| {
-        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
-        !is_inside
-    });
-    kept.collect()
 }
 
 /// A directory as a path that stays right wherever a process stands.

@@ -8,6 +8,7 @@ mod moot;
 mod overview;
 mod owners;
 
+use interlock_test_support::program::without_activity_rules;
 use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::Value;
 use tonic::transport::Channel;
@@ -26,9 +27,8 @@ impl Lender {
     /// Starts on 1 January 2090 in Shanghai. One CRITICAL flag is enough for its reason's ceiling.
     /// `confirm` applies to FREEZE and LOCK, and `config` goes before `[api]`.
     async fn start(confirm: &str, config: &str) -> Self {
-        let mut policy: toml::Table = SAMPLE.parse().expect("TOML");
+        let mut policy: toml::Table = without_activity_rules(SAMPLE).parse().expect("TOML");
         policy.remove("id_type");
-        policy.remove("activity");
         for (measure, points) in [("FREEZE", 75), ("LOCK", 80)] {
             let rules = format!("confirm = {confirm:?}\nrule = [{{ points = {points} }}]");
             policy["measure"][measure] = rules.parse::<toml::Table>().expect("TOML").into();

@@ -1,5 +1,6 @@
 //! A consortium without a counter shares only flags, and keeps what its feeds have of activity.
 
+use interlock_test_support::program::without_activity_rules;
 use interlock_wire::v1::{self, Measure, Outcome};
 use serde_json::{Value, json};
 
@@ -21,8 +22,7 @@ use crate::support::node::Node;
 
 /// [`POLICY`] without its activity rules.
 pub(super) fn policy() -> String {
-    let (flags, _) = POLICY.split_once("[[activity]]").expect("it has some");
-    flags.to_owned()
+    without_activity_rules(POLICY)
 }
 
 pub(super) fn found(members: usize) -> Consortium {

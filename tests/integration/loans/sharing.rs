@@ -2,11 +2,12 @@
 
 use interlock_client::{Borrower, IdType, PreviewLoans, identifier};
 use interlock_node::system::clock::now;
+use interlock_test_support::program::without_activity_rules;
 use interlock_wire::{timestamp, v1};
 
 use super::reports::{ID, OVERDUE, POLICY, call};
 use crate::eventually;
-use crate::support::approvals::owner;
+use crate::support::approvals::{approval, owner, pending, staff};
 use crate::support::consortium::Consortium;
 use crate::support::node::Node;
 
@@ -99,6 +100,32 @@ async fn a_loan_that_another_call_has_shared_needs_no_choice() {
     );
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_approval_finds_the_entry_that_spares_a_loan_the_choice() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).with_counter();
+    let consortium = consortium.run(1).await;
+    let acme = &consortium.nodes[0];
+    let record = format!("activity record {ID} --kind GRANTED --case-ref L-1");
+    call(acme, &record).success();
+
+    let borrower = Borrower::new([identifier(IdType::IdNumber, "11010519491231002X")]);
+    let request = v1::ReportLoansRequest {
+        loans: vec![v1::LoanReport {
+            loan: "L-1".to_owned(),
+            borrower: Some(borrower.into()),
+            as_of: Some(timestamp(now())),
+            status: v1::LoanStatus::Current.into(),
+            ..Default::default()
+        }],
+        ..Default::default()
+    };
+    let id = pending(staff(acme, "li", "flag").call(&request).await);
+
+    let approved = staff(acme, "wang", "review").call(&approval(id)).await;
+    approved.expect("the report is applied");
+    call(acme, "loan show L-1").success();
+}
+
 #[tokio::test]
 async fn a_loan_that_only_waits_for_a_counter_needs_no_choice_and_can_become_private() {
     let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
@@ -118,7 +145,7 @@ async fn a_loan_that_only_waits_for_a_counter_needs_no_choice_and_can_become_pri
 
 #[tokio::test]
 async fn without_a_counter_no_choice_is_needed_but_both_are_refused() {
-    let consortium = Consortium::found_with(&["acme"], &super::flags_only(POLICY));
+    let consortium = Consortium::found_with(&["acme"], &without_activity_rules(POLICY));
     let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
     assert_eq!(

@@ -9,10 +9,10 @@ mod notices;
 mod protection;
 mod streams;
 
+use interlock_test_support::program::without_activity_rules;
 use serde_json::Value;
 
 use crate::counter::fixture::{StoredActivity, granted};
-use crate::loans::flags_only;
 use crate::privacy::documented;
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, say, word};
@@ -24,7 +24,7 @@ const WHO: &str = "--id-number 11010519491231002X";
 
 /// The sample policy without activity rules, and without what later versions added.
 fn policy(version: i64) -> String {
-    let mut policy: toml::Table = flags_only(SAMPLE).parse().expect("TOML");
+    let mut policy: toml::Table = without_activity_rules(SAMPLE).parse().expect("TOML");
     policy["version"] = version.into();
     if version < 3 {
         policy["reason"]

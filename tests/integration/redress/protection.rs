@@ -1,13 +1,14 @@
 //! `interlock flag protect`.
 
+use interlock_test_support::program::without_activity_rules;
+
 use super::{Lender, SAMPLE, WHO, policy};
 use crate::decisions::reviews::REVIEWED;
-use crate::loans::flags_only;
 
 #[tokio::test]
 async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {
     for sample in [SAMPLE, REVIEWED] {
-        let mut acme = Lender::with_policy(3, &flags_only(sample)).await;
+        let mut acme = Lender::with_policy(3, &without_activity_rules(sample)).await;
         let permit = "--travel-permit H76543210";
         acme.run(&format!("flag protect {WHO} {permit}"));
         acme.rotate("01-02", "01-03").await;

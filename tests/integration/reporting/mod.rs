@@ -7,6 +7,7 @@ mod person;
 mod results;
 mod stale_loans;
 
+use interlock_test_support::program::without_activity_rules;
 use serde_json::Value;
 
 use crate::support::commands::{cli, json};
@@ -17,21 +18,9 @@ const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ANN: &str = "--id-number 11010519491231002X";
 const BOB: &str = "--id-number 999999199001010016";
 
-/// The sample policy without its activity rules, which need a counter.
-fn flags_only() -> String {
-    let mut is_activity = false;
-    let lines = POLICY.split_inclusive('\n').filter(|line| {
-        if line.starts_with('[') {
-            is_activity = line.starts_with("[[activity");
-        }
-        !is_activity
-    });
-    lines.collect()
-}
-
 /// A consortium that shares only flags, in China's time zone.
 fn found(members: &[&str]) -> Consortium {
-    found_with(members, &flags_only())
+    found_with(members, &without_activity_rules(POLICY))
 }
 
 fn found_with(members: &[&str], policy: &str) -> Consortium {

@@ -7,10 +7,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_test_support::program::{without_activity_rules, without_section};
 use interlock_test_support::{ports, process, program};
-use interlock_torture::consortium::{
-    Consortium, own_directory, settled, without_activity_rules, without_section,
-};
+use interlock_torture::consortium::{Consortium, own_directory, settled};
 use interlock_torture::counter;
 use interlock_torture::node::Node;
 use interlock_wire::v1::access_client::AccessClient;

@@ -1,6 +1,6 @@
 //! The list of what leaves a lender unprotected covers all of its nodes.
 
-use interlock_torture::consortium::without_activity_rules;
+use interlock_test_support::program::without_activity_rules;
 use interlock_wire::v1;
 
 use crate::cluster::fixture::Cluster;

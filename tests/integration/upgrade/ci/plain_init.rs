@@ -5,7 +5,8 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::ensure;
-use interlock_torture::consortium::{Consortium, settled, without_activity_rules};
+use interlock_test_support::program::without_activity_rules;
+use interlock_torture::consortium::{Consortium, settled};
 use interlock_torture::figures::Figures;
 use interlock_torture::node::Node;
 use interlock_torture::upgrade::upgrade;

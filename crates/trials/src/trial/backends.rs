@@ -202,7 +202,7 @@ impl Backends {
                     last_written: last.map(|at| done.statements[at]),
                 })
             }
-            Err(PublishRefused::NotSigning(_)) => {
+            Err(PublishRefused::NotSigning(_) | PublishRefused::NotReady(_)) => {
                 tally.add(State::NotSigning, 1);
                 Progress::Waits
             }

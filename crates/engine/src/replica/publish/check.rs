@@ -64,7 +64,7 @@ impl Publisher {
         }
 
         if let Some(why) = self.not_signing(feeds, work.now) {
-            return Ok(Err(PublishRefused::NotSigning(why.to_string())));
+            return Ok(Err(PublishRefused::NotSigning(Box::new(why))));
         }
         // An empty request with an idempotency key is accepted, so that a retry gets the same answer.
         if drafts.is_empty() && request.is_none() {

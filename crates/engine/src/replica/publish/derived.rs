@@ -31,7 +31,7 @@ impl Publisher {
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
         self.retry_pending(feeds, work)?;
         Ok(match (self.not_signing(feeds, work.now), &self.pending) {
-            (Some(why), _) => Err(PublishRefused::NotSigning(why.to_string())),
+            (Some(why), _) => Err(PublishRefused::NotSigning(Box::new(why))),
             (None, Some(pending)) => Err(PublishRefused::SignerFailed(pending.why.clone())),
             (None, None) => Ok(()),
         })

@@ -37,7 +37,7 @@ impl Feeds {
             .find(|(feed, last)| {
                 feed.member == self.own.member && self.heads.sequence(*feed) < *last
             })?;
-        Some(PublishRefused::NotSigning(format!(
+        Some(PublishRefused::NotReady(format!(
             "a trustee takes loan reports once it has received {feed} up to record {last}"
         )))
     }

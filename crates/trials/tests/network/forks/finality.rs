@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::{Column, Ledger as _};
-use interlock_engine::replica::{Input, JournalEvent, final_heights};
+use interlock_engine::replica::{Input, JournalEvent, PublishRefused, final_heights};
 use interlock_record::{FeedId, Measure, VerifiedRecord};
 use interlock_trials::checks::{agree, journal, journal_is_true, verdicts};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Network};
+use interlock_types::not_signing::NotSigning;
 use proptest::prelude::*;
 
 use crate::network::support::world::{RawSigner, at, flag, secs};
@@ -231,7 +232,10 @@ fn a_member_whose_feed_is_void_does_not_sign_in_it() {
         .expect("answered")
         .as_ref()
         .expect_err("it must not");
-    assert!(refused.to_string().contains("two records"), "{refused}");
+    let PublishRefused::NotSigning(why) = refused else {
+        panic!("{refused}");
+    };
+    assert!(matches!(**why, NotSigning::FeedForked { .. }), "{why:?}");
 }
 
 proptest! {

@@ -12,6 +12,7 @@ use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, feed_key, member};
 use interlock_trials::network::{Faults, Network};
 use interlock_types::claims::{FrontierCompleteness, HeadClaim};
+use interlock_types::not_signing::NotSigning;
 
 use crate::network::support::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
 
@@ -242,12 +243,11 @@ fn a_feed_that_has_ended_counts_up_to_its_last_head_and_a_new_one_takes_over() {
     // The old key's holder is told why it cannot sign.
     network.heal();
     network.run(secs(20));
-    let why = network
-        .replica(member(3))
-        .not_signing(network.now())
-        .expect("it must not")
-        .to_string();
-    assert!(why.contains("ended feed"), "{why}");
+    let why = network.replica(member(3)).not_signing(network.now());
+    assert!(
+        matches!(why, Some(NotSigning::FeedRetired { .. })),
+        "{why:?}"
+    );
 }
 
 /// Whom a step asks for charters, and from which version on.

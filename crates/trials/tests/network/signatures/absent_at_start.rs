@@ -7,6 +7,7 @@ use interlock_trials::checks::agree;
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::{Faults, Memory, Network};
 use interlock_types::claims::{CharterClaim, SignedHead};
+use interlock_types::not_signing::{NotSigning, RemainingWait};
 
 use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, secs};
 
@@ -61,19 +62,32 @@ fn names_later_charter(lone: &Lone, number: u32) -> Input {
 }
 
 /// Lets time pass, and returns why the replica does not sign then.
-fn after(lone: &mut Lone, seconds: u32) -> String {
+fn after(lone: &mut Lone, seconds: u32) -> Option<NotSigning> {
     lone.tick(lone.now.plus(secs(seconds)));
-    lone.replica
-        .not_signing(lone.now)
-        .map(|why| why.to_string())
-        .unwrap_or_default()
+    lone.replica.not_signing(lone.now)
+}
+
+/// Asserts that the replica signs `seconds` after the members of `more_groups` further groups have answered.
+#[track_caller]
+fn assert_waits(why: Option<NotSigning>, more_groups: usize, seconds: u32) {
+    let fallback = match why {
+        Some(
+            NotSigning::AwaitingPeers { fallback, .. }
+            | NotSigning::AwaitingAllMembers { fallback, .. },
+        ) => fallback,
+        other => panic!("{other:?}"),
+    };
+    let expected = RemainingWait {
+        more_groups,
+        wait_seconds: seconds.into(),
+    };
+    assert_eq!(fallback, Some(expected));
 }
 
 #[track_caller]
 fn signs_after(lone: &mut Lone, seconds: u32) {
-    let why = after(lone, seconds - 1);
-    assert!(why.ends_with("otherwise it signs in 1 s"), "{why}");
-    assert_eq!(after(lone, 1), "");
+    assert_waits(after(lone, seconds - 1), 0, 1);
+    assert_eq!(after(lone, 1), None);
     assert!(lone.replica.awaited_members().is_empty() && !lone.replica.awaits_answers());
 }
 
@@ -90,9 +104,7 @@ fn half_of_the_other_groups_are_enough_after_a_wait() {
         for (memory, wait) in WAITS {
             let (mut lone, _) = started(members, 1, memory);
             answer(&mut lone, 1..half);
-            let why = after(&mut lone, DAY);
-            let expected = format!("{wait} s after all members of 1 more group have answered");
-            assert!(why.ends_with(&expected), "{why}");
+            assert_waits(after(&mut lone, DAY), 1, wait);
             answer(&mut lone, [half]);
             signs_after(&mut lone, wait);
             assert!(lone.replica.is_head_confirmed());
@@ -105,7 +117,7 @@ fn small_consortia_wait_only_after_a_lost_disk() {
     for (members, half) in [(3, 1), (4, 2)] {
         let (mut lone, _) = started(members, 1, Memory::Kept);
         answer(&mut lone, 1..=half);
-        assert_eq!(after(&mut lone, 0), "");
+        assert_eq!(after(&mut lone, 0), None);
         let (mut lone, _) = started(members, 1, Memory::Lost);
         answer(&mut lone, 1..=half);
         signs_after(&mut lone, 600);
@@ -114,9 +126,9 @@ fn small_consortia_wait_only_after_a_lost_disk() {
     for group in [1, 2] {
         let (mut lone, _) = started(2, group, Memory::Lost);
         after(&mut lone, 0);
-        assert_ne!(after(&mut lone, DAY), "");
+        assert_ne!(after(&mut lone, DAY), None);
         answer(&mut lone, [1]);
-        assert_eq!(after(&mut lone, 0), "");
+        assert_eq!(after(&mut lone, 0), None);
     }
 }
 
@@ -125,7 +137,7 @@ fn a_group_counts_towards_half_once_all_its_members_have_answered() {
     for (memory, wait) in WAITS {
         let (mut lone, _) = started(10, 2, memory);
         answer(&mut lone, 1..=4);
-        assert_ne!(after(&mut lone, DAY), "");
+        assert_ne!(after(&mut lone, DAY), None);
         assert!(lone.replica.awaited_members().contains(&member(5)));
         answer(&mut lone, [5]);
         signs_after(&mut lone, wait);
@@ -142,7 +154,7 @@ fn the_forecast_of_a_blocked_restart_is_what_happens() {
             let forecast = is_restart_blocked(&lone.consortium.charter, member(0), present);
             assert_eq!(
                 forecast,
-                !after(&mut lone, DAY).is_empty(),
+                after(&mut lone, DAY).is_some(),
                 "{last} of {members}"
             );
         }
@@ -157,7 +169,7 @@ fn an_answer_that_names_a_later_charter_counts_once_that_has_arrived() {
             lone.now,
             vec![lone.knows_nothing(member(1)), names_later_charter(&lone, 2)],
         );
-        assert_ne!(after(&mut lone, DAY), "");
+        assert_ne!(after(&mut lone, DAY), None);
         amend(&mut lone, |text| text);
         signs_after(&mut lone, wait);
     }
@@ -169,9 +181,9 @@ fn a_finished_wait_is_not_enough_once_an_answer_names_a_later_charter() {
     answer(&mut lone, 1..=2);
     signs_after(&mut lone, 10);
     lone.step(lone.now, vec![names_later_charter(&lone, 2)]);
-    assert_ne!(after(&mut lone, DAY), "");
+    assert_ne!(after(&mut lone, DAY), None);
     amend(&mut lone, |text| text);
-    assert_eq!(after(&mut lone, 0), "");
+    assert_eq!(after(&mut lone, 0), None);
 }
 
 #[test]
@@ -183,7 +195,7 @@ fn a_higher_quorum_does_not_stop_a_replica_that_has_signed() {
         vec![Input::publish(1, drafts(vec![flag(3, at(2))]), None)],
     );
     amend(&mut lone, |text| format!("quorum = 3\n{text}"));
-    assert_eq!(after(&mut lone, 0), "");
+    assert_eq!(after(&mut lone, 0), None);
 }
 
 #[test]
@@ -198,9 +210,13 @@ fn a_rolled_back_replica_waits_for_a_shown_record_without_a_time_limit() {
                 signed.push(VerifiedHeader::from(&lost));
             }
             lone.step(lone.now, vec![shows]);
-            assert!(after(&mut lone, DAY).contains("has signed record 2"));
+            let why = after(&mut lone, DAY);
+            assert!(
+                matches!(&why, Some(NotSigning::OwnRecordsMissing(it)) if it.head.sequence == 2),
+                "{why:?}"
+            );
             lone.take(lone.now, &[&lost]);
-            assert_eq!(after(&mut lone, 0), "");
+            assert_eq!(after(&mut lone, 0), None);
         }
     }
 }
@@ -222,7 +238,7 @@ fn setting_the_clock_does_not_shorten_the_wait() {
     let (mut lone, _) = started(5, 1, Memory::Lost);
     answer(&mut lone, 1..=2);
     lone.now = lone.now.plus(secs(DAY));
-    assert!(after(&mut lone, 1).ends_with("signs in 599 s"));
+    assert_waits(after(&mut lone, 1), 0, 599);
 }
 
 /// Returns the number of the record that m0 signs, if it does.

@@ -8,7 +8,10 @@ use interlock_trials::checks::{agree, journal};
 use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::dice::Dice;
 use interlock_trials::network::{Faults, Memory, Network};
-use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim, SignedHead};
+use interlock_types::claims::{
+    CharterClaim, FrontierCompleteness, HeadClaim, MissingHead, SignedHead,
+};
+use interlock_types::not_signing::NotSigning;
 use proptest::prelude::*;
 
 use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, frontier, secs};
@@ -39,11 +42,29 @@ fn opened(members: u32, group: u32, start: SigningPrecondition) -> Lone {
     lone
 }
 
-fn why(lone: &Lone) -> String {
-    lone.replica
-        .not_signing(at(0))
-        .map(|why| why.to_string())
-        .unwrap_or_default()
+fn why(lone: &Lone) -> Option<NotSigning> {
+    lone.replica.not_signing(at(0))
+}
+
+/// How many groups have answered, how many must, and those that have not.
+#[track_caller]
+fn awaited_groups(lone: &Lone) -> (usize, usize, Vec<String>) {
+    match why(lone) {
+        Some(NotSigning::AwaitingPeers {
+            answered,
+            needed,
+            groups,
+            ..
+        }) => (answered, needed, groups),
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Asserts how many groups have answered, of how many that must.
+#[track_caller]
+fn assert_answered(lone: &Lone, expected: usize, of: usize) {
+    let (answered, needed, _) = awaited_groups(lone);
+    assert_eq!((answered, needed), (expected, of));
 }
 
 #[test]
@@ -52,14 +73,10 @@ fn a_quorum_of_groups_must_have_answered() {
     for (members, needed) in [(1, 0), (2, 1), (3, 1), (4, 2), (5, 3), (7, 4), (9, 5)] {
         let mut lone = opened(members, 1, careful(None));
         for answered in 0..needed {
-            let expected = match needed {
-                1 => "no group has answered".to_owned(),
-                _ => format!("{answered} of the {needed} groups needed have answered"),
-            };
-            assert!(why(&lone).contains(&expected), "{}", why(&lone));
+            assert_answered(&lone, answered, needed);
             lone.step(at(0), vec![lone.knows_nothing(member(answered + 1))]);
         }
-        assert_eq!(why(&lone), "", "{needed} of {members} have answered");
+        assert_eq!(why(&lone), None, "{needed} of {members} have answered");
     }
 }
 
@@ -79,18 +96,14 @@ fn only_a_complete_answer_of_another_group_counts_and_only_once() {
         lone.knows_nothing(member(77)),
     ];
     lone.step(at(0), strangers.into());
-    assert!(why(&lone).contains("0 of the 2 groups"), "{}", why(&lone));
+    assert_answered(&lone, 0, 2);
     for same in [2, 3, 2] {
         lone.step(at(0), vec![lone.knows_nothing(member(same))]);
-        assert!(why(&lone).contains("1 of the 2 groups"), "{}", why(&lone));
-        assert!(
-            !why(&lone).contains("g1") && why(&lone).contains("g2, g3"),
-            "{}",
-            why(&lone)
-        );
+        assert_answered(&lone, 1, 2);
+        assert_eq!(awaited_groups(&lone).2, ["g2", "g3"]);
     }
     lone.step(at(0), vec![lone.knows_nothing(member(4))]);
-    assert_eq!(why(&lone), "");
+    assert_eq!(why(&lone), None);
 }
 
 #[test]
@@ -99,17 +112,15 @@ fn without_last_signed_a_feed_with_records_waits_for_every_member() {
     lone.step(at(0), vec![lone.knows_nothing(member(2))]);
     assert_eq!(lone.replica.awaited_members(), [3, 4, 5, 6, 7].map(member));
     lone.step(at(0), vec![lone.knows_nothing(member(4))]);
-    assert_eq!(
-        (why(&lone), lone.replica.awaited_members()),
-        (String::new(), vec![])
-    );
+    assert_eq!((why(&lone), lone.replica.awaited_members()), (None, vec![]));
 
     let record = RawSigner::new(&lone.consortium, feed(0, 1)).sign(at(0), &[flag(1, at(0))]);
     lone.take(at(0), &[&record]);
+    let awaited = [1, 3, 5, 6, 7].map(member);
+    let said = why(&lone);
     assert!(
-        why(&lone).contains("waiting for m1, m3, m5, m6, m7;"),
-        "{}",
-        why(&lone)
+        matches!(&said, Some(NotSigning::AwaitingAllMembers { members, fallback: Some(_) }) if *members == awaited),
+        "{said:?}"
     );
     // A later charter version may name more members.
     let mut ahead = lone.knows_nothing(member(1));
@@ -130,10 +141,7 @@ fn without_last_signed_a_feed_with_records_waits_for_every_member() {
     assert_eq!(lone.replica.awaited_members(), [member(1)]);
     assert!(!lone.replica.is_head_confirmed());
     lone.answered();
-    assert_eq!(
-        (why(&lone), lone.replica.is_head_confirmed()),
-        (String::new(), true)
-    );
+    assert_eq!((why(&lone), lone.replica.is_head_confirmed()), (None, true));
 }
 
 #[test]
@@ -172,10 +180,13 @@ fn an_answer_that_knows_more_is_caught_up_with_first() {
         FrontierCompleteness::Complete,
     );
     lone.step(at(0), vec![knows, lone.knows_nothing(member(2))]);
+    let said = why(&lone);
     assert!(
-        why(&lone).contains("others know record 3"),
-        "{}",
-        why(&lone)
+        matches!(
+            &said,
+            Some(NotSigning::OwnRecordsClaimed { sequence: 3, .. })
+        ),
+        "{said:?}"
     );
 }
 
@@ -197,19 +208,17 @@ fn the_record_that_was_signed_last_is_waited_for() {
         at(5),
         (1..4).map(|n| lone.knows_nothing(member(n))).collect(),
     );
-    let restored = "has signed record 3 of its feed, but its store ends at record 1";
-    assert!(why(&lone).contains(restored), "{}", why(&lone));
+    let missing = |ledger_ends| {
+        Some(NotSigning::OwnRecordsMissing(MissingHead {
+            head: last,
+            shown_by: None,
+            ledger_ends,
+        }))
+    };
+    assert_eq!(why(&lone), missing(1));
     lone.take(at(5), &[&records[1]]);
     // However long it takes: nobody but the operator makes it sign before.
-    let much_later = lone
-        .replica
-        .not_signing(at(1_000_000_000))
-        .map(|why| why.to_string())
-        .unwrap_or_default();
-    assert!(
-        much_later.contains("its store ends at record 2"),
-        "{much_later}"
-    );
+    assert_eq!(lone.replica.not_signing(at(1_000_000_000)), missing(2));
     lone.take(at(5), &[&records[2]]);
     assert_eq!(lone.replica.not_signing(at(1_000_000_000)), None);
     // It is there from the start the next time, and so it is with an older one.
@@ -221,7 +230,7 @@ fn the_record_that_was_signed_last_is_waited_for() {
         },
     ] {
         lone.reopen_unasked(careful(Some(signed)));
-        assert!(why(&lone).contains("0 of the 2 groups"), "{}", why(&lone));
+        assert_answered(&lone, 0, 2);
     }
 }
 
@@ -240,30 +249,26 @@ fn another_record_in_the_place_of_the_last_signed_one_silences_for_good() {
         (1..4).map(|n| lone.knows_nothing(member(n))).collect(),
     );
     lone.take(at(5), &[&record]);
-    let said = lone
-        .replica
-        .not_signing(at(1_000_000_000))
-        .map(|why| why.to_string())
-        .unwrap_or_default();
+    let said = lone.replica.not_signing(at(1_000_000_000));
     assert!(
-        said.contains("a different record with that number"),
-        "{said}"
+        matches!(&said, Some(NotSigning::OwnRecordReplaced(_))),
+        "{said:?}"
     );
     lone.reopen_unasked(careful(Some(SignedHead {
         sequence: 1,
         id: RecordId([7; 32]),
     })));
+    let said = why(&lone);
     assert!(
-        why(&lone).contains("a different record with that number"),
-        "{}",
-        why(&lone)
+        matches!(&said, Some(NotSigning::OwnRecordReplaced(_))),
+        "{said:?}"
     );
 }
 
 #[test]
 fn a_forced_start_signs_at_once_and_is_journaled_once() {
     let mut lone = opened(4, 1, forced(None));
-    assert_eq!(why(&lone), "");
+    assert_eq!(why(&lone), None);
     lone.tick(at(0));
     lone.tick(at(1));
     let told: Vec<JournalEvent> = journal(&lone.ledger)

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::replica::{
-    Effect, Input, JournalEvent, OWN_FEED_TIMEOUT, SigningPrecondition, Step,
+    Effect, Input, JournalEvent, OWN_FEED_TIMEOUT, PublishRefused, SigningPrecondition, Step,
 };
 use interlock_record::{
     FeedId, MemberId, Seen, SeenHead, Span, Statement, VerifiedHeader, VerifiedRecord,
@@ -16,6 +16,7 @@ use interlock_trials::network::{Faults, Memory, Network};
 use interlock_types::claims::{
     CharterClaim, FrontierCompleteness, HeadClaim, MissingHead, SignedHead,
 };
+use interlock_types::not_signing::NotSigning;
 
 use crate::network::support::world::{Lone, RawSigner, at, drafts, flag, frontier, secs};
 
@@ -47,13 +48,13 @@ fn reinstalled() -> Network {
 }
 
 /// Has the first member publish a flag; returns the record's number, or why it refuses.
-fn publish(network: &mut Network) -> Result<u64, String> {
+fn publish(network: &mut Network) -> Result<u64, PublishRefused> {
     let ticket = network.publish(member(0), vec![flag(9, network.clock(member(0)))], None);
     let answer = network.answer(ticket).expect("answered at once");
     answer
         .as_ref()
         .map(|done| done.sequence)
-        .map_err(ToString::to_string)
+        .map_err(Clone::clone)
 }
 
 #[test]
@@ -62,7 +63,10 @@ fn a_reinstalled_replica_that_is_cut_off_never_signs_below_its_own_head() {
     network.partition(&BTreeMap::from([(member(0), 1)]));
     for hour in 0..6 {
         let why = publish(&mut network).expect_err("it would fork its own feed");
-        assert!(why.contains("record 5"), "after {hour} h: {why}");
+        let PublishRefused::NotSigning(why) = why else {
+            panic!("after {hour} h: {why}");
+        };
+        assert_eq!(awaited_record(Some(*why)), 5, "after {hour} h");
         if hour == 3 {
             network.restart(member(0));
         }
@@ -108,17 +112,27 @@ fn lone() -> Lone {
     Lone::new(Consortium::new(&Shape::default()), feed(0, 1))
 }
 
-fn why(lone: &Lone, ms: i64) -> String {
-    lone.replica
-        .not_signing(at(ms))
-        .map(|why| why.to_string())
-        .unwrap_or_default()
+fn why(lone: &Lone, ms: i64) -> Option<NotSigning> {
+    lone.replica.not_signing(at(ms))
 }
 
-const fn signed_head(record: &VerifiedRecord) -> SignedHead {
-    SignedHead {
-        sequence: record.header().sequence,
-        id: record.id(),
+/// The number of the record that the replica has signed, or is said to have, and lacks.
+#[track_caller]
+fn awaited_record(why: Option<NotSigning>) -> u64 {
+    match why {
+        Some(NotSigning::OwnRecordsMissing(missing)) => missing.head.sequence,
+        Some(NotSigning::OwnRecordsClaimed { sequence, .. }) => sequence,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// The number of the record that provably has the replica's signature, and that keeps it from signing.
+#[track_caller]
+fn signed_record(why: Option<NotSigning>) -> u64 {
+    match why {
+        Some(NotSigning::OwnRecordsMissing(missing)) => missing.head.sequence,
+        Some(NotSigning::KeyInUse(head)) => head.sequence,
+        other => panic!("{other:?}"),
     }
 }
 
@@ -129,17 +143,12 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     let head = signed_head(&records[2]);
     let step = lone.step(at(10), vec![shows(&lone, member(2), &records[2])]);
     assert_eq!(step.signed, Some(head));
-    let expected = [
-        "has signed record 3 of its feed, but its store ends at record 0".to_owned(),
-        format!("record 3 is {:.12}: m2 has shown it", head.id),
-    ];
-    for expected in &expected {
-        assert!(
-            why(&lone, MUCH_LATER).contains(expected),
-            "{}",
-            why(&lone, MUCH_LATER)
-        );
-    }
+    let expected = Some(NotSigning::OwnRecordsMissing(MissingHead {
+        head,
+        shown_by: Some(member(2)),
+        ledger_ends: 0,
+    }));
+    assert_eq!(why(&lone, MUCH_LATER), expected);
     let step = lone.step(
         at(11),
         vec![
@@ -154,11 +163,7 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
         last_signed: Some(head),
     });
     lone.answered();
-    assert!(
-        why(&lone, MUCH_LATER).contains(&expected[1]),
-        "{}",
-        why(&lone, MUCH_LATER)
-    );
+    assert_eq!(why(&lone, MUCH_LATER), expected);
     let missing = MissingHead {
         head,
         shown_by: Some(member(2)),
@@ -166,17 +171,17 @@ fn a_shown_head_is_kept_outside_the_ledger_and_named_with_who_showed_it() {
     };
     assert_eq!(lone.replica.missing_head(), Some(missing));
     for record in &records[..3] {
-        assert!(!why(&lone, MUCH_LATER).is_empty());
+        assert!(why(&lone, MUCH_LATER).is_some());
         lone.take(at(20), &[record]);
     }
-    assert_eq!(why(&lone, MUCH_LATER), "");
+    assert_eq!(why(&lone, MUCH_LATER), None);
     // One that is in the ledger changes nothing.
     assert_eq!(
         lone.step(at(21), vec![shows(&lone, member(1), &records[0])])
             .signed,
         None
     );
-    assert_eq!(why(&lone, 21), "");
+    assert_eq!(why(&lone, 21), None);
 }
 
 #[test]
@@ -191,19 +196,11 @@ fn a_record_that_has_to_wait_shows_as_much_as_a_header() {
         records: records[1..].to_vec(),
     };
     lone.step(at(0), vec![input]);
-    assert!(
-        why(&lone, hour / 2).contains("has signed record 2"),
-        "{}",
-        why(&lone, hour / 2)
-    );
+    assert_eq!(signed_record(why(&lone, hour / 2)), 2);
     lone.take(at(0), &[&records[0]]);
-    assert!(
-        why(&lone, hour / 2).contains("has signed record 2"),
-        "{}",
-        why(&lone, hour / 2)
-    );
+    assert_eq!(signed_record(why(&lone, hour / 2)), 2);
     lone.take(at(hour), &[&records[0], &records[1]]);
-    assert_eq!(why(&lone, hour), "");
+    assert_eq!(why(&lone, hour), None);
 }
 
 #[test]
@@ -217,11 +214,7 @@ fn headers_of_other_feeds_and_claims_without_headers_do_not_last() {
         let mut signer = RawSigner::new(&lone.consortium, other);
         let record = signer.sign(at(0), &[flag(1, at(0))]);
         let step = lone.step(at(1), vec![shows(&lone, member(1), &record)]);
-        assert_eq!(
-            (step.signed, why(&lone, 1)),
-            (None, String::new()),
-            "{other}"
-        );
+        assert_eq!((step.signed, why(&lone, 1)), (None, None), "{other}");
     }
     let records = records(&lone.consortium, 3);
     let claim = HeadClaim {
@@ -241,14 +234,14 @@ fn headers_of_other_feeds_and_claims_without_headers_do_not_last() {
     let patience = OWN_FEED_TIMEOUT.micros() / 1_000;
     let said = why(&lone, 1 + patience);
     assert!(
-        said.contains("others know record 3") && said.contains("m1 says so"),
-        "{said}"
+        matches!(said, Some(NotSigning::OwnRecordsClaimed { sequence: 3, peer, .. }) if peer == member(1)),
+        "{said:?}"
     );
-    assert_eq!(why(&lone, 2 + patience), "");
+    assert_eq!(why(&lone, 2 + patience), None);
     // Records that arrive prolong it: there may be more.
     lone.take(at(patience), &[&records[0]]);
-    assert!(why(&lone, 2 * patience - 1).contains("record 3"));
-    assert_eq!(why(&lone, 2 * patience), "");
+    assert_eq!(awaited_record(why(&lone, 2 * patience - 1)), 3);
+    assert_eq!(why(&lone, 2 * patience), None);
 }
 
 #[test]
@@ -262,7 +255,7 @@ fn a_forced_start_gives_up_what_it_names_and_nothing_later() {
         reason: reason.clone(),
         last_signed: Some(head),
     });
-    assert_eq!(why(&lone, 7), "");
+    assert_eq!(why(&lone, 7), None);
     let given_up = Some(MissingHead {
         head,
         shown_by: Some(member(1)),
@@ -278,8 +271,9 @@ fn a_forced_start_gives_up_what_it_names_and_nothing_later() {
         assert_eq!(lone.replica.missing_head(), None);
     }
     lone.step(at(9), vec![shows(&lone, member(1), &records[4])]);
-    assert!(
-        why(&lone, MUCH_LATER).contains("record 5"),
+    assert_eq!(
+        awaited_record(why(&lone, MUCH_LATER)),
+        5,
         "nobody has given that one up"
     );
 }
@@ -306,11 +300,7 @@ fn a_replica_stops_when_another_process_signs_with_its_key() {
         }],
     );
     assert_eq!(lone.replica.signed_elsewhere(), Some(signed_head(&other)));
-    assert!(
-        why(&lone, MUCH_LATER).contains("has signed record 2"),
-        "{}",
-        why(&lone, MUCH_LATER)
-    );
+    assert_eq!(signed_record(why(&lone, MUCH_LATER)), 2);
     assert_eq!(publish(&mut lone, 4), None);
 
     // Its operator has stopped the copy, and restarts it.
@@ -505,7 +495,7 @@ fn a_branch_that_a_replica_has_left_is_not_waited_for() {
         .reopen_unasked(SigningPrecondition::Careful { last_signed });
     forked.lone.answered();
     forked.lone.tick(at(200));
-    assert_eq!(why(&forked.lone, 200), "");
+    assert_eq!(why(&forked.lone, 200), None);
 }
 
 #[test]
@@ -521,18 +511,14 @@ fn the_header_of_another_branch_is_waited_for_until_the_branch_is_here() {
     forked.take(&long[2..3]);
     let lone = &mut forked.lone;
     assert_eq!(lone.replica.counters().equivocations, 1);
-    assert_eq!(why(lone, 200), "", "the feed goes on where it is final");
+    assert_eq!(why(lone, 200), None, "the feed goes on where it is final");
     lone.step(
         at(200),
         vec![Input::Heard(member(1)), Input::Dialled(member(1))],
     );
     // The header alone does not tell on which branch it is.
     let step = lone.step(at(201), vec![shows(lone, member(1), &long[5])]);
-    assert!(
-        why(lone, 201).contains("has signed record 6"),
-        "{}",
-        why(lone, 201)
-    );
+    assert_eq!(signed_record(why(lone, 201)), 6);
     let pulled = step.effects.iter().any(|effect| match effect {
         Effect::Pull { ranges, .. } => ranges.iter().any(|it| it.head == Some(long[5].id())),
         _ => false,
@@ -546,7 +532,7 @@ fn the_header_of_another_branch_is_waited_for_until_the_branch_is_here() {
         }],
     );
     lone.tick(at(203));
-    assert_eq!(why(lone, 203 + OWN_FEED_TIMEOUT.micros() / 1_000), "");
+    assert_eq!(why(lone, 203 + OWN_FEED_TIMEOUT.micros() / 1_000), None);
 }
 
 #[test]
@@ -561,9 +547,9 @@ fn the_header_of_another_record_in_a_known_place_proves_a_fork() {
             .iter()
             .any(|effect| matches!(effect, Effect::SpreadForks { .. }))
     );
+    let said = why(lone, 200);
     assert!(
-        why(lone, 200).contains("has two records 3"),
-        "{}",
-        why(lone, 200)
+        matches!(&said, Some(NotSigning::FeedForked { sequence: 3, .. })),
+        "{said:?}"
     );
 }

@@ -247,7 +247,7 @@ impl WriteExecutor<'_, '_> {
     /// Signs the disputes that nobody has answered in time and the changes that lack only a signature,
     /// and expires other requests.
     pub(super) fn end_due_requests(&mut self) -> Result<(), LedgerError> {
-        use PublishRefused::{NoSuchDispute, NotSigning, SignerFailed};
+        use PublishRefused::{NoSuchDispute, NotReady, NotSigning, SignerFailed};
         let horizon = self.work.horizon();
         if self.timers.pending.is_some_and(|next| horizon < next) {
             return Ok(());
@@ -277,7 +277,7 @@ impl WriteExecutor<'_, '_> {
                 match self.apply_pending(&row)? {
                     Ok(()) => _ = self.close(&row, act, &node)?,
                     // Each attempt may stall the writer.
-                    Err(ActionError::Publish(NotSigning(_) | SignerFailed(_))) => {
+                    Err(ActionError::Publish(NotSigning(_) | NotReady(_) | SignerFailed(_))) => {
                         may_sign = false;
                         next = next.min(horizon.plus(BACK_OFF));
                     }

@@ -35,17 +35,11 @@ pub enum StatementOutcome {
 }
 
 /// Why a caller's flag is refused. The numbers are stored.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FlagRefusal {
     /// It has points, but would support no measure.
-    #[error(
-        "applied_measure is missing, so the flag would restrict nobody: send the measure that you have applied, or an explicit NONE, with a new idempotency key"
-    )]
     NoAppliedMeasure = 1,
     /// It has no case number, so it may be about another problem than the flag that it would lower.
-    #[error(
-        "without a case number, it would replace a more severe flag: send a case_ref, or withdraw that flag first"
-    )]
     WouldLower = 2,
 }
 

@@ -4,6 +4,7 @@ use interlock_record::{
     Digest, SALT_BYTES, SealError, SigningFailed, Span, Statement, StatementError, StatementId,
     SubjectTag, Time,
 };
+use interlock_types::not_signing::NotSigning;
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DraftSource, RequestRow};
@@ -316,14 +317,17 @@ pub enum PublishRefused {
     #[error("the cure names no case, although several are open")]
     SeveralCases(Vec<String>),
     /// Every flag of an approved request is refused.
-    #[error(transparent)]
+    #[error("every flag is refused")]
     Flags(FlagRefusal),
     /// The key was used for another request.
     #[error("the idempotency key was used for another request")]
     KeyReused,
     /// The node must not sign now.
+    #[error("the node does not sign at the moment")]
+    NotSigning(Box<NotSigning>),
+    /// The node lacks something that this write needs, and will get it by itself.
     #[error("the node does not sign at the moment: {0}")]
-    NotSigning(String),
+    NotReady(String),
     /// The signer did not sign.
     #[error(transparent)]
     SignerFailed(SigningFailed),

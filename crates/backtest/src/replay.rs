@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::replica::{
-    LoanCaveat, LoanReplay, LoanReport, LoanResult, ReplayError, SubjectEvidence,
+    CounterEntry, LoanCaveat, LoanReplay, LoanReport, LoanResult, ReplayError, SubjectEvidence,
 };
 use interlock_record::{MemberId, StatementId, Time};
 use interlock_rules::evidence::{Evidence, Flag};
@@ -147,10 +147,9 @@ fn report(row: &Row) -> LoanReport {
         correction: false,
         new_facts: false,
         keep_private: false,
-        has_entry: false,
         granted_at: None,
         application: None,
-        lost_entry: None,
+        entry: CounterEntry::Unknown,
         reinstated_at: None,
     }
 }

@@ -7,7 +7,7 @@ use interlock_engine::ledger::rows::{CheckRow, LoanRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{Actor, CounterUse, IdentifierTags, LocalSettings, RegistrationKind};
 use interlock_engine::replica::{
-    CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
+    CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
     OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
 };
 use interlock_record::{Flag, IdType, Measure, Reason, Span, Statement, SubjectTag, Time};
@@ -237,10 +237,9 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         correction: false,
         new_facts: false,
         keep_private: false,
-        has_entry: false,
         granted_at: None,
         application: None,
-        lost_entry: None,
+        entry: CounterEntry::Unknown,
         reinstated_at: None,
     };
     LoanBatch::new(

@@ -72,14 +72,14 @@ pub(crate) use step::heads::on_line;
 pub use step::heads::{frontier_digest, head_of, record_at};
 pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, ContentAnswer, CountedLoan,
-    CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged, Destruction, Effect,
-    EffectCount, EffectCountJob, EffectCountMode, EffectSummary, EffectWarning, EndCause, Ending,
-    FlagRefusal, IdempotencyKey, Input, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
-    LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, OBSERVED_WHEN_SIGNED, Oversight,
-    PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused, Published, PullEnd, QuotaUse,
-    REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed, StatementOutcome, Step,
-    UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
-    WriteWarning, WrongfulMeasure,
+    CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
+    Destruction, Effect, EffectCount, EffectCountJob, EffectCountMode, EffectSummary,
+    EffectWarning, EndCause, Ending, FlagRefusal, IdempotencyKey, Input, LoanBatch, LoanCaveat,
+    LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect,
+    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused,
+    Published, PullEnd, QuotaUse, REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed,
+    StatementOutcome, Step, UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest,
+    WriteResponse, WriteWarning, WrongfulMeasure,
 };
 pub use step::journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,

@@ -6,7 +6,8 @@ use std::fs;
 use interlock_engine::ledger::MemoryLedger;
 use interlock_engine::local::{Actor, IdentifierTags};
 use interlock_engine::replica::{
-    Effect, Input, LoanBatch, LoanReport, Replica, Seed, SigningPrecondition, subject_evidence,
+    CounterEntry, Effect, Input, LoanBatch, LoanReport, Replica, Seed, SigningPrecondition,
+    subject_evidence,
 };
 use interlock_record::{IdType, Measure, SignedRecord, Span, SubjectTag, Time, VerifiedRecord};
 use interlock_rules::timeline::{Coverage, EvaluationContext, attributes, timeline};
@@ -169,10 +170,9 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             correction: false,
             new_facts: false,
             keep_private: false,
-            has_entry: false,
             granted_at: None,
             application: None,
-            lost_entry: None,
+            entry: CounterEntry::Unknown,
             reinstated_at: None,
         },
     )

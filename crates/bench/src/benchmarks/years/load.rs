@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use anyhow::{Context as _, bail};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{
-    Effect, IdempotencyKey, Input, LoanBatch, LoanReport, LoanResult, RetentionRound, SaltedDraft,
-    Seed, WriteOutcome,
+    CounterEntry, Effect, IdempotencyKey, Input, LoanBatch, LoanReport, LoanResult, RetentionRound,
+    SaltedDraft, Seed, WriteOutcome,
 };
 use interlock_record::{
     Digest, Erase, EraseGround, FeedHead, FeedId, Flag, IdType, MAX_STATEMENTS, Measure, Seen,
@@ -244,10 +244,9 @@ impl<'a> Load<'a> {
                 new_facts: false,
                 granted_at: None,
                 application: None,
-                lost_entry: None,
+                entry: CounterEntry::Unknown,
                 reinstated_at: None,
                 keep_private: true,
-                has_entry: false,
             };
             self.repayments
                 .entry(self.day + LOAN_DAYS)

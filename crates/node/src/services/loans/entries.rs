@@ -1,67 +1,55 @@
-//! Adds to each report what this node's copies say about the loan's entry at the counter. The engine
-//! knows only the loan's reports, not the entries that `RecordActivity` has made or their disputes.
+//! Gives the engine what this node knows about reported loans from the counter, before it plans them.
 
-use std::collections::BTreeSet;
-
-use interlock_engine::replica::LoanReport;
-use interlock_record::ActivityKind;
-use interlock_wire::counter::EntryCopy;
+use interlock_engine::ledger::rows::PendingChangeRow;
+use interlock_engine::local::Actor;
+use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport, Seed, Write};
 use tonic::Status;
 
-use super::LoansService;
-use crate::counter::{Counter, NamedLoan};
-use crate::services::read_for_stream;
+use crate::counter::NamedLoan;
+use crate::services::{WriteContext, read_store};
 
-impl LoansService {
-    /// Sets `has_entry` and `lost_entry`. `loans` names the loan of each report.
+impl WriteContext {
+    /// Sets the `entry` of each report. Returns the loan of each, if this member uses a counter.
     pub(super) async fn add_entries(
         &self,
-        loans: &[NamedLoan],
-        reports: &mut [LoanReport],
-    ) -> Result<(), Status> {
-        let Ok(Some(counter)) = self.counter() else {
-            return Ok(());
-        };
-        self.note_recorded(counter, loans, reports).await?;
-
-        let counter = counter.clone();
-        let context = self.counter_context.clone();
-        let loans = loans.to_vec();
-        let lost = read_for_stream(move || counter.lost_entries(&context, &loans)).await?;
-        for (report, entry) in reports.iter_mut().zip(lost) {
-            report.lost_entry = entry;
+        batch: &mut LoanBatch,
+    ) -> Result<Vec<NamedLoan>, Status> {
+        if !self.uses_counter() {
+            return Ok(Vec::new());
         }
-        Ok(())
+
+        // The engine must know of earlier erasures, or a report would share an erased loan again.
+        let loans: Vec<_> = batch.reports.iter().map(named_loan).collect();
+        self.bar_erased_loans(loans.clone()).await?;
+        if let Ok(Some(counter)) = self.counter() {
+            Box::pin(counter.add_entries(&self.counter_context, &loans, batch)).await?;
+        }
+        Ok(loans)
     }
 
-    /// Sets `has_entry`, which matters only in the reports of running loans that do not share them.
-    async fn note_recorded(
+    /// The present `entry` of each loan report that waits for approval under this id.
+    pub(in crate::services) async fn pending_entries(
         &self,
-        counter: &Counter,
-        loans: &[NamedLoan],
-        reports: &mut [LoanReport],
-    ) -> Result<(), Status> {
-        let mut unshared = Vec::new();
-        for (report, (number, tags)) in reports.iter_mut().zip(loans) {
-            if report.state.granted_at.is_none() && !report.state.status().has_ended() {
-                let tags = tags.iter().copied();
-                let ids = counter
-                    .key
-                    .ids(self.me, ActivityKind::Granted, number, tags);
-                unshared.push((report, ids));
-            }
-        }
-        if unshared.is_empty() {
-            return Ok(());
+        id: u64,
+    ) -> Result<Vec<CounterEntry>, Status> {
+        if !self.uses_counter() {
+            return Ok(Vec::new());
         }
 
-        let ids: Vec<_> = unshared.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        let copies = counter.held(&self.counter_context, &ids).await?;
-        let entries = copies.entries.iter().filter_map(EntryCopy::read);
-        let recorded: BTreeSet<_> = entries.map(|it| it.id).collect();
-        for (report, ids) in unshared {
-            report.has_entry = ids.iter().any(|id| recorded.contains(id));
-        }
-        Ok(())
+        let this = self.clone();
+        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
+        // The change is only read, so it needs neither its author nor salts.
+        let change = row.and_then(|it| it.change.change(id, Actor::node(), Seed::new([0; 32])));
+        let Some(Write::Loans(mut batch)) = change else {
+            return Ok(Vec::new());
+        };
+
+        self.add_entries(&mut batch).await?;
+        Ok(batch.reports.iter().map(|it| it.entry).collect())
     }
+}
+
+fn named_loan(report: &LoanReport) -> NamedLoan {
+    let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
+    (report.loan.clone(), tags.collect())
 }

@@ -165,7 +165,7 @@ fn flagged_tags(report: &LoanReport) -> impl Iterator<Item = SubjectTag> {
 #[cfg(test)]
 mod tests {
     use interlock_engine::local::{ActionError, Actor, IdentifierTags};
-    use interlock_engine::replica::{Seed, WriteMode};
+    use interlock_engine::replica::{CounterEntry, Seed, WriteMode};
     use interlock_record::IdType;
     use interlock_types::loans::{LoanState, LoanStatus};
 
@@ -180,10 +180,9 @@ mod tests {
             correction: false,
             new_facts: false,
             keep_private: false,
-            has_entry: false,
             granted_at: None,
             application: None,
-            lost_entry: None,
+            entry: CounterEntry::Unknown,
             reinstated_at: None,
         };
         let author = Actor::account("backend".to_owned(), None);

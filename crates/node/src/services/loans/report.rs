@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::NamedApplicationRow;
 use interlock_engine::ledger::{Column, Ledger as _, loan_key};
-use interlock_engine::replica::LoanReport;
+use interlock_engine::replica::{CounterEntry, LoanReport};
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
 use interlock_types::loans::{LoanState, LoanStatus};
 use interlock_wire::{Violations, v1};
@@ -211,12 +211,11 @@ impl LoansService {
             correction: item.correction,
             new_facts: item.new_facts,
             keep_private: item.keep_private,
-            has_entry: false,
             granted_at,
             application: non_empty(&item.application)
                 .as_deref()
                 .map(NamedApplicationRow::digest_of),
-            lost_entry: None,
+            entry: CounterEntry::Unknown,
             reinstated_at: None,
         };
         Ok(ValidReport {

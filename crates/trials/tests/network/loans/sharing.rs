@@ -1,8 +1,10 @@
 //! A loan is shared only through a counter, and only if its lender has chosen that.
 
-use interlock_engine::local::{CounterUse, LocalSettings};
+use interlock_engine::local::{ActionError, CounterUse, LocalSettings};
 use interlock_engine::replica::LoanResult::{Refused, Stored, Superseded, Unchanged};
-use interlock_engine::replica::{Input, LoanCaveat, LoanReport};
+use interlock_engine::replica::{
+    Action, CounterEntry, Input, LoanCaveat, LoanReport, Oversight, Write, WriteRequest,
+};
 use interlock_record::IdType;
 use interlock_record::Severity::{Critical, High};
 use interlock_trials::checks::records;
@@ -12,6 +14,7 @@ use crate::network::loans::history::{backfill, corrected, of_other, sold_to};
 use crate::network::support::lender::{
     Lender, batch, case_flag, day, kinds, named, overdue, report, with_activity,
 };
+use crate::network::writes::four_eyes;
 
 fn with_counter(mut lender: Lender) -> Lender {
     lender.restart_with(LocalSettings {
@@ -126,7 +129,7 @@ fn a_correction_makes_a_loan_private_that_only_its_report_has_shared() {
     let mut lender = with_counter(Lender::new(3));
     lender.report(with_activity(report(Current, 1)));
     let outcome = lender.report(LoanReport {
-        has_entry: true,
+        entry: CounterEntry::Running,
         ..corrected(private(report(Current, 1)))
     });
     assert_eq!((outcome.result, outcome.warnings), (Stored, vec![]));
@@ -180,4 +183,59 @@ fn a_loan_in_the_feeds_counts_there_until_it_ends() {
         assert_eq!(kinds(&lender.report(end)), cause);
         assert_eq!(lender.counting(1).1, 0);
     }
+}
+
+#[test]
+fn the_end_of_a_loan_that_another_call_has_recorded_is_listed_once() {
+    for (end, entry, listed) in [
+        (report(Settled, 9), CounterEntry::Running, "REPAID"),
+        (report(Sold, 9), CounterEntry::Running, "OTHER"),
+        (report(ReportedInError, 9), CounterEntry::Running, "ERROR"),
+        (report(Current, 9), CounterEntry::Running, ""),
+        (report(Settled, 9), CounterEntry::Ended, ""),
+        (report(Settled, 9), CounterEntry::Unknown, ""),
+    ] {
+        let mut lender = with_counter(Lender::new(3));
+        let end = LoanReport { entry, ..end };
+        assert_eq!(kinds(&lender.report(end.clone())), listed, "{end:?}");
+
+        let repeat = lender.report(end);
+        assert_eq!((repeat.result, kinds(&repeat).as_str()), (Unchanged, ""));
+    }
+}
+
+#[test]
+fn an_approval_goes_by_the_present_entry_and_not_by_that_of_the_request() {
+    let mut lender = Lender::new(3);
+    lender.restart_with(LocalSettings {
+        counter_use: CounterUse::Permanent,
+        four_eyes: true,
+        ..LocalSettings::default()
+    });
+    lender.step(vec![Input::Tick]);
+
+    // Only its entry spares this new loan the choice between sharing and privacy.
+    let recorded = LoanReport {
+        entry: CounterEntry::Running,
+        ..report(Current, 5)
+    };
+    let request = WriteRequest {
+        oversight: Oversight::Approval,
+        ..WriteRequest::new(Write::Loans(batch(vec![recorded])), four_eyes::named("li"))
+    };
+    let id = lender.waits(request).expect("it waits");
+
+    for (entries, expected) in [
+        (vec![], Err(ActionError::Incomplete)),
+        (vec![CounterEntry::Running], Ok(())),
+    ] {
+        let approval = Write::Action {
+            action: Action::Approve(id),
+            token: Some("any".to_owned()),
+            entries,
+        };
+        let request = WriteRequest::new(approval, four_eyes::named("wang"));
+        assert_eq!(lender.change(request, Vec::new()).map(drop), expected);
+    }
+    assert!(lender.loan("L-1").is_some());
 }

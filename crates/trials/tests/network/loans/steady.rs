@@ -6,7 +6,9 @@ use interlock_engine::ledger::rows::{
 };
 use interlock_engine::ledger::{Column, Draft, LOANS, Ledger as _, MetaKey};
 use interlock_engine::local::{CounterUse, IdentifierTags, LocalSettings};
-use interlock_engine::replica::{Input, LoanReport, Replica, Seed, SigningPrecondition};
+use interlock_engine::replica::{
+    CounterEntry, Input, LoanReport, Replica, Seed, SigningPrecondition,
+};
 use interlock_record::{
     Dispute, DisputeGround, Erase, EraseGround, IdType, Outcome, Resolve, Severity, Span,
     Statement, StatementId,
@@ -261,7 +263,9 @@ fn next_report(last: &LoanReport, today: i64, dice: &mut Dice) -> LoanReport {
     let mut next = last.clone();
     next.new_facts = false;
     next.correction = false;
-    next.lost_entry = None;
+    if let CounterEntry::Lost(_) = next.entry {
+        next.entry = CounterEntry::Ended;
+    }
     let state = &mut next.state;
     match dice.below(170) {
         0..3 => (state.status, state.days_overdue) = (Current.into(), 0),
@@ -283,14 +287,17 @@ fn next_report(last: &LoanReport, today: i64, dice: &mut Dice) -> LoanReport {
         18 => next.new_facts = true,
         19 => next.correction = true,
         20 => {
-            next.lost_entry = Some(LostActivity {
+            next.entry = CounterEntry::Lost(LostActivity {
                 closed_at: day(today - 1).micros(),
                 ..LostActivity::default()
             });
         }
         21 => state.days_overdue += 5 * u32::from(state.days_overdue > 0),
         22 => next.keep_private = !next.keep_private,
-        23 => next.has_entry = !next.has_entry,
+        23 | 24 => {
+            use CounterEntry::{Ended, Running, Unknown};
+            next.entry = pick(dice, &[Unknown, Running, Ended]);
+        }
         _ => {}
     }
     next.keep_private &= next.state.granted_at.is_none();

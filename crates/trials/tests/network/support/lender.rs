@@ -4,9 +4,9 @@ use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::ledger::{Draft, loan_key};
 use interlock_engine::local::{ActionError, Actor, IdentifierTags, LoanSettings, LocalSettings};
 use interlock_engine::replica::{
-    Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult, LoansReported,
-    PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, WriteMode, WriteOutcome,
-    WriteRequest, WriteResponse, subject_evidence,
+    CounterEntry, Effect, EvidenceReader, Input, LoanBatch, LoanOutcome, LoanReport, LoanResult,
+    LoansReported, PublishRefused, Published, SaltedDraft, Seed, Step, StoredLoan, WriteMode,
+    WriteOutcome, WriteRequest, WriteResponse, subject_evidence,
 };
 use interlock_record::{
     Activity, ActivityKind, Cure, CureKind, Dispute, Flag, IdType, Measure, Outcome, Resolve,
@@ -66,10 +66,9 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         correction: false,
         new_facts: false,
         keep_private: false,
-        has_entry: false,
         granted_at: None,
         application: None,
-        lost_entry: None,
+        entry: CounterEntry::Unknown,
         reinstated_at: None,
     }
 }

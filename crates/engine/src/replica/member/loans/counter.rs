@@ -27,7 +27,7 @@ use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::publish::{denies_loan, own_case_number, reader, withdrawal};
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::interface::CountedLoan;
+use crate::replica::step::interface::{CountedLoan, CounterEntry, LoanReport};
 use crate::replica::step::work::Work;
 
 /// The domain of the marker that records an upheld dispute. See [`marker_key`].
@@ -165,29 +165,18 @@ impl MergedLoan {
         loan.is_running().then(|| Box::new(loan))
     }
 
-    fn was_running(&self) -> bool {
-        self.stored.counted.is_some() && self.stored.counted().is_running()
-    }
-
-    /// Why these reports end a loan that was not running at the counter. For one that was,
-    /// [`Self::activity_change`] gives the cause.
-    pub(super) fn unshared_end(&self) -> Option<WithdrawCause> {
-        let is_new = self.row.ended_at() > self.stored.ended_at();
-        (is_new && !self.was_running())
-            .then(|| self.row.counted().end.unwrap_or(WithdrawCause::Error))
-    }
-
-    /// The start or the end of the loan's activity, in the form in which an outcome lists it.
-    pub(super) fn activity_change(&self) -> Option<Statement> {
+    /// The start or the end of the loan's activity, in the form in which the outcome of its main `report`
+    /// lists it.
+    pub(super) fn activity_change(&self, report: &LoanReport) -> Option<Statement> {
         let loan = self.row.counted();
-        let was_running = self.was_running();
+        let was_running = self.stored.counted.is_some() && self.stored.counted().is_running();
         if !loan.is_running() {
-            return was_running.then(|| {
-                withdrawal(
-                    StatementId([0; 32]),
-                    loan.end.unwrap_or(WithdrawCause::Error),
-                )
-            });
+            // Another call may have recorded a loan that no report has shared.
+            let ends_entry = report.entry == CounterEntry::Running
+                && report.state.status().has_ended()
+                && self.row.ended_at() > self.stored.ended_at();
+            let cause = loan.end.unwrap_or(WithdrawCause::Error);
+            return (was_running || ends_entry).then(|| withdrawal(StatementId([0; 32]), cause));
         }
         if was_running && !self.borrower_corrected {
             return None;

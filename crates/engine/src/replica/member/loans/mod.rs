@@ -28,6 +28,8 @@
 //!   number. `row.has_derived(id)` tells the statements of reports from theirs.
 //! - A loan's **standing** says whether a dispute keeps it from being flagged or counted. A person's
 //!   report with `new_facts` can **reinstate** it.
+//! - A loan's **entry** is what the counter has of it. Each report says what the node knows of that
+//!   entry, so the outcome that the planner gives the report is final.
 //! - A **caveat** tells the sender why a report was refused, or has less effect than expected.
 //!
 //! # Steps

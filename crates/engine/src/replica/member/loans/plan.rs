@@ -97,7 +97,6 @@ pub(super) fn plan(
         standing_flag: None,
         is_already_signed: false,
         running: None,
-        unshared_end: None,
     };
 
     let undo = batch
@@ -414,18 +413,15 @@ impl<'a> Planner<'a> {
             planned.is_unsent && !accepted.iter().any(|(_, it)| is_new_state(it));
 
         for (index, merged) in accepted {
+            let report = &self.reports[*index];
             let outcome = &mut self.plan.outcomes[*index];
             let own = planned
                 .statements
                 .iter()
                 .filter(|(owner, _)| owner == index);
             outcome.statements = own.map(|(_, it)| it.clone()).collect();
-            if planned.is_counted {
-                outcome.running = loan.running(self.reader.now);
-                if *index == planned.reports.main {
-                    outcome.statements.extend(loan.activity_change());
-                    outcome.unshared_end = loan.unshared_end();
-                }
+            if planned.is_counted && *index == planned.reports.main {
+                outcome.statements.extend(loan.activity_change(report));
             }
 
             if merged.result == LoanResult::Unchanged {
@@ -435,10 +431,13 @@ impl<'a> Planner<'a> {
                 }
             }
             (outcome.result, outcome.caveat) = match planned.admission {
-                Ok(_) => report_outcome(&self.reports[*index], *merged, loan, derived),
+                Ok(_) => report_outcome(report, *merged, loan, derived),
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
 
+            if planned.is_counted && outcome.result != LoanResult::Superseded {
+                outcome.running = loan.running(self.reader.now);
+            }
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
             if is_applied && !merged.is_past {
                 outcome.standing_flag = derived.standing_flag;

@@ -63,7 +63,7 @@ pub(super) fn read_history_and_add_tags<'a>(
     let mut reported = report.borrower.iter().flat_map(|it| &it.all);
     let is_same_borrower = reported.any(|tag| loan.tags().any(|it| it == *tag));
     let entry = if is_same_borrower {
-        report.lost_entry
+        report.entry.lost()
     } else {
         None
     };

@@ -49,7 +49,11 @@ impl WriteExecutor<'_, '_> {
             Write::Customers(change) => Ok(WriteOutcome::Customers(change_customers(
                 change, decisions, feeds, work,
             )?)),
-            Write::Action { action, token } => {
+            Write::Action {
+                action,
+                token,
+                entries,
+            } => {
                 let request = ActRequest {
                     action,
                     person: author.clone(),
@@ -57,7 +61,10 @@ impl WriteExecutor<'_, '_> {
                     request: key,
                 };
                 let result = match answered {
-                    Some(row) => self.answer(&row, request)?,
+                    Some(mut row) => {
+                        row.change.set_entries(&entries);
+                        self.answer(&row, request)?
+                    }
                     None => acts::perform(request, decisions, feeds, work)?,
                 };
                 if matches!(result, Err(ActionError::Pending(_))) {
@@ -137,8 +144,6 @@ impl WriteExecutor<'_, '_> {
     /// A source of salts for statements whose caller has gone.
     pub(super) fn seed(&mut self) -> Result<Seed, ActionError> {
         let seed = self.publisher.seed.as_mut().map(Seed::split);
-        seed.ok_or_else(|| {
-            PublishRefused::NotSigning("it has no source of salts".to_owned()).into()
-        })
+        seed.ok_or_else(|| PublishRefused::NotReady("it has no source of salts".to_owned()).into())
     }
 }

@@ -7,8 +7,8 @@ use crate::ledger::rows::{
 };
 use crate::local::{ActKind, ActTarget, Actor, IdentifierTags, ManualAction, RegistrationKind};
 use crate::replica::step::interface::{
-    Action, CustomerDraft, CustomerIdentifier, CustomersChange, LoanBatch, LoanReport,
-    PublishOptions, PublishRefused, SaltedDraft, Seed, Write,
+    Action, CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, LoanBatch,
+    LoanReport, PublishOptions, PublishRefused, SaltedDraft, Seed, Write,
 };
 
 impl ChangeRow {
@@ -107,6 +107,15 @@ impl ChangeRow {
             | Write::FinishImport(_) => unreachable!("these never wait"),
         }
         Ok(row)
+    }
+
+    /// Adds what the node has read about the reported loans for an approval. The row is stored with it
+    /// only if the signer fails, for the retries that the engine then makes by itself.
+    pub(super) fn set_entries(&mut self, entries: &[CounterEntry]) {
+        for (report, entry) in self.reports.iter_mut().zip(entries) {
+            report.has_entry = entry.exists();
+            report.lost_entry = entry.lost();
+        }
     }
 
     /// The change that request `id` stands for; `None` if a later release has stored a new kind.
@@ -237,10 +246,10 @@ fn report_row(report: LoanReport) -> ReportRow {
         new_facts,
         granted_at,
         application,
-        lost_entry,
         keep_private,
-        has_entry,
         reinstated_at,
+        // It may change while the report waits.
+        entry: _,
     } = report;
     let borrower = rows(&borrower);
     ReportRow {
@@ -252,10 +261,10 @@ fn report_row(report: LoanReport) -> ReportRow {
         new_facts,
         granted_at,
         application,
-        lost_entry,
         reinstated_at,
         keep_private,
-        has_entry,
+        lost_entry: None,
+        has_entry: false,
     }
 }
 
@@ -275,6 +284,12 @@ fn loan_report(row: ReportRow) -> LoanReport {
         reinstated_at,
     } = row;
     let borrower = identifiers(&borrower);
+    let entry = match lost_entry {
+        Some(dispute) => CounterEntry::Lost(dispute),
+        // A running entry would only add to the outcome's list of statements, which no approval returns.
+        None if has_entry => CounterEntry::Ended,
+        None => CounterEntry::Unknown,
+    };
     LoanReport {
         loan,
         borrower,
@@ -283,10 +298,9 @@ fn loan_report(row: ReportRow) -> LoanReport {
         correction,
         new_facts,
         keep_private,
-        has_entry,
         granted_at,
         application,
-        lost_entry,
+        entry,
         reinstated_at,
     }
 }

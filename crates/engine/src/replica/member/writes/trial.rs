@@ -126,7 +126,7 @@ impl WriteExecutor<'_, '_> {
             _ => false,
         };
         let why = self.publisher.not_signing(self.feeds, self.work.now)?;
-        needs_key.then(|| PublishRefused::NotSigning(why.to_string()).into())
+        needs_key.then(|| PublishRefused::NotSigning(Box::new(why)).into())
     }
 
     /// A trial of this request that needs nothing more from the replica.
@@ -223,6 +223,7 @@ impl WriteExecutor<'_, '_> {
             let approval = Write::Action {
                 action: Action::Approve(*id),
                 token: None,
+                entries: Vec::new(),
             };
             result = copy.apply(approval, author, None)?;
             needs_approval = true;

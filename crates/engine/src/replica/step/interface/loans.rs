@@ -48,10 +48,6 @@ impl LoanBatch {
 
 /// A validated report on one loan.
 #[derive(Debug, Clone)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent facts about a report"
-)]
 pub struct LoanReport {
     /// The loan number.
     pub loan: String,
@@ -67,14 +63,12 @@ pub struct LoanReport {
     pub new_facts: bool,
     /// Whether it says that the loan is not to be shared.
     pub keep_private: bool,
-    /// Whether the loan has an entry at the counter, according to the node's copy. Another call may have made it.
-    pub has_entry: bool,
     /// The grant date in µs, even if the report does not ask to share the loan.
     pub granted_at: Option<i64>,
     /// The [digest](crate::ledger::rows::NamedApplicationRow::digest_of) of the application's number.
     pub application: Option<u64>,
-    /// The dispute that the loan's entry at the counter has lost, according to the node's copy.
-    pub lost_entry: Option<LostActivity>,
+    /// What the node knows of the loan's entry at the counter.
+    pub entry: CounterEntry,
     /// With `new_facts`: the date of the reinstatement in µs, if the report only repeats a stored state.
     pub reinstated_at: Option<i64>,
 }
@@ -95,11 +89,41 @@ impl LoanReport {
             correction: false,
             new_facts: false,
             keep_private: false,
-            has_entry: false,
             granted_at: None,
             application: None,
-            lost_entry: None,
+            entry: CounterEntry::Unknown,
             reinstated_at: None,
+        }
+    }
+}
+
+/// The state of a loan's entry at the counter. Another call may have made the entry, so the loan's row
+/// cannot tell. The node reads it for the engine, which lacks the counter key.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum CounterEntry {
+    /// The node knows of no entry: there is none, the node has no copy of it, or the report does not
+    /// depend on it.
+    #[default]
+    Unknown,
+    /// Other members count the loan as running.
+    Running,
+    /// The entry is closed.
+    Ended,
+    /// The entry has lost this dispute.
+    Lost(LostActivity),
+}
+
+impl CounterEntry {
+    /// Whether the loan is known to have an entry.
+    pub(crate) const fn exists(self) -> bool {
+        !matches!(self, Self::Unknown)
+    }
+
+    /// The dispute that the entry has lost.
+    pub(crate) const fn lost(self) -> Option<LostActivity> {
+        match self {
+            Self::Lost(dispute) => Some(dispute),
+            _ => None,
         }
     }
 }
@@ -155,10 +179,9 @@ pub struct LoanOutcome {
     pub standing_flag: Option<StatementId>,
     /// Whether the report was resent after a restore, and the loan's statements already agree with it.
     pub is_already_signed: bool,
-    /// With a counter, the loan after the batch, if it is shared and running. Its borrower and default are not yet updated.
+    /// The running loan that the report sends to the counter, which may yet refuse it. Its borrower and
+    /// default are not yet updated.
     pub running: Option<Box<CountedLoan>>,
-    /// With a counter, why the report ends a loan that was not shared. Another call may have recorded it.
-    pub unshared_end: Option<WithdrawCause>,
 }
 
 impl LoanOutcome {

@@ -13,7 +13,7 @@ use crate::replica::step::interface::counting::{EffectCountMode, UnfinishedEffec
 use crate::replica::step::interface::customers::{
     BrakeAnswered, CustomersChange, CustomersChanged,
 };
-use crate::replica::step::interface::loans::{LoanBatch, LoanCaveat, LoansReported};
+use crate::replica::step::interface::loans::{CounterEntry, LoanBatch, LoanCaveat, LoansReported};
 use crate::replica::step::interface::outcome::{StatementOutcome, WriteWarning};
 use crate::replica::step::interface::publishing::{
     IdempotencyKey, PublishRefused, Published, SaltedDraft,
@@ -131,9 +131,14 @@ impl From<ActRequest> for WriteRequest {
             request,
         }: ActRequest,
     ) -> Self {
+        let write = Write::Action {
+            action,
+            token,
+            entries: Vec::new(),
+        };
         Self {
             key: request,
-            ..Self::new(Write::Action { action, token }, person)
+            ..Self::new(write, person)
         }
     }
 }
@@ -184,6 +189,8 @@ pub enum Write {
         action: Action,
         /// See [`ActRequest::token`].
         token: Option<String>,
+        /// To approve loan reports: the present [`entry`](super::LoanReport::entry) of each.
+        entries: Vec<CounterEntry>,
     },
     /// Applies all measures that the brake holds.
     ReleaseBrake,

@@ -112,6 +112,7 @@ fn overturning_a_refusal_takes_two_people() {
         let id = lender.waits(by_li(Write::Action {
             action,
             token: Some("li".to_owned()),
+            entries: Vec::new(),
         }));
         assert_eq!(lender.applied_to(1), Freeze);
         assert_eq!(lender.approve_as_shown(id.expect("it waits")), expected);

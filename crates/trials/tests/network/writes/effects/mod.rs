@@ -95,6 +95,7 @@ fn approval(id: u64) -> WriteRequest {
         Write::Action {
             action: Action::Approve(id),
             token: Some("wang".to_owned()),
+            entries: Vec::new(),
         },
         named("wang"),
     )

@@ -100,7 +100,7 @@ impl Planner<'_> {
             .tags()
             .filter_map(|tag| history.tag(tag))
             .flat_map(|on| grants(history, on, reports.number));
-        self.merged_reports(reports).any(|it| it.has_entry)
+        self.merged_reports(reports).any(|it| it.entry.exists())
             || in_feeds.any(|(_, it)| it.withdrawn_at.is_none())
     }
 

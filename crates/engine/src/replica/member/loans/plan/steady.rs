@@ -157,10 +157,11 @@ impl Planner<'_> {
         };
 
         let is_routine = self.batch.has_current_reports() && !self.batch.author.is_always_audited();
-        let asks_for_privacy = report.keep_private && (!row.is_private || report.has_entry);
+        // Whether the entry still runs matters only to a report that ends the loan, which is never steady.
+        let asks_for_privacy = report.keep_private && (!row.is_private || report.entry.exists());
         let says_more = report.correction
             || report.new_facts
-            || report.lost_entry.is_some()
+            || report.entry.lost().is_some()
             || asks_for_privacy;
         let follows_loss = self.recovery.is_pending() || self.recovery.may_be_resent(as_of);
         let is_simulated = self.settings.simulates(Reason::Overdue) || row.simulated;

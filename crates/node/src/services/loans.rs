@@ -1,6 +1,7 @@
 //! The `Loans` service. It validates loan reports, hands them to the writer, and converts the outcomes.
 //! Which flags a report raises or ends is decided in the engine, not here.
 
+mod caveats;
 mod entries;
 mod outcome;
 mod parts;
@@ -10,6 +11,7 @@ mod repayment;
 mod report;
 mod standing;
 
+use std::collections::BTreeSet;
 use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
@@ -21,12 +23,12 @@ use interlock_engine::replica::{
 use interlock_record::{Span, Time};
 use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
-use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
-pub(super) use self::outcome::describe;
+pub(super) use self::caveats::diagnostic;
 pub(super) use self::parts::LoanParts;
-use super::activities::{ask_if_running, counted_loans};
+use super::activities::ask_if_running;
 use super::borrower::{Names, Resolver, wipe_borrowers};
 use super::common::diagnostics::{Gap, InvalidItem};
 use super::common::person::{self, Origin};
@@ -35,6 +37,7 @@ use super::write::WritePreview;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
 use crate::access::Caller;
 use crate::config::Amount;
+use crate::sentences;
 use crate::system::threads::run_batch;
 
 /// The most loans in one request.
@@ -170,7 +173,7 @@ impl LoansService {
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
-        let (mut reports, notes) = if let Some(loan) = request.reinstate.take() {
+        let (reports, notes) = if let Some(loan) = request.reinstate.take() {
             match Box::pin(self.reinstating_report(&resolver, loan, &author)).await? {
                 Ok(report) => (vec![report], ValidationNotes::of_one_report()),
                 Err(outcome) => return Ok(self.early_response(outcome, measures_hidden)),
@@ -183,28 +186,13 @@ impl LoansService {
             resolver.check_audited(origin, &[])?;
         }
 
-        // The engine must know of earlier erasures, or a report would share an erased loan again.
-        let loans = counted_loans(self, &reports);
-        self.write.bar_erased_loans(loans.clone()).await?;
-        Box::pin(self.add_entries(&loans, &mut reports)).await?;
-
-        // Find the reports that end a loan which is running at the counter. Do it now, because the
-        // commit soon closes this node's copies of those entries.
-        let counter_and_ending = match self.counter() {
-            Ok(Some(counter)) if !is_backfill => {
-                let context = &self.counter_context;
-                let ending = Box::pin(counter.ending_reports(context, &loans, &reports)).await?;
-                Some((counter, ending))
-            }
-            _ => None,
-        };
-
-        let batch = LoanBatch {
+        let mut batch = LoanBatch {
             is_backfill,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             ..LoanBatch::new(reports, random_seed()?, author)
         };
-        let mut result = match action {
+        let loans = Box::pin(self.write.add_entries(&mut batch)).await?;
+        let result = match action {
             Action::Report(origin) => {
                 self.commit_batch(&origin.without(&notes.invalid), batch)
                     .await?
@@ -212,19 +200,19 @@ impl LoansService {
             Action::Preview => self.preview_batch(batch, preview_mode(&request)).await?,
         };
 
+        let outcomes = &result.reported.outcomes;
         if matches!(action, Action::Report(_)) && !is_backfill {
-            let outcomes = &result.reported.outcomes;
             Box::pin(self.note_refused_reports(&request.loans, outcomes, &notes)).await;
         }
+        let refused_by_counter = match self.counter() {
+            Ok(Some(counter)) if !is_backfill => {
+                Box::pin(counter.refused_loans(&self.counter_context, loans, outcomes)).await
+            }
+            _ => BTreeSet::new(),
+        };
 
-        // The engine does not see the entries at the counter, so correct its outcomes with them.
-        if let Some((counter, ending)) = counter_and_ending {
-            let outcomes = &mut result.reported.outcomes;
-            ending.add_withdrawals(outcomes);
-            Box::pin(counter.warn_of_refusals(&self.counter_context, loans, outcomes)).await;
-        }
-
-        Ok(self.loans_response(result, notes, measures_hidden).await)
+        let response = self.loans_response(result, notes, &refused_by_counter, measures_hidden);
+        Ok(response.await)
     }
 
     /// Validates each item of the request's `list`, and returns the valid reports in their order.
@@ -293,10 +281,12 @@ impl LoansService {
     }
 
     /// Builds the response, with one outcome for each item of the request, valid or not.
+    /// `refused_by_counter` has indexes of the engine's outcomes.
     async fn loans_response(
         &self,
         result: BatchResult,
         notes: ValidationNotes,
+        refused_by_counter: &BTreeSet<usize>,
         measures_hidden: bool,
     ) -> v1::ReportLoansResponse {
         let LoansReported { outcomes, sequence } = result.reported;
@@ -304,13 +294,22 @@ impl LoansService {
         let mut outcomes: Vec<_> = outcomes
             .into_iter()
             .zip(notes.gaps)
-            .map(|(it, gap)| outcome::of(it, gap.as_ref(), groups))
+            .enumerate()
+            .map(|(index, (outcome, gap))| {
+                let is_refused_by_counter = refused_by_counter.contains(&index);
+                outcome::of(outcome, gap, is_refused_by_counter, groups)
+            })
             .collect();
         for (index, item) in notes.invalid {
-            outcomes.insert(index, outcome::invalid(&item));
+            outcomes.insert(index, outcome::refused(item.diagnostic()));
         }
         for (index, status) in notes.ignored_fields {
-            repayment::add_warning(&mut outcomes[index], &status);
+            let warning = repayment::ignored_fields(status);
+            outcomes[index].diagnostics.extend(warning);
+        }
+
+        for outcome in &mut outcomes {
+            (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
         }
 
         if measures_hidden {
@@ -342,9 +341,10 @@ impl LoansService {
     /// The response to a request that does not reach the writer.
     fn early_response(
         &self,
-        outcome: v1::LoanOutcome,
+        mut outcome: v1::LoanOutcome,
         measures_hidden: bool,
     ) -> v1::ReportLoansResponse {
+        (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
         v1::ReportLoansResponse {
             outcomes: vec![outcome],
             measures_hidden,

@@ -8,7 +8,7 @@ use interlock_wire::{Violations, v1};
 use tonic::Status;
 
 use super::report::check_text;
-use super::{LoansService, describe};
+use super::{LoansService, diagnostic, outcome};
 use crate::services::borrower::Resolver;
 use crate::services::common::requests::non_empty;
 use crate::services::read_store;
@@ -77,14 +77,8 @@ impl LoansService {
         };
 
         let checked = standing.check_reinstatement(&row, &report, author);
-        Ok(checked.map(|()| report).map_err(|caveat| {
-            let (why, why_diagnostic) = describe(caveat, 0);
-            v1::LoanOutcome {
-                result: v1::LoanResult::Refused.into(),
-                why,
-                why_diagnostic,
-                ..Default::default()
-            }
-        }))
+        Ok(checked
+            .map(|()| report)
+            .map_err(|caveat| outcome::refused(diagnostic(caveat, 0))))
     }
 }

@@ -3,10 +3,11 @@
 //! A field that may contradict the repayment, such as the overdue amount, is never ignored.
 
 use interlock_record::{IdType, SubjectTag};
-use interlock_wire::{first_violation, v1};
+use interlock_wire::{Diagnose as _, first_violation, v1};
 use tonic::Status;
 
 use super::super::borrower::{Resolver, wipe_borrowers};
+use super::super::common::diagnostics::InvalidItem;
 use super::super::{LoansService, read_store};
 use super::report::ValidReport;
 
@@ -76,16 +77,10 @@ impl LoansService {
     }
 }
 
-/// Warns in the outcome that fields were ignored. `refusal` is the error of the original report.
-pub(super) fn add_warning(outcome: &mut v1::LoanOutcome, refusal: &Status) {
-    if outcome.why.is_empty() {
-        let field = invalid_field(refusal);
-        outcome.why_diagnostic = Some(v1::DiagnosticCode::LoanFieldIgnored.with("field", field));
-    } else {
-        outcome.why += "; also, ";
-    }
-    outcome.why += "invalid fields that this report does not need are ignored: ";
-    outcome.why += refusal.message();
+/// The warning that fields were ignored, and the error of the first. `refusal` is that of the original report.
+pub(super) fn ignored_fields(refusal: Status) -> [v1::Diagnostic; 2] {
+    let warning = v1::DiagnosticCode::LoanFieldIgnored.with("field", invalid_field(&refusal));
+    [warning, InvalidItem(refusal).diagnostic()]
 }
 
 /// The path of the first invalid field, such as `loans[0].granted_at`.

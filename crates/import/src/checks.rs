@@ -9,8 +9,8 @@ use interlock_tables::{Cause, cause};
 use crate::Status;
 use crate::code::{Fact, Role};
 use crate::field::{Field, Qualifier};
-use crate::input::Unusable;
 use crate::mapping::{Cell, Fields, Stated, contradiction};
+use crate::reader::Unusable;
 
 impl<'a> Fields<'a> {
     /// Skips or refuses a row that is not the borrower's.

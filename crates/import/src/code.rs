@@ -6,8 +6,8 @@ use std::fmt;
 
 use interlock_record::{ActivityKind, IdType, Measure};
 use interlock_tables::{clean, composed};
+use serde::{Deserialize, Serialize};
 
-use crate::Status;
 use crate::field::Field;
 
 /// The code of an empty status or role.
@@ -41,7 +41,7 @@ pub struct CodeMeaning {
 /// The meanings of one column's values.
 pub(crate) type Codes = BTreeMap<String, CodeMeaning>;
 
-/// Everything that a value says, according to the map or else to the vocabulary.
+/// Everything that a value says, according to the map or else to a guess.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct CellReading {
     /// Set if it comes from the map. The text is then no number or date, whatever it looks like.
@@ -54,10 +54,30 @@ pub(crate) struct CellReading {
     pub measure: Option<Measure>,
     pub kind: Option<ActivityKind>,
     pub document: Option<IdType>,
-    /// In a column that is not read: the field that this value belongs to under any title.
-    pub field: Option<Field>,
     /// A bit for each [`Fact`].
     pub facts: u16,
+}
+
+/// The meaning of a value in the status column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+pub enum Status {
+    /// Not repaid yet; the days overdue tell the rest.
+    Running,
+    /// Running, with nothing overdue.
+    Current,
+    /// In arrears.
+    Overdue,
+    /// Repaid in full.
+    Settled,
+    /// Written off.
+    WrittenOff,
+    /// Sold to another creditor.
+    Sold,
+    /// It should never have been reported.
+    ReportedInError,
+    /// Not a loan, such as a declined application: the row is skipped.
+    Skip,
 }
 
 /// What a remark or a mark states.
@@ -74,10 +94,7 @@ pub(crate) enum Fact {
     StillOverdue,
     InCollection,
     Extended,
-    Enforced,
     Impersonated,
-    /// Stage 3 under IFRS 9.
-    Defaulted,
     /// The document identifies no borrower.
     Unsupported,
 }
@@ -148,6 +165,27 @@ impl Field {
         };
         codes.push(REFUSE);
         codes
+    }
+}
+
+impl Status {
+    /// Every status with its name in a map.
+    pub const ALL: [(Self, &str); 8] = [
+        (Self::Overdue, "OVERDUE"),
+        (Self::Current, "CURRENT"),
+        (Self::Running, "RUNNING"),
+        (Self::Settled, "SETTLED"),
+        (Self::WrittenOff, "WRITTEN_OFF"),
+        (Self::Sold, "SOLD"),
+        (Self::ReportedInError, "REPORTED_IN_ERROR"),
+        (Self::Skip, "SKIP"),
+    ];
+
+    pub(crate) fn name(self) -> &'static str {
+        Self::ALL
+            .iter()
+            .find(|it| it.0 == self)
+            .map_or("", |it| it.1)
     }
 }
 

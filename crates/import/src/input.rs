@@ -9,13 +9,14 @@ use interlock_wire::v1::EffectWarning;
 
 use crate::field::Field;
 use crate::items::{Identifier, Items, Text, hash};
-use crate::mapping::{Column, Fields, Mapping};
+use crate::mapping::{Column, ImportDate, Mapping};
 use crate::node::MAX_BATCH;
+use crate::reader::{Reader, Unusable, Usable};
 use crate::rows::RowId;
 use crate::session::Session;
 use crate::vocabulary::list_date::check_sheets;
 use crate::{
-    Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, loans,
+    Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, guess,
 };
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
@@ -56,54 +57,6 @@ pub struct Input {
     mentions: HashSet<u64>,
 }
 
-/// One kind of table.
-pub(crate) trait Reader {
-    /// What a row says besides its [`Text`].
-    type Data;
-    /// What the rows are, in the plural.
-    const ROWS: &'static str;
-    const KIND: Kind;
-
-    /// The customer reference or loan number, even of a row that is otherwise unusable.
-    fn key(&self, row: &Fields<'_>) -> Option<String>;
-    fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Self::Data>, Unusable>;
-
-    /// Forgets the rows so far, before the table is read again.
-    fn reset(&mut self) {}
-
-    /// The date that captions are compared with, if the list has one.
-    fn loan_options(&self) -> Option<&loans::Options> {
-        None
-    }
-}
-
-/// A row that is imported.
-pub(crate) struct Usable<T> {
-    pub text: Text,
-    pub data: T,
-    pub warnings: Vec<Cause>,
-}
-
-/// Why a row is not imported.
-pub(crate) enum Unusable {
-    Skipped(Cause),
-    Refused(Cause),
-    /// The whole import cannot go on.
-    Stop(Error),
-}
-
-impl Unusable {
-    pub(crate) fn not_a_loan() -> Self {
-        Self::Skipped(cause!(NotALoan, "its status says that it is not a loan"))
-    }
-}
-
-impl From<Cause> for Unusable {
-    fn from(cause: Cause) -> Self {
-        Self::Refused(cause)
-    }
-}
-
 impl Input {
     pub(crate) fn read<R: Reader>(
         source: Source,
@@ -113,8 +66,13 @@ impl Input {
     ) -> Result<(Self, Items<R::Data>), Error> {
         let map = &source.localised(map);
         let columns = R::KIND.columns();
-        let mut table = source.open(R::KIND, &columns, map)?;
-        let mut mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
+        let open = || {
+            let table = source.open(&columns, R::KIND.checks(), map)?;
+            let sheets = guess::complete(map, &table, &BTreeMap::new());
+            Ok::<_, Error>((table, Mapping::new(R::KIND, map, sheets)))
+        };
+
+        let (table, mapping) = open()?;
         let read = Self::read_table(source.clone(), table, mapping, reader, progress)?;
         // This changes how earlier rows are read.
         if !read.0.mapping.has_rounded_ids {
@@ -122,8 +80,7 @@ impl Input {
         }
         drop(read);
         reader.reset();
-        table = source.open(R::KIND, &columns, map)?;
-        mapping = Mapping::new(&table, R::KIND, map, &BTreeMap::new());
+        let (table, mut mapping) = open()?;
         mapping.has_rounded_ids = true;
         Self::read_table(source, table, mapping, reader, progress)
     }
@@ -179,8 +136,8 @@ impl Input {
         input.check_columns()?;
         input.warnings.extend(input.mapping.warnings());
         input.finish(R::ROWS)?;
-        if let Some(options) = reader.loan_options() {
-            input.warn_of_dates(options);
+        if let Some(date) = reader.date() {
+            input.warn_of_dates(date);
         }
         items.index();
         Ok((input, items))
@@ -211,9 +168,9 @@ impl Input {
 
         let Mapping { captions, map, .. } = &mut self.mapping;
         if captions.add(&row, &outcome, map)
-            && let Some(options) = reader.loan_options()
+            && let Some(date) = reader.date()
         {
-            let warning = captions.check(&row, map, options);
+            let warning = captions.check(&row, map, date);
             let warning = warning.map_err(|cause| Error::at(self.name(), row.line, cause))?;
             let is_new = |it: &Cause| {
                 self.warnings.len() < MAX_CAPTION_WARNINGS && !self.warnings.contains(it)
@@ -327,10 +284,10 @@ impl Input {
         columns.any(|(_, it)| *it == name)
     }
 
-    fn warn_of_dates(&mut self, options: &loans::Options) {
+    fn warn_of_dates(&mut self, date: ImportDate) {
         self.warnings.extend(check_sheets(
             &self.layout,
-            options.as_of,
+            date.as_of,
             self.mapping.map.zone(),
         ));
         let expected = self

@@ -1,10 +1,9 @@
 //! The kinds of list, and the fields that each has and needs.
 
 use interlock_record::IdType;
-use interlock_tables::{Checks, Column, identifier_column};
+use interlock_tables::identifier_column;
 
 use crate::field::Field;
-use crate::vocabulary::{columns, titles};
 
 /// The fields that a row is checked against. A table may have several of each.
 pub(crate) const LOAN_CHECKS: &[&str] = &[
@@ -60,39 +59,13 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The columns that this import reads.
-    pub fn columns(self) -> Vec<Column> {
-        let own: &[Column] = match self {
-            Self::Loans => &columns::OF_LOANS,
-            Self::Customers => &columns::OF_CUSTOMERS,
-            Self::Activity => &columns::OF_ACTIVITY,
-        };
-        own.iter()
-            .copied()
-            .chain(interlock_tables::identifier_columns())
-            .collect()
-    }
-
-    /// The names that a map can assign: those of [`Self::columns`], then those that rows are checked against.
-    pub fn column_names(self) -> Vec<&'static str> {
-        let checks = self.checks().map(|it| it.names).unwrap_or_default();
-        self.columns()
-            .iter()
-            .map(|it| it.name)
-            .chain(checks.iter().copied())
-            .collect()
-    }
-
-    pub(crate) fn checks(self) -> Option<Checks> {
-        let names = match self {
+    /// The fields that its rows are checked against.
+    pub(crate) const fn check_names(self) -> &'static [&'static str] {
+        match self {
             Self::Loans => LOAN_CHECKS,
-            Self::Customers => return None,
+            Self::Customers => &[],
             Self::Activity => ACTIVITY_CHECKS,
-        };
-        Some(Checks {
-            names,
-            recognise: |title| titles::recognise(title).map(Field::name),
-        })
+        }
     }
 
     /// The columns without which no row is usable, each with its alternatives.

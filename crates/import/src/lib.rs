@@ -20,6 +20,7 @@ mod draft;
 mod error;
 mod examples;
 mod field;
+mod guess;
 mod input;
 mod items;
 mod kind;
@@ -30,6 +31,7 @@ mod node;
 mod notation;
 mod pipeline;
 mod progress;
+mod reader;
 mod refused;
 mod rows;
 mod session;
@@ -41,7 +43,7 @@ pub mod activity;
 pub mod customers;
 pub mod loans;
 
-pub use code::{BLANK, CodeMeaning};
+pub use code::{BLANK, CodeMeaning, Status};
 pub use draft::{Choice, Control, Draft, Entry, EntryId, Round, Section, field_label, shown};
 pub use error::Error;
 pub use examples::Example;
@@ -55,7 +57,6 @@ pub use progress::{OnProgress, Progress, Stage};
 pub use rows::{Counts, Remark, RowOutcome, Rows};
 pub use session::{PendingImport, file_digest};
 pub use source::Source;
-pub use status::Status;
 
 #[cfg(test)]
 mod tests;

@@ -253,6 +253,15 @@ fn with_plain_time(date: String) -> String {
     format!("{} {time}", day.trim_end_matches(','))
 }
 
+/// Whether a text is a bare number of several characters, and so no mark such as `1`.
+pub(crate) fn is_figure(text: &str) -> bool {
+    text.len() > 1
+        && text.starts_with(|it: char| it.is_ascii_digit())
+        && text
+            .bytes()
+            .all(|it| it.is_ascii_digit() || b",.".contains(&it))
+}
+
 /// Whether a text is only a number whose thousands are grouped.
 pub(crate) fn is_grouped_number(text: &str) -> bool {
     let digits = Symbol::of(text).map_or(text, |it| it.digits);

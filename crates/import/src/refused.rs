@@ -6,10 +6,9 @@ use std::io::{self, Write};
 use csv::{Terminator, WriterBuilder};
 use interlock_tables::{Cause, Outcome, Skip, cause, starts_formula};
 
+use crate::source::ADDED_TITLES;
 use crate::{Error, Input, RowOutcome};
 
-/// The columns that follow the file's own. Every import ignores them.
-pub(crate) const ADDED_TITLES: [&str; 2] = ["refused_line", "refused_because"];
 /// Without it, Excel reads the file in the system's legacy encoding.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// Spreadsheets show longer numbers with an exponent.
@@ -70,7 +69,7 @@ impl Input {
         // The rows' cells are not kept in memory, so the file is read again.
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
-        let mut table = self.source.open(self.kind, &columns, self.map())?;
+        let mut table = self.source.open(&columns, self.kind.checks(), self.map())?;
         let mut id = 0;
         while left > 0 {
             let changed = || {

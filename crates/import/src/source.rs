@@ -5,10 +5,12 @@ use std::fs::File;
 use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
-use interlock_tables::{Column, Limits, Options, Outline, Remedy, Table, Zone, cause};
+use interlock_tables::{Checks, Column, Limits, Options, Outline, Remedy, Table, Zone, cause};
 
-use crate::refused::ADDED_TITLES;
-use crate::{Error, Kind, Map, NodeContext};
+use crate::{Error, Map, NodeContext};
+
+/// The columns that a file of refused rows adds. Every import ignores them.
+pub(crate) const ADDED_TITLES: [&str; 2] = ["refused_line", "refused_because"];
 
 /// A table that can be read more than once. Clones share the content, and a file's position.
 #[derive(Clone)]
@@ -73,15 +75,15 @@ impl Source {
 
     pub(crate) fn open<'a>(
         &self,
-        kind: Kind,
         columns: &'a [Column],
+        checks: Option<Checks>,
         map: &Map,
     ) -> Result<Table<'a>, Error> {
         let opened = Table::open(
             &self.name,
             self.stream()?,
             columns,
-            &self.options(kind, map),
+            &self.options(checks, map),
         );
         opened.map_err(|mut problem| {
             if problem.remedy == Some(Remedy::ChooseSheet) {
@@ -97,24 +99,24 @@ impl Source {
 
     pub(crate) fn outline<'a>(
         &self,
-        kind: Kind,
         columns: &'a [Column],
+        checks: Option<Checks>,
         map: &Map,
     ) -> Result<Outline<'a>, Error> {
         Outline::open(
             &self.name,
             self.stream()?,
             columns,
-            &self.options(kind, map),
+            &self.options(checks, map),
         )
         .map_err(|problem| problem.error.into())
     }
 
-    fn options(&self, kind: Kind, map: &Map) -> Options {
+    fn options(&self, checks: Option<Checks>, map: &Map) -> Options {
         let mut options = Options {
             limits: self.limits,
             country: self.node.country,
-            checks: kind.checks(),
+            checks,
             ..map.options()
         };
         options.ignored.extend(ADDED_TITLES.map(str::to_owned));

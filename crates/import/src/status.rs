@@ -2,8 +2,8 @@
 
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
-use serde::{Deserialize, Serialize};
 
+use crate::Status;
 use crate::field::Field;
 use crate::mapping::{Fields, Stated, contradiction};
 
@@ -13,55 +13,12 @@ pub(crate) const LONGEST_DAY: Span = Span::from_secs(25 * 3_600);
 /// A longer value is free text.
 pub(crate) const MAX_CODE_CHARS: usize = 64;
 
-/// The meaning of a value in the status column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub enum Status {
-    /// Not repaid yet; the days overdue tell the rest.
-    Running,
-    /// Running, with nothing overdue.
-    Current,
-    /// In arrears.
-    Overdue,
-    /// Repaid in full.
-    Settled,
-    /// Written off.
-    WrittenOff,
-    /// Sold to another creditor.
-    Sold,
-    /// It should never have been reported.
-    ReportedInError,
-    /// Not a loan, such as a declined application: the row is skipped.
-    Skip,
-}
-
 /// The cells of a row that say whether its loan has ended.
 #[derive(Debug)]
 pub(crate) struct Ending<'a> {
     pub status: Stated<'a, Status>,
     pub granted_at: Stated<'a, Time>,
     pub closed_at: Stated<'a, Time>,
-}
-
-impl Status {
-    /// Every status with its name in a map.
-    pub const ALL: [(Self, &str); 8] = [
-        (Self::Overdue, "OVERDUE"),
-        (Self::Current, "CURRENT"),
-        (Self::Running, "RUNNING"),
-        (Self::Settled, "SETTLED"),
-        (Self::WrittenOff, "WRITTEN_OFF"),
-        (Self::Sold, "SOLD"),
-        (Self::ReportedInError, "REPORTED_IN_ERROR"),
-        (Self::Skip, "SKIP"),
-    ];
-
-    pub(crate) fn name(self) -> &'static str {
-        Self::ALL
-            .iter()
-            .find(|it| it.0 == self)
-            .map_or("", |it| it.1)
-    }
 }
 
 impl<'a> Fields<'a> {

@@ -5,9 +5,9 @@ use interlock_tables::{Cause, cause};
 
 use crate::borrower::IdentifierUse;
 use crate::field::{Field, Qualifier};
-use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Identifier, Text, sort_by_preference};
 use crate::mapping::Fields;
+use crate::reader::{Reader, Unusable, Usable};
 use crate::rows::RowId;
 use crate::status::{Ending, quoted};
 use crate::{Error, Kind, Status};

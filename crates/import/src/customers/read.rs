@@ -6,9 +6,9 @@ use interlock_tables::{Cause, cause, has_foreign_number};
 use crate::Kind;
 use crate::borrower::IdentifierUse;
 use crate::field::Field;
-use crate::input::{Reader, Unusable, Usable};
 use crate::items::{ItemId, Items, Text};
 use crate::mapping::Fields;
+use crate::reader::{Reader, Unusable, Usable};
 use crate::rows::RowId;
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.

@@ -14,6 +14,7 @@ use crate::Kind;
 use crate::field::Field;
 use crate::map::IGNORE;
 use crate::mapping::{Column, Mapping};
+use crate::vocabulary::hints::Hints;
 
 /// The most characters of a number that may count a customer's loans.
 const MAX_COUNT_CHARS: usize = 3;
@@ -31,6 +32,7 @@ const SIGNS_OF_DEBT: [Field; 5] = [
 impl Draft {
     pub(super) fn add_doubts(&mut self, mapping: &Mapping, profiles: &Profiles) {
         let all: Vec<_> = mapping.columns().map(|it| (it, profiles.of(it))).collect();
+        let hints = Hints::of_columns(mapping);
         let keys = rival_keys(&all);
         let names = self.kind.column_names();
         let has_document = all
@@ -57,7 +59,7 @@ impl Draft {
                 continue;
             };
 
-            let check = check_of(column, profile).filter(|it| names.contains(&it.0.name()));
+            let check = check_of(&hints[index], profile).filter(|it| names.contains(&it.0.name()));
             shown.doubt = if keys.contains(&index) {
                 Some(ColumnDoubt::Key)
             } else if let Some(name) = column.read_as() {
@@ -163,11 +165,11 @@ impl Draft {
 }
 
 /// The check that an unread column serves, and whether it can be drafted without a question.
-fn check_of(column: &Column, profile: &Profile) -> Option<(Field, bool)> {
-    match column.hints.fields.first() {
-        Some(Field::Relationship) => Some((Field::Role, column.hints.phone.is_none())),
+fn check_of(hints: &Hints, profile: &Profile) -> Option<(Field, bool)> {
+    match hints.fields.first() {
+        Some(Field::Relationship) => Some((Field::Role, hints.phone.is_none())),
         // The other values may be free text, which must not reach the map as codes.
-        None => profile.field.or(column.hints.coded_field()).map(|it| {
+        None => profile.field.or(hints.coded_field()).map(|it| {
             let is_clear = matches!(it, Field::Owed | Field::Interest | Field::Arrears);
             (
                 it,

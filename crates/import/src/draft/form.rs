@@ -13,8 +13,7 @@ use super::profile::ValueType;
 use super::wording::shown;
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::field::Qualifier;
-use crate::loans::Sharing;
-use crate::map::IGNORE;
+use crate::map::{IGNORE, Sharing};
 use crate::{Kind, Status};
 
 const LOAN: &str = "loan";

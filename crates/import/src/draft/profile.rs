@@ -2,20 +2,25 @@
 
 use std::collections::{HashMap, HashSet};
 
-use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment, month};
+use interlock_tables::{
+    ColumnUsage, Row, UtcOffset, clean, is_no_date, is_placeholder, moment, month,
+};
 
-use crate::Status;
-use crate::code::{Fact, Grade};
+use crate::code::{CellReading, Grade};
 use crate::field::Field;
 use crate::items::hash;
 use crate::mapping::{Cell, Column, Mapping};
-use crate::notation::is_foreign_date;
-use crate::vocabulary::values::yes_or_no;
+use crate::notation::{is_figure, is_foreign_date};
+use crate::vocabulary::hints::Hints;
+use crate::vocabulary::values::{of_unread, yes_or_no};
+use crate::{Kind, Status};
 
 /// How many different values of a column are shown.
 const MAX_SAMPLES: usize = 3;
 /// How many values of a column decide its shape.
 const MAX_SHAPED: usize = 1_000;
+/// How many values of an unread column are remembered with their meaning.
+const MAX_REMEMBERED: usize = 1_000;
 /// The most characters of a mark in an unknown language.
 pub(super) const MAX_MARK_CHARS: usize = 3;
 /// Larger numbers are those of accounts and cards.
@@ -51,8 +56,11 @@ pub(super) struct Profile {
     pub longest: usize,
     /// Its largest amount, in hundredths.
     pub largest: u64,
-    /// A field that one of its values has under any title.
+    /// If it is not read: a field that one of its values has under any title.
     pub field: Option<Field>,
+    pub hints: Hints,
+    /// If it is not read: what its values seem to say.
+    remembered: HashMap<String, CellReading>,
     /// These counts are of the first values only.
     filled: usize,
     distinct: HashSet<u64>,
@@ -74,12 +82,12 @@ pub(super) struct RowGroup {
 
 impl Profiles {
     pub(super) fn new(mapping: &Mapping) -> Self {
-        Self(
-            mapping
-                .columns()
-                .map(|it| (it.place.name.clone(), Profile::default()))
-                .collect(),
-        )
+        let names = mapping.columns().map(|it| it.place.name.clone());
+        let profiles = Hints::of_columns(mapping).into_iter().map(|hints| Profile {
+            hints,
+            ..Profile::default()
+        });
+        Self(names.zip(profiles).collect())
     }
 
     pub(super) fn of(&self, column: &Column) -> &Profile {
@@ -106,7 +114,11 @@ impl Profiles {
             };
             let text = clean(raw);
             profile.add(column, &text);
-            profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
+            let reading = match column.place.usage {
+                ColumnUsage::Unread if mapping.kind != Kind::Customers => profile.add_unread(&text),
+                _ => column.value.reading,
+            };
+            profile.is_ever_set = profile.is_ever_set || is_set(&reading, &text);
 
             let group = match (&status, days) {
                 (Ok(None | Some(Status::Settled | Status::Current)), _) if is_repaid => {
@@ -119,7 +131,7 @@ impl Profiles {
                 _ => continue,
             };
             group.rows += 1;
-            group.set += u64::from(is_set(column, &text));
+            group.set += u64::from(is_set(&reading, &text));
         }
     }
 }
@@ -133,16 +145,6 @@ impl Profile {
             self.samples.push(text.to_owned());
         }
 
-        let reading = &column.value.reading;
-        let facts = [
-            (Fact::Enforced, Field::Enforced),
-            (Fact::Defaulted, Field::Classification),
-            (Fact::Impersonated, Field::Remark),
-        ];
-        self.field = self.field.or(reading.field).or(facts
-            .into_iter()
-            .find(|it| reading.says(it.0))
-            .map(|it| it.1));
         if let Ok(number @ (..=-1 | 1..)) = text.parse::<i32>() {
             self.signs[usize::from(number < 0)] = true;
         }
@@ -179,6 +181,26 @@ impl Profile {
         self.words += usize::from(!has_digit && text.len() > 1 && yes_or_no("", text).is_none());
         self.marks += usize::from(is_short || yes_or_no(&column.place.title, text).is_some());
         self.serials += usize::from(has_digit && !is_date && !text.contains(['.', ',', ' ']));
+    }
+
+    /// What a value of an unread column seems to say. Takes note of a check that it could serve.
+    fn add_unread(&mut self, text: &str) -> CellReading {
+        let text = match text {
+            "" => return CellReading::default(),
+            // Any number says the same as any other here.
+            _ if is_figure(text) && !self.hints.tells_numbers_apart() => "10",
+            _ => text,
+        };
+        if let Some(known) = self.remembered.get(text) {
+            return *known;
+        }
+
+        let (reading, field) = of_unread(&self.hints, text);
+        self.field = self.field.or(field);
+        if self.remembered.len() < MAX_REMEMBERED {
+            self.remembered.insert(text.to_owned(), reading);
+        }
+        reading
     }
 
     const fn all(&self, count: usize) -> bool {
@@ -273,8 +295,7 @@ fn is_date(text: &str) -> bool {
         || (text.parse::<u64>().is_err() && is_foreign_date(text))
 }
 
-fn is_set(column: &Column, text: &str) -> bool {
-    let reading = &column.value.reading;
+fn is_set(reading: &CellReading, text: &str) -> bool {
     let is_zero = text.contains('0') && !text.contains(|it| ('1'..='9').contains(&it));
     let stated = reading.mark.or(reading.grade.map(Grade::is_bad));
     !(is_zero || is_placeholder(text) || (text.contains(['-', '/']) && is_no_date(text)))

@@ -13,8 +13,9 @@ use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::field::{Field, Qualifier, field_of};
 use crate::map::IGNORE;
 use crate::mapping::{Column, FileCode, Mapping, mask_caption};
-use crate::refused::ADDED_TITLES;
-use crate::{Error, Kind, Map, Source, TermKind};
+use crate::source::ADDED_TITLES;
+use crate::vocabulary::values;
+use crate::{Error, Kind, Map, Source, TermKind, guess};
 
 const MIN_PHONE_DIGITS: usize = 9;
 const MAX_AMOUNT_DIGITS: usize = 14;
@@ -32,7 +33,7 @@ impl Draft {
         for column in &mut known {
             column.is_required = false;
         }
-        let outline = source.outline(kind, &known, map)?;
+        let outline = source.outline(&known, kind.checks(), map)?;
 
         let mut draft = Self {
             map: map.clone(),
@@ -66,8 +67,8 @@ impl Draft {
         draft.add_outline(&outline);
         match outline.table {
             Ok(table) => {
-                let mapping = Mapping::new(&table, kind, map, proposed);
-                draft.add_rows(table, mapping)?;
+                let sheets = guess::complete(map, &table, proposed);
+                draft.add_rows(table, Mapping::new(kind, map, sheets))?;
             }
             Err(problem) if problem.remedy.is_none() => return Err(problem.error.into()),
             Err(problem) => {
@@ -299,7 +300,7 @@ impl DraftColumn {
         self.read_as = self.read_as.or(column.read_as());
         self.anchored.clone_from(&column.place.anchored);
         self.key.clone_from(&column.place.named_by);
-        self.is_telling = profile.is_telling() && !column.hints.counts_other_days();
+        self.is_telling = profile.is_telling() && !profile.hints.counts_other_days();
 
         let entry = self.key.as_ref().and_then(|it| mapping.map.columns.get(it));
         let Some(label) = &column.label else {
@@ -335,6 +336,12 @@ impl DraftColumn {
                 continue;
             }
 
+            // A confirmed map reads no code that it lacks, but a person still gets a suggestion.
+            let reading = if *is_in_map {
+                *reading
+            } else {
+                values::guess(&column.place, label.field, text)
+            };
             let mut meaning = reading.in_map(label.field);
             if column.has_own_title() && !takes_days {
                 meaning = meaning.or(column.default_meaning(text));

@@ -44,6 +44,7 @@ pub use self::states::LoanState;
 use crate::examples::pick;
 use crate::field::Field;
 use crate::items::{ItemId, Items, subjects};
+pub use crate::map::Sharing;
 use crate::rows::RowId;
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
@@ -69,15 +70,6 @@ pub struct Options {
     pub trust_as_of: bool,
     /// A label for the flags, by which they can be recalled; may be empty.
     pub rule_version: String,
-}
-
-/// Whether other members count a lender's running loans.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Sharing {
-    /// They do, through the counter. This needs the loan dates.
-    Shared,
-    /// They learn only of arrears.
-    Private,
 }
 
 /// A list of loans that has been read.

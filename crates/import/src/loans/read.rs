@@ -15,9 +15,9 @@ use super::write_offs::{advise, after_recovery, unused_sum};
 use super::{Options, Sharing};
 use crate::borrower::IdentifierUse;
 use crate::field::Field;
-use crate::input::{Reader, Unusable, Usable};
 use crate::items::{Text, sort_by_preference};
-use crate::mapping::{Cell, Fields, Stated, contradiction};
+use crate::mapping::{Cell, Fields, ImportDate, Stated, contradiction};
+use crate::reader::{Reader, Unusable, Usable};
 use crate::rows::RowId;
 use crate::status::{Ending, LONGEST_DAY, quoted};
 use crate::{Error, Kind, Status};
@@ -101,8 +101,11 @@ impl Reader for LoanReader<'_> {
         self.skipped.clear();
     }
 
-    fn loan_options(&self) -> Option<&Options> {
-        Some(self.options)
+    fn date(&self) -> Option<ImportDate> {
+        Some(ImportDate {
+            as_of: self.options.as_of,
+            is_trusted: self.options.trust_as_of,
+        })
     }
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {

@@ -1,5 +1,6 @@
 //! The map file: how one lender's export is read.
 
+mod column;
 mod parse;
 mod save;
 mod setting;
@@ -10,9 +11,10 @@ use std::collections::BTreeMap;
 use interlock_tables::{HiddenRows, Options, Zone};
 use sha2::{Digest as _, Sha256};
 
+pub(crate) use self::column::{ColumnMap, SheetMap, ValueGuess};
 pub use self::save::SavedMap;
 pub(crate) use self::save::ToDo;
-pub use self::setting::Setting;
+pub use self::setting::{Setting, Sharing};
 pub use self::terms::TermKind;
 pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::CodeMeaning;
@@ -123,8 +125,7 @@ impl Map {
     }
 
     /// A column's own codes, together with those under `[status]` if they apply to its field.
-    pub(crate) fn codes_of(&self, field: Option<Field>, own: Option<&Codes>) -> Codes {
-        let mut codes = own.cloned().unwrap_or_default();
+    pub(crate) fn codes_of(&self, field: Option<Field>, mut codes: Codes) -> Codes {
         if field == Some(Field::Status) {
             codes.retain(|text, own| {
                 look_up(&self.status, text).is_none_or(|it| it == CodeMeaning::of(own.code))

@@ -1,7 +1,6 @@
 //! The settings of a map that say how cells are written, and whether loans are shared.
 
 use super::{Map, TermKind};
-use crate::loans::Sharing;
 use crate::notation::{DateOrder, Notation, Unit};
 
 /// A setting that a file cannot always settle by itself.
@@ -21,6 +20,15 @@ pub enum Setting {
     DaysSince,
     /// Whether other members count the running loans, unless the import says so itself.
     RunningLoans,
+}
+
+/// Whether other members count a lender's running loans.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sharing {
+    /// They do, through the counter. This needs the loan dates.
+    Shared,
+    /// They learn only of arrears.
+    Private,
 }
 
 impl Setting {

@@ -6,7 +6,6 @@ use interlock_tables::{Cause, Outcome, Row, Skip, cause, clean, mask_identifiers
 use super::terms::whole_digits;
 use crate::Map;
 use crate::field::Field;
-use crate::loans::Options;
 use crate::map::{Setting, TermKind};
 use crate::notation::{DateOrder, Notation, is_grouped_number};
 use crate::status::{DAY, LONGEST_DAY};
@@ -15,6 +14,14 @@ use crate::vocabulary::list_date::{self, OtherDate, SLACK, dates_in, has_label, 
 
 /// How many different captions, headings and notes are compared with a map.
 pub(super) const MAX_CAPTIONS: usize = 1_000;
+
+/// The date given for an import, with which the file's own dates are compared.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ImportDate {
+    pub as_of: Time,
+    /// Whether it is right even if a caption gives another.
+    pub is_trusted: bool,
+}
 
 /// The captions and notes so far.
 #[derive(Debug, Default)]
@@ -43,7 +50,7 @@ pub(crate) struct Caption {
     pub position: CaptionPosition,
     pub sheet: Option<String>,
     pub line: u64,
-    /// What the vocabulary takes all of its rows for.
+    /// What its words suggest that all of its rows are.
     pub subject: Option<Field>,
 }
 
@@ -62,9 +69,9 @@ pub(crate) struct CaptionDate {
     pub text: String,
     /// Its position among the dates of its sheet, from 1.
     pub number: usize,
-    /// Whether the vocabulary takes it for the date of the list.
+    /// Whether a usual label marks it as the date of the list.
     pub is_labelled: bool,
-    /// Whether the vocabulary knows nothing about it.
+    /// Whether no known word says what it is.
     pub is_unexplained: bool,
     /// Whether the map has its caption.
     pub is_in_map: bool,
@@ -251,7 +258,7 @@ impl Captions {
         &self,
         row: &Row<'_>,
         map: &Map,
-        options: &Options,
+        date: ImportDate,
     ) -> Result<Option<Cause>, Cause> {
         let own = self
             .dates
@@ -264,10 +271,10 @@ impl Captions {
             None
         };
 
-        let mut others = own.filter(|it| !it.fits(options.as_of));
+        let mut others = own.filter(|it| !it.fits(date.as_of));
         let found = match (
             stated.map(str::parse),
-            other_date(row, options.as_of, map.zone()),
+            other_date(row, date.as_of, map.zone()),
         ) {
             (Some(Ok::<usize, _>(number)), _) => {
                 others.find(|it| it.number == number).map(|it| OtherDate {
@@ -280,11 +287,8 @@ impl Captions {
                 ..it
             }),
             (None, labelled) => {
-                let is_old = |it: &CaptionDate| {
-                    it.readings
-                        .iter()
-                        .all(|it| it.1.plus(SLACK) < options.as_of)
-                };
+                let is_old =
+                    |it: &CaptionDate| it.readings.iter().all(|it| it.1.plus(SLACK) < date.as_of);
                 let unexplained =
                     others.find(|it| is_old(it) && it.is_unexplained && !has_label(&it.text));
                 labelled.or(unexplained.map(|it| OtherDate {
@@ -295,7 +299,7 @@ impl Captions {
         };
 
         match found {
-            Some(OtherDate { text, is_certain: true }) if !options.trust_as_of => Err(cause!(
+            Some(OtherDate { text, is_certain: true }) if !date.is_trusted => Err(cause!(
                 ListDate,
                 "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
             ).quoting(format!("{text:?}"))),

@@ -27,8 +27,6 @@ pub(crate) struct Label {
     pub field: Field,
     pub qualifiers: Qualifiers,
     pub(super) unit: Option<Unit>,
-    /// The multiple at which amounts in an unknown unit are checked.
-    pub(super) rough_multiple: u64,
     pub(super) notation: Notation,
     pub(super) title: Title,
 }
@@ -84,7 +82,7 @@ impl<'a> Cell<'a> {
         if let Some(Unit::Times(times)) = self.unit() {
             times
         } else {
-            self.label.rough_multiple
+            1
         }
     }
 

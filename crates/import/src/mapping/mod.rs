@@ -1,5 +1,5 @@
-//! Turns the rows of a table into typed [`Fields`], by the map and, for a draft or our own titles,
-//! by the vocabulary. Titles and codes go no further than this module and the draft.
+//! Turns the rows of a table into typed [`Fields`], by its map. The readers of rows see no title
+//! and no code.
 
 mod captions;
 mod cell;
@@ -9,27 +9,23 @@ mod fit;
 mod labels;
 mod terms;
 
-use std::collections::BTreeMap;
-
 use interlock_record::Time;
-use interlock_tables::{
-    ColumnUsage, FileColumn, Row, Skip, Table, clean, is_rounded_id, match_titles,
-};
+use interlock_tables::{ColumnUsage, Row, Skip, clean, is_rounded_id};
 
-pub(crate) use self::captions::mask_caption;
 use self::captions::{CaptionPosition, Captions};
+pub(crate) use self::captions::{ImportDate, mask_caption};
 use self::cell::Label;
 pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
-use self::column::ColumnContext;
 pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
 use self::terms::{CellTerms, SUBJECTS};
 use crate::code::CellReading;
 use crate::field::{Field, Qualifiers};
+use crate::map::SheetMap;
 use crate::notation::{NotationSamples, Unit, has_foreign_month};
-use crate::refused::ADDED_TITLES;
-use crate::vocabulary::hints;
+use crate::source::ADDED_TITLES;
+use crate::vocabulary::caption::multiple;
 use crate::{Kind, Map, Status, TermKind};
 
 /// A map applied to one file, and what the rows so far have shown.
@@ -60,27 +56,14 @@ pub(crate) struct Mapping {
 }
 
 impl Mapping {
-    /// `proposed` gives fields to columns that would otherwise not be read, by their names.
-    pub(crate) fn new(
-        table: &Table<'_>,
-        kind: Kind,
-        map: &Map,
-        proposed: &BTreeMap<String, Field>,
-    ) -> Self {
+    pub(crate) fn new(kind: Kind, map: &Map, sheets: Vec<SheetMap>) -> Self {
         let mut captions = Captions::default();
-        let sheets = table.places().map(|(name, mut places)| {
-            if let Some(name) = name {
+        let sheets = sheets.into_iter().map(|SheetMap { name, columns }| {
+            if let Some(name) = &name {
                 captions.add_sheet(name, map);
             }
-            for place in places
-                .iter_mut()
-                .filter(|it| it.usage == ColumnUsage::Unread)
-            {
-                place.usage = proposed
-                    .get(&place.name)
-                    .map_or(place.usage, |it| ColumnUsage::Read(it.name()));
-            }
-            (name.map(str::to_owned), columns(&places, kind, map))
+            let columns = columns.into_iter().map(|it| Column::new(it, map));
+            (name, columns.collect())
         });
 
         Self {
@@ -101,12 +84,16 @@ impl Mapping {
         }
     }
 
-    /// The columns of all sheets that are read, without those that a file of refused rows adds.
+    /// The columns of each sheet that is read, without those that a file of refused rows adds.
+    pub(crate) fn sheets(
+        &self,
+    ) -> impl Iterator<Item = impl Iterator<Item = &Column> + Clone> + Clone {
+        let is_own = |it: &&Column| !ADDED_TITLES.contains(&&*it.place.title);
+        self.sheets.iter().map(move |it| it.1.iter().filter(is_own))
+    }
+
     pub(crate) fn columns(&self) -> impl Iterator<Item = &Column> + Clone {
-        self.sheets
-            .iter()
-            .flat_map(|it| &it.1)
-            .filter(|it| !ADDED_TITLES.contains(&&*it.place.title))
+        self.sheets().flatten()
     }
 
     pub(crate) fn has(&self, field: Field) -> bool {
@@ -314,7 +301,6 @@ impl Mapping {
                 field,
                 qualifiers: Qualifiers::default(),
                 unit: None,
-                rough_multiple: 1,
                 notation: self.map.notation(),
                 title: Title(title.into()),
             };
@@ -324,53 +310,11 @@ impl Mapping {
 
     /// A caption whose unit the map does not account for.
     pub(crate) fn other_unit(&self) -> Option<&String> {
-        let is_stated = |note| {
-            hints::multiple(note).is_some_and(|it| self.map.amount_unit() == Some(Unit::Times(it)))
-        };
+        let is_stated =
+            |note| multiple(note).is_some_and(|it| self.map.amount_unit() == Some(Unit::Times(it)));
         self.captions
             .unit_note
             .as_ref()
             .filter(|note| !is_stated(note))
     }
-}
-
-fn columns(places: &[FileColumn], kind: Kind, map: &Map) -> Vec<Column> {
-    let titles: Vec<_> = places.iter().map(|it| it.title.as_str()).collect();
-    let codes = entries(places, &map.codes);
-    let units = entries(places, &map.units);
-    let column = |(index, place): (usize, &FileColumn)| {
-        let codes = codes[index];
-        let unit = units[index].copied();
-        Column::new(
-            place.clone(),
-            &ColumnContext {
-                kind,
-                map,
-                titles: &titles,
-                index,
-                codes,
-                unit,
-            },
-        )
-    };
-    places.iter().enumerate().map(column).collect()
-}
-
-/// Each column's entry in a table of the map.
-fn entries<'a, T>(places: &[FileColumn], table: &'a BTreeMap<String, T>) -> Vec<Option<&'a T>> {
-    let names: Vec<_> = places.iter().map(|it| it.name.as_str()).collect();
-    let keys: Vec<_> = table.keys().map(String::as_str).collect();
-    let found = places
-        .iter()
-        .zip(match_titles(&names, &keys))
-        .map(|(place, key)| {
-            key.map(|it| &table[keys[it]]).or_else(|| {
-                place
-                    .named_by
-                    .iter()
-                    .chain(&place.anchored)
-                    .find_map(|it| table.get(it))
-            })
-        });
-    found.collect()
 }

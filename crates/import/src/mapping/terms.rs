@@ -10,8 +10,8 @@ use crate::code::Fact;
 use crate::field::{Field, Qualifier};
 use crate::map::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::notation::{Notation, Unit, has_foreign_month};
-use crate::vocabulary::caption::{is_borrowers, unit_note};
-use crate::vocabulary::{hints, values};
+use crate::vocabulary::caption::{is_borrowers, multiple, unit_note};
+use crate::vocabulary::remarks;
 use crate::{Kind, TermKind};
 
 /// How many different months and symbols are listed.
@@ -186,7 +186,7 @@ impl Mapping {
             line,
             ..
         } = caption;
-        let remark = (*position == CaptionPosition::Heading).then(|| values::of_remark(text));
+        let remark = (*position == CaptionPosition::Heading).then(|| remarks::reading(text));
         let says = |fact, subject| remark.filter(|it| it.says(fact)).and(Some(subject));
         let subject = caption
             .subject
@@ -194,7 +194,7 @@ impl Mapping {
             .or(says(Fact::Disposed, Field::DisposedList));
 
         let is_other_unit =
-            |note: String| hints::multiple(&note).map(Unit::Times) != self.map.amount_unit();
+            |note: String| multiple(&note).map(Unit::Times) != self.map.amount_unit();
         let may_give_unit = self.has_sums_without_unit()
             && (unit_note(text).is_some_and(is_other_unit) || self.has_other_magnitude(*position));
         let is_needed = subject.is_some() || may_give_unit || *position == CaptionPosition::Heading;

@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, XlsxError};
 
 use super::drafts::{confirmed, parsed, reports};
-use super::{ID, loan_list, loans, source, workbook_source};
+use super::{ID, loan_list, loans, options, source, workbook_source};
 use crate::items::hash;
-use crate::{Kind, Map};
+use crate::loans::LoanList;
+use crate::{CodeMeaning, Draft, Error, Kind, Map};
 
 const MAP: &str = "version = 2\nconfirmed = true\ndate_format = 'DMY'\ndecimal_mark = ','\namount_unit = 1000\n\
     [columns]\n# Agreed with the risk department.\nNo = 'loan'\nKTP = 'id_number'\nKol = 'status'\nLunas = 'closed_at'\n\
@@ -118,6 +119,36 @@ fn anything_new_stops_the_import_and_is_the_only_question() {
             "{saved}"
         );
         assert_eq!(reports(source(&text), &map), REPORTS);
+    }
+}
+
+#[test]
+fn a_status_that_only_the_last_row_has_is_guessed_but_not_imported() {
+    let mut text = "loan,id_number,status,days_overdue\n".to_owned();
+    for row in 0..2_000 {
+        writeln!(text, "L{row},ID,CURRENT,0").expect("a string");
+    }
+    let read = |text: &str, map: &Map| LoanList::read(source(text), map, options(), &|_| ());
+    let map = parsed(
+        "version = 2\nconfirmed = true\ndays_apply_to = 'all'\n\
+        [columns]\nloan = 'loan'\nid_number = 'id_number'\nstatus = 'status'\ndays_overdue = 'days_overdue'\n\
+        [codes.status]\nCURRENT = 'CURRENT'\n",
+    );
+    read(&text, &Map::default()).expect("our own titles and codes");
+    read(&text, &map).expect("the map's titles and codes");
+
+    text += "Z,ID,late,9\n";
+    let Err(Error::MapRequired { guesses, .. }) = read(&text, &Map::default()) else {
+        panic!("a guess was imported");
+    };
+    assert_eq!(guesses.codes, [("late".to_owned(), "OVERDUE")]);
+    assert!(matches!(read(&text, &map), Err(Error::MapOutdated(_))));
+
+    for map in [Map::default(), map] {
+        let draft = Draft::read(&source(&text), Kind::Loans, &map).expect("a table");
+        let code = &draft.columns[2].codes[1];
+        assert_eq!(code.meaning, Some(CodeMeaning::of("OVERDUE")));
+        assert_eq!(code.is_open, map.is_confirmed());
     }
 }
 

@@ -15,6 +15,14 @@ const NEUTRAL: &str = "已 贷款 借款 借据 债权 资产 个人 不良 客�
     〇 一 二 三 四 五 六 七 八 九 十 loan account debt list report of s";
 /// The last word of a lender's name, which may precede the subject.
 const LENDERS: [&str; 5] = ["银行", "支行", "分行", "公司", "信用社"];
+/// Multiples of the currency. The first match counts.
+const UNITS: [(&str, u64); 5] = [
+    ("亿", 100_000_000),
+    ("百万", 1_000_000),
+    ("万", 10_000),
+    ("千元", 1_000),
+    ("thousand", 1_000),
+];
 
 /// What a caption or a sheet's name says that all of its rows are.
 pub(crate) fn subject(name: &str) -> Option<Field> {
@@ -88,4 +96,12 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
     } else {
         format!("单位:{unit}")
     })
+}
+
+/// The multiple of the currency that a text names.
+pub(crate) fn multiple(text: &str) -> Option<u64> {
+    UNITS
+        .iter()
+        .find(|(word, _)| text.contains(word))
+        .map(|it| it.1)
 }

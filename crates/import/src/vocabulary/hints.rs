@@ -2,21 +2,13 @@
 
 use interlock_tables::{folded, has_word, names_party};
 
-use super::list_date::date_column;
+use super::caption::multiple;
 use super::remarks::says_impersonated;
 use super::role::{is_own_relationship, phone_beside};
 use super::titles::{counts_days, is_of_interest, is_unrelated, recognise, recognise_value};
 use crate::field::{Field, Qualifier, Qualifiers};
+use crate::mapping::Mapping;
 use crate::notation::Unit;
-
-/// Multiples of the currency. The first match counts.
-const UNITS: [(&str, u64); 5] = [
-    ("亿", 100_000_000),
-    ("百万", 1_000_000),
-    ("万", 10_000),
-    ("千元", 1_000),
-    ("thousand", 1_000),
-];
 
 /// Parts of titles that only a table of granted loans has.
 const LOAN_WORDS: [&str; 9] = [
@@ -24,7 +16,7 @@ const LOAN_WORDS: [&str; 9] = [
 ];
 
 /// What a title is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Topic {
     /// The oldest due date that has not been paid.
     UnpaidSince,
@@ -39,6 +31,7 @@ pub(super) enum Topic {
     Impersonation,
     /// The past, other people, or the terms of the contract.
     Unrelated,
+    #[default]
     Unknown,
 }
 
@@ -79,7 +72,7 @@ const TOPICS: [(Topic, &[&str], &str); 5] = [
 ];
 
 /// A title, as the vocabulary sees it.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Hints {
     pub(super) title: String,
     pub(super) topic: Topic,
@@ -90,7 +83,17 @@ pub(crate) struct Hints {
 }
 
 impl Hints {
-    pub(crate) fn new(titles: &[&str], place: usize) -> Self {
+    /// Those of each of [`Mapping::columns`].
+    pub(crate) fn of_columns(mapping: &Mapping) -> Vec<Self> {
+        let mut all = Vec::new();
+        for columns in mapping.sheets() {
+            let titles: Vec<_> = columns.map(|it| it.place.title.as_str()).collect();
+            all.extend((0..titles.len()).map(|place| Self::new(&titles, place)));
+        }
+        all
+    }
+
+    fn new(titles: &[&str], place: usize) -> Self {
         let title = titles[place];
         let topic = topic(titles[place]);
         let of_topic = match topic {
@@ -160,6 +163,22 @@ fn topic(title: &str) -> Topic {
     } else {
         TOPICS.iter().find(fits).map_or(Topic::Unknown, |it| it.0)
     }
+}
+
+/// The field of a column that dates its rows, by its folded title.
+fn date_column(title: &str) -> Option<Field> {
+    const DAYS: &str = "snapshotdate datadate datadt asat asatdate 数据时点 统计时点 数据基准日";
+    const MONTHS: &str = "数据月份 统计月份 报表月份 报告月份 数据年月 统计年月 datamonth reportmonth reportingmonth";
+    const LOOSE: &str = "reportdate reportingdate businessdate bizdate statdate cutoffdate etldate etldt dt 报告日期 \
+        报表日期 会计日期 业务日期 账务日期 跑批日期 截止日期 截至日期 截止日 基准日 基准日期 数据时间 统计时间 报告期 月份 年月";
+    let all = [
+        (Field::ListDay, DAYS),
+        (Field::ListMonth, MONTHS),
+        (Field::ReportDate, LOOSE),
+    ];
+    all.into_iter()
+        .find(|(_, titles)| titles.split(' ').any(|it| it == title))
+        .map(|it| it.0)
 }
 
 /// The field of a column, once the other titles are considered.
@@ -241,7 +260,7 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
         .fold(Qualifiers::default(), |all, it| all.with(it.0))
 }
 
-/// The unit that a title or a caption gives its amounts.
+/// The unit that a title gives its amounts.
 pub(crate) fn unit(title: &str) -> Option<Unit> {
     if has_unknown_unit(title) {
         return Some(Unit::Unknown);
@@ -249,13 +268,6 @@ pub(crate) fn unit(title: &str) -> Option<Unit> {
     multiple(title)
         .or(title.contains('元').then_some(1))
         .map(Unit::Times)
-}
-
-pub(crate) fn multiple(title: &str) -> Option<u64> {
-    UNITS
-        .iter()
-        .find(|(word, _)| title.contains(word))
-        .map(|it| it.1)
 }
 
 /// Whether a title gives a multiple or a currency that is not converted.

@@ -6,7 +6,6 @@ use interlock_tables::{
     month,
 };
 
-use crate::field::Field;
 use crate::status::DAY;
 
 /// Labels of the day that the list describes.
@@ -77,22 +76,6 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, zone: &Zone) -> Option<Othe
         }));
     }
     found.into_iter().min_by_key(|it| !it.is_certain)
-}
-
-/// The field of a column that dates its rows, by its folded title.
-pub(super) fn date_column(title: &str) -> Option<Field> {
-    const DAYS: &str = "snapshotdate datadate datadt asat asatdate 数据时点 统计时点 数据基准日";
-    const MONTHS: &str = "数据月份 统计月份 报表月份 报告月份 数据年月 统计年月 datamonth reportmonth reportingmonth";
-    const LOOSE: &str = "reportdate reportingdate businessdate bizdate statdate cutoffdate etldate etldt dt 报告日期 \
-        报表日期 会计日期 业务日期 账务日期 跑批日期 截止日期 截至日期 截止日 基准日 基准日期 数据时间 统计时间 报告期 月份 年月";
-    let all = [
-        (Field::ListDay, DAYS),
-        (Field::ListMonth, MONTHS),
-        (Field::ReportDate, LOOSE),
-    ];
-    all.into_iter()
-        .find(|(_, titles)| titles.split(' ').any(|it| it == title))
-        .map(|it| it.0)
 }
 
 /// The days and months in a text, whatever their labels, each as its first and last day.

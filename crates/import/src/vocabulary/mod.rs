@@ -8,7 +8,7 @@ pub(crate) mod caption;
 pub(crate) mod columns;
 pub(crate) mod hints;
 pub(crate) mod list_date;
-mod remarks;
+pub(crate) mod remarks;
 mod role;
 pub(crate) mod titles;
 pub(crate) mod values;

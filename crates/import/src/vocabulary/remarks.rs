@@ -2,9 +2,13 @@
 
 use interlock_tables::{has_word, says_ended, states};
 
-use super::values::usual_meaning;
-use crate::Status;
+use crate::code::{CellReading, Fact};
 
+/// Texts that mean a write-off at every lender, in their [`compact`] form.
+pub(crate) const WRITTEN_OFF: &str =
+    "writtenoff writeoff chargedoff chargeoff 核销 已核销 呆账 坏账";
+/// The same for a sale.
+pub(crate) const SOLD: &str = "sold 转让 已转让 债权转让 已出售 转出";
 /// Ways in which a loan leaves the books without the borrower having repaid it.
 const NOT_REPAID: &[&str] = &[
     "出表",
@@ -52,34 +56,58 @@ const IMPERSONATION: &str = "冒名,冒用,盗用,伪冒,冒贷,非本人申请,
 /// Phrases for legal proceedings that are under way.
 const ENFORCEMENT: &str = "强制执行,诉讼中,仲裁中,终本,in litigation,in foreclosure";
 
+/// What a remark or a heading says.
+pub(crate) fn reading(text: &str) -> CellReading {
+    CellReading::default().with([
+        (Fact::Repaid, says_repaid(text)),
+        (Fact::Disposed, says_disposed(text)),
+        (Fact::StillOwed, says_still_owed(text)),
+        (Fact::StillOverdue, says_still_overdue(text)),
+        (Fact::Impersonated, says_impersonated(text)),
+        (Fact::InCollection, has_word(text, "催收中 委外中 电催中")),
+        (Fact::Extended, states(text, &["展期", "延期", "extended"])),
+    ])
+}
+
 /// Whether the borrower is said to have repaid the whole loan.
-pub(super) fn says_repaid(text: &str) -> bool {
+pub(crate) fn says_repaid(text: &str) -> bool {
     statements(text).any(|it| says_ended(it) || states(it, REPAID))
         && !has_word(text, "未到账 不属实 另一 他行 其他 其它 上一笔 上笔 原贷款")
         && !says_still_owed(text)
         && !says_disposed(text)
-        && usual_meaning(text) != Some(Status::WrittenOff)
+        && !is_one_of(text, WRITTEN_OFF)
 }
 
 /// Whether the loan is said to be sold, written off or paid by somebody else.
-pub(super) fn says_disposed(text: &str) -> bool {
-    statements(text).any(|it| states(it, NOT_REPAID)) || usual_meaning(text) == Some(Status::Sold)
+pub(crate) fn says_disposed(text: &str) -> bool {
+    statements(text).any(|it| states(it, NOT_REPAID)) || is_one_of(text, SOLD)
 }
 
-pub(super) fn says_still_owed(text: &str) -> bool {
+fn says_still_owed(text: &str) -> bool {
     latest(text).any(|it| mentions(it, STILL_OWED) || mentions(it, STILL_OVERDUE))
 }
 
-pub(super) fn says_still_overdue(text: &str) -> bool {
+fn says_still_overdue(text: &str) -> bool {
     latest(text).any(|it| mentions(it, STILL_OVERDUE) || says_enforced(it))
 }
 
-pub(super) fn says_impersonated(text: &str) -> bool {
+pub(crate) fn says_impersonated(text: &str) -> bool {
     mentions(text, IMPERSONATION)
 }
 
-pub(super) fn says_enforced(text: &str) -> bool {
+pub(crate) fn says_enforced(text: &str) -> bool {
     mentions(text, ENFORCEMENT) && !has_word(text, "完毕 结案 撤 公证 效力")
+}
+
+/// A text in lower case, without spaces, underscores and hyphens.
+pub(crate) fn compact(text: &str) -> String {
+    text.to_lowercase()
+        .replace(|it: char| it.is_whitespace() || matches!(it, '_' | '-'), "")
+}
+
+fn is_one_of(text: &str, words: &str) -> bool {
+    let text = compact(text);
+    words.split(' ').any(|it| it == text)
 }
 
 /// The whole remark, and each of its clauses that reports a completed action.

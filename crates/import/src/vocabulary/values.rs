@@ -4,18 +4,17 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use interlock_record::ActivityKind;
-use interlock_tables::{document_type, folded, has_word, states, term};
+use interlock_tables::{FileColumn, document_type, folded, has_word, term};
 
 use super::caption::unit_note;
 use super::hints::{Hints, Topic, is_currency};
 use super::remarks::{
-    says_disposed, says_enforced, says_impersonated, says_repaid, says_still_overdue,
-    says_still_owed,
+    SOLD, WRITTEN_OFF, compact, says_disposed, says_enforced, says_impersonated, says_repaid,
 };
 use super::role;
 use super::titles::recognise_value;
 use crate::Status;
-use crate::code::{CellReading, Fact, Grade, Role};
+use crate::code::{BLANK, CellReading, CodeMeaning, Fact, Grade, REFUSE, Role};
 use crate::field::Field;
 
 /// Values that have one meaning at every lender. `closed`, `paid` and 已还 do not.
@@ -36,11 +35,8 @@ const VALUES: [(Status, &str); 8] = [
         Status::Settled,
         "settled repaid paidoff paidinfull fullypaid 结清 已结清 还清 已还清 提前结清 正常结清 逾期结清 逾期已结清",
     ),
-    (
-        Status::WrittenOff,
-        "writtenoff writeoff chargedoff chargeoff 核销 已核销 呆账 坏账",
-    ),
-    (Status::Sold, "sold 转让 已转让 债权转让 已出售 转出"),
+    (Status::WrittenOff, WRITTEN_OFF),
+    (Status::Sold, SOLD),
     (Status::ReportedInError, "reportedinerror 误报"),
     (
         Status::Skip,
@@ -63,8 +59,26 @@ const KINDS: [(ActivityKind, [&str; 4]); 2] = [
     (ActivityKind::Granted, ["granted", "loan", "放款", "贷款"]),
 ];
 
+/// What a value seems to say in a column that is read as this field.
+pub(crate) fn guess(column: &FileColumn, field: Field, text: &str) -> CellReading {
+    let reading = match field {
+        Field::Status | Field::Role if text == BLANK => CellReading::default(),
+        Field::Role if column.named_by.is_some() => of_assigned_role(&column.title, text),
+        _ => of_recognised(field, &column.title, text),
+    };
+    // Under our own title, our own codes need no map. To a collector, SKIP is a debtor who has vanished.
+    let may_be_own = column.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
+    if may_be_own
+        && reading.in_map(field).is_none()
+        && let Some(own) = field.codes().into_iter().find(|it| *it == text)
+    {
+        return CellReading::of(CodeMeaning::of(own));
+    }
+    reading
+}
+
 /// What a value says in a column that the map assigns to the role.
-pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
+fn of_assigned_role(title: &str, text: &str) -> CellReading {
     // The Chinese words for other people are known, so any other is a type of customer, such as 农户.
     let is_type = text
         .chars()
@@ -72,14 +86,13 @@ pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
         .count()
         > 1;
     CellReading {
-        role: role::of_value(&hints.title, text, is_type.then_some(Role::Unstated)),
+        role: role::of_value(title, text, is_type.then_some(Role::Unstated)),
         ..CellReading::default()
     }
 }
 
 /// What a value says in a column whose title suggests this field.
-pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellReading {
-    let title = hints.title.as_str();
+fn of_recognised(field: Field, title: &str, text: &str) -> CellReading {
     let none = CellReading::default();
     match field {
         Field::Status | Field::ClosedAt => CellReading {
@@ -143,32 +156,16 @@ pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellRead
     }
 }
 
-/// What a remark or a heading says.
-pub(crate) fn of_remark(text: &str) -> CellReading {
-    CellReading::default().with([
-        (Fact::Repaid, says_repaid(text)),
-        (Fact::Disposed, says_disposed(text)),
-        (Fact::StillOwed, says_still_owed(text)),
-        (Fact::StillOverdue, says_still_overdue(text)),
-        (Fact::Impersonated, says_impersonated(text)),
-        (Fact::InCollection, has_word(text, "催收中 委外中 电催中")),
-        (Fact::Extended, states(text, &["展期", "延期", "extended"])),
-    ])
-}
-
-/// What a value says in a column that is not read.
-pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
+/// What a value says in a column that is not read, and the field that it has under any title.
+pub(crate) fn of_unread(hints: &Hints, text: &str) -> (CellReading, Option<Field>) {
     let Hints { title, topic, .. } = hints;
     let is_unit = || {
         (title.ends_with("单位") || title.eq_ignore_ascii_case("unit")) && unit_note(text).is_some()
     };
     let field = recognise_value(title, text).or_else(|| is_unit().then_some(Field::Currency));
-    let mut reading = CellReading {
-        field,
-        ..field
-            .map(|it| of_recognised(it, hints, text))
-            .unwrap_or_default()
-    };
+    let mut reading = field
+        .map(|it| of_recognised(it, title, text))
+        .unwrap_or_default();
 
     if is_currency(title) {
         reading.mark = Some(!is_yuan(text));
@@ -181,14 +178,16 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
         let stage = text.chars().find(|it| "123一二三".contains(*it));
         text.contains("III") || stage.is_some_and(|it| "3三".contains(it))
     };
-    reading.with([
-        (
-            Fact::Impersonated,
-            has_words && *topic != Topic::Impersonation && says_impersonated(text),
-        ),
-        (Fact::Enforced, has_words && is_enforced(*topic, text)),
-        (Fact::Defaulted, *topic == Topic::Impairment && is_third()),
-    ])
+    let field = match field {
+        Some(_) => field,
+        None if has_words && is_enforced(*topic, text) => Some(Field::Enforced),
+        None if *topic == Topic::Impairment && is_third() => Some(Field::Classification),
+        None if has_words && *topic != Topic::Impersonation && says_impersonated(text) => {
+            Some(Field::Remark)
+        }
+        None => None,
+    };
+    (reading, field)
 }
 
 fn of_mark(title: &str, text: &str) -> CellReading {
@@ -231,10 +230,8 @@ fn is_yuan(text: &str) -> bool {
 }
 
 /// What a status means at every lender.
-pub(super) fn usual_meaning(text: &str) -> Option<Status> {
-    let text = text
-        .to_lowercase()
-        .replace(|it: char| it.is_whitespace() || matches!(it, '_' | '-'), "");
+fn usual_meaning(text: &str) -> Option<Status> {
+    let text = compact(text);
     // M1, M2, M3+ and so on are months in arrears.
     let months = || {
         text.strip_prefix('m')?

@@ -1,16 +1,15 @@
 //! Reads a column's cell in each row, and looks up what it means.
 
-use interlock_record::find_identifier;
-use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment};
+use interlock_record::{Measure, find_identifier};
+use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment, term};
 
 use super::{Column, CurrentCell, FileCode};
-use crate::Status;
 use crate::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
 use crate::field::{Field, Qualifier};
 use crate::mapping::cell::{Cell, Label};
-use crate::notation::is_foreign_date;
+use crate::notation::{is_figure, is_foreign_date};
 use crate::status::MAX_CODE_CHARS;
-use crate::vocabulary::values;
+use crate::vocabulary::remarks;
 
 /// How many codes of a column are listed, besides those that the map has.
 const MAX_NEW_CODES: usize = 100;
@@ -20,26 +19,22 @@ const MAX_REMEMBERED: usize = 1_000;
 impl Column {
     /// Moves on to a row, whose cell at `index` is `raw`.
     pub(in crate::mapping) fn load(&mut self, row: &Row<'_>, index: usize, raw: &str) {
-        let text = match self.field() {
-            None if !self.may_be_check => return,
+        let Some(label) = &self.label else { return };
+        let field = label.field;
+        let text = if field == Field::Remark {
             // Remarks may be long, and have several lines.
-            None | Some(Field::Remark) => Ok(clean(raw).into_owned()),
-            Some(field) => {
-                let is_number = self.is_sum() || field.is_days();
-                if is_number
-                    && let Some(label) = &self.label
-                    && let Some(plain) = label.notation.without_exponent(raw)
-                {
-                    Ok(plain)
-                } else {
-                    row.text_at(index).map(Option::unwrap_or_default)
-                }
-            }
+            Ok(clean(raw).into_owned())
+        } else if (self.is_sum() || field.is_days())
+            && let Some(plain) = label.notation.without_exponent(raw)
+        {
+            Ok(plain)
+        } else {
+            row.text_at(index).map(Option::unwrap_or_default)
         };
         self.value = match text {
-            Ok(text) if !self.is_empty(&text) => self.value_of(text),
-            Ok(_) if matches!(self.field(), Some(Field::Status | Field::Role)) => {
-                self.value_of(BLANK.to_owned())
+            Ok(text) if !self.is_empty(field, &text) => self.value_of(field, text),
+            Ok(_) if matches!(field, Field::Status | Field::Role) => {
+                self.value_of(field, BLANK.to_owned())
             }
             Ok(_) => CurrentCell::default(),
             Err(cause) => CurrentCell {
@@ -49,8 +44,8 @@ impl Column {
         };
     }
 
-    fn value_of(&mut self, text: String) -> CurrentCell {
-        let (reading, code) = self.resolve(&text);
+    fn value_of(&mut self, field: Field, text: String) -> CurrentCell {
+        let (reading, code) = self.resolve(field, &text);
         // Until a map says otherwise, a code such as `-` is an empty cell.
         let says_nothing = !self.choices.is_empty()
             && reading.measure.is_none()
@@ -98,16 +93,13 @@ impl Column {
             })
     }
 
-    fn is_empty(&self, text: &str) -> bool {
+    fn is_empty(&self, field: Field, text: &str) -> bool {
         if text.is_empty() {
             return true;
         }
         if !is_placeholder(text) {
             return false;
         }
-        let Some(field) = self.field() else {
-            return false;
-        };
 
         // A word such as `none` can be a measure, or the name of a group.
         let is_word = match field {
@@ -118,9 +110,7 @@ impl Column {
             Field::Status | Field::Role => !["null", "\\n"]
                 .iter()
                 .any(|it| text.eq_ignore_ascii_case(it)),
-            Field::Measure => values::of_recognised(field, &self.hints, text)
-                .measure
-                .is_some(),
+            Field::Measure => term::<Measure>(text).is_ok(),
             // A question mark does not mean no, or zero.
             Field::Loan
             | Field::CaseRef
@@ -135,34 +125,19 @@ impl Column {
     }
 
     /// The meaning of a value, and its index among the codes. Each distinct value is looked up once.
-    fn resolve(&mut self, text: &str) -> (CellReading, Option<usize>) {
-        let is_figure = || {
-            text.len() > 1
-                && text.starts_with(|it: char| it.is_ascii_digit())
-                && text
-                    .bytes()
-                    .all(|it| it.is_ascii_digit() || b",.".contains(&it))
-        };
-        let field = self.field();
-        let text = match field {
-            // Any number says the same as any other here.
-            None if is_figure() && !self.hints.tells_numbers_apart() => "10",
-            Some(_) if self.choices.is_empty() => return Default::default(),
-            Some(_)
-                if self.is_sum() && self.codes.is_empty() && is_figure() && !self.is_code(text) =>
-            {
-                return Default::default();
-            }
-            _ => text,
-        };
+    fn resolve(&mut self, field: Field, text: &str) -> (CellReading, Option<usize>) {
+        let is_plain_sum =
+            || self.is_sum() && self.codes.is_empty() && is_figure(text) && !self.is_code(text);
+        if self.choices.is_empty() || is_plain_sum() {
+            return Default::default();
+        }
 
         if let Some(known) = self.remembered.get(text) {
             return *known;
         }
         let resolved = match field {
-            Some(Field::Remark) => (self.remark(text), None),
-            Some(field) => self.look_up(field, text),
-            None => (values::of_unread(&self.hints, text), None),
+            Field::Remark => (self.remark(text), None),
+            _ => self.look_up(field, text),
         };
         if resolved.1.is_some() || self.remembered.len() < MAX_REMEMBERED {
             self.remembered.insert(text.to_owned(), resolved);
@@ -177,27 +152,21 @@ impl Column {
             .is_some_and(|it| it.qualifiers.has(Qualifier::UsualWords));
         match look_up_phrases(&self.codes, text) {
             Some(reading) => reading,
-            None if has_words => values::of_remark(text),
+            None if has_words => remarks::reading(text),
             None => CellReading::default(),
         }
     }
 
     fn look_up(&mut self, field: Field, text: &str) -> (CellReading, Option<usize>) {
         let stated = look_up(&self.codes, text);
+        let guess = self.guess.map(|guess| guess(&self.place, field, text));
         if stated.is_none() && !self.is_code(text) {
-            let reading = if self.is_confirmed {
-                CellReading::default()
-            } else {
-                self.guess(field, text)
-            };
-            return (reading, None);
+            return (guess.unwrap_or_default(), None);
         }
 
-        let guess = self.guess(field, text);
         // A draft's entry only records the guess.
-        let repeats_guess = !self.is_confirmed && stated == guess.in_map(field);
-        let answer = if repeats_guess { None } else { stated };
-        let mut reading = answer.map_or(guess, CellReading::of);
+        let answer = stated.filter(|it| Some(*it) != guess.and_then(|it| it.in_map(field)));
+        let mut reading = answer.map(CellReading::of).or(guess).unwrap_or_default();
         let is_in_map = stated.is_some();
         // A buyer's cell that means yes is a name, not a mark.
         reading
@@ -220,27 +189,10 @@ impl Column {
 
         // A value that no draft can list must not be guessed either.
         let is_unlisted = index.is_none() && self.default_meaning(text).is_none();
-        if !is_in_map && (self.is_confirmed || is_unlisted) {
+        if !is_in_map && (guess.is_none() || is_unlisted) {
             return (CellReading::of(CodeMeaning::of(REFUSE)), index);
         }
         (reading, index)
-    }
-
-    fn guess(&self, field: Field, text: &str) -> CellReading {
-        let reading = match field {
-            Field::Status | Field::Role if text == BLANK => CellReading::default(),
-            Field::Role if self.place.named_by.is_some() => {
-                values::of_assigned_role(&self.hints, text)
-            }
-            _ => values::of_recognised(field, &self.hints, text),
-        };
-        // Under our own title, our own codes need no map. To a collector, SKIP is a debtor who has vanished.
-        let is_own =
-            self.place.title == field.name() && ![REFUSE, Status::Skip.name()].contains(&text);
-        match self.choices.iter().find(|it| is_own && **it == text) {
-            Some(own) if reading.in_map(field).is_none() => CellReading::of(CodeMeaning::of(own)),
-            _ => reading,
-        }
     }
 
     /// Whether a value needs a meaning. Some fields take numbers or dates as well as codes.

@@ -8,14 +8,13 @@ use interlock_tables::{Cause, ColumnUsage, FileColumn, column_id_type, folded, i
 
 use super::cell::{Label, Title};
 use crate::code::{BLANK, CellReading, CodeMeaning, Codes};
-use crate::field::{Field, Qualifier, Qualifiers};
+use crate::field::{Field, Qualifier};
+use crate::map::{ColumnMap, ValueGuess};
 use crate::notation::Unit;
 use crate::status::is_harmless;
-use crate::vocabulary::hints::{self, Hints};
-use crate::{Kind, Map, Status};
+use crate::{Map, Status};
 
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Column {
     pub place: FileColumn,
     /// Set if it is read, unless it holds identifiers.
@@ -31,17 +30,15 @@ pub(crate) struct Column {
     pub(crate) has_bvns: bool,
     /// The codes that its cells have had.
     pub seen: Vec<FileCode>,
-    pub hints: Hints,
     /// Whether a row of data has anything in it.
     pub is_filled: bool,
     /// The current row's cell.
     pub value: CurrentCell,
     /// A second field that its qualifiers imply.
     implied: Option<Label>,
-    /// Whether it is not read, and a draft looks for a check that its values could serve.
-    may_be_check: bool,
     choices: Vec<&'static str>,
-    is_confirmed: bool,
+    /// Without one, a code that the map lacks is refused.
+    guess: Option<ValueGuess>,
     remembered: HashMap<String, (CellReading, Option<usize>)>,
 }
 
@@ -52,7 +49,7 @@ pub(crate) struct FileCode {
     pub rows: u64,
     /// The line of the first of them.
     pub line: u64,
-    /// What the map says, or else the vocabulary.
+    /// What the map says, or else the guess.
     pub reading: CellReading,
     pub is_in_map: bool,
 }
@@ -66,73 +63,42 @@ pub(crate) struct CurrentCell {
     pub(super) code: Option<usize>,
 }
 
-/// A column's surroundings, and the parts of the map that are about it.
-pub(super) struct ColumnContext<'a> {
-    pub kind: Kind,
-    pub map: &'a Map,
-    pub titles: &'a [&'a str],
-    pub index: usize,
-    pub codes: Option<&'a Codes>,
-    pub unit: Option<Unit>,
-}
-
 impl Column {
-    pub(super) fn new(place: FileColumn, context: &ColumnContext<'_>) -> Self {
-        let ColumnContext {
-            kind,
-            map,
-            titles,
-            index,
-            ..
-        } = *context;
-        let is_confirmed = map.is_confirmed();
-        let hints = Hints::new(titles, index);
-
-        // With a confirmed map, the vocabulary gets no title.
-        let title = if is_confirmed { "" } else { titles[index] };
-        let unit = context.unit.or_else(|| hints::unit(title));
-        let entry = place.named_by.as_ref().and_then(|it| map.columns.get(it));
-        let stated: Option<Qualifiers> = entry
-            .filter(|it| is_confirmed || it.contains(','))
-            .and_then(|it| it.parse().ok());
+    pub(super) fn new(column: ColumnMap, map: &Map) -> Self {
+        let field = column.field();
+        let ColumnMap {
+            place,
+            qualifiers,
+            unit,
+            codes,
+            guess,
+        } = column;
+        let qualifiers = qualifiers.unwrap_or_default();
         let label = |field| Label {
             field,
-            qualifiers: stated.unwrap_or_else(|| hints::qualifiers(field, title, titles)),
+            qualifiers,
             unit: unit.or(map.amount_unit()),
-            rough_multiple: hints::multiple(title).unwrap_or(1),
             notation: map.notation(),
             title: Title(place.title.as_str().into()),
         };
-
-        let field = if let ColumnUsage::Read(name) = place.usage {
-            Field::named(name)
-        } else {
-            None
-        };
-        let field = field.map(|it| hints::in_context(it, title, titles));
-
-        let is_interest = field == Some(Field::Remaining)
-            && label(Field::Remaining).qualifiers.has(Qualifier::Interest);
-        let implied = is_interest.then(|| label(Field::Interest));
+        let is_interest = field == Some(Field::Remaining) && qualifiers.has(Qualifier::Interest);
 
         let choices = field.map(Field::codes).unwrap_or_default();
         let (codes, misfits) = map
-            .codes_of(field, context.codes)
+            .codes_of(field, codes)
             .into_iter()
             .partition(|it| choices.contains(&it.1.code));
         Self {
             label: field.map(label),
+            implied: is_interest.then(|| label(Field::Interest)),
             is_identifier: matches!(place.usage, ColumnUsage::Read(name) if column_id_type(name).is_some()),
-            has_bvns: stated.is_some_and(|it| it.has(Qualifier::Bvn)),
-            may_be_check: place.usage == ColumnUsage::Unread && kind != Kind::Customers,
+            has_bvns: qualifiers.has(Qualifier::Bvn),
             misfits,
             place,
             unit,
             codes,
-            hints,
-            implied,
             choices,
-            is_confirmed,
+            guess,
             seen: Vec::new(),
             is_filled: false,
             value: CurrentCell::default(),
@@ -145,11 +111,11 @@ impl Column {
     }
 
     /// The name of its field or identifier.
-    pub(crate) fn read_as(&self) -> Option<&'static str> {
-        let ColumnUsage::Read(name) = self.place.usage else {
-            return None;
-        };
-        Some(self.field().map_or(name, Field::name))
+    pub(crate) const fn read_as(&self) -> Option<&'static str> {
+        match self.place.usage {
+            ColumnUsage::Read(name) => Some(name),
+            _ => None,
+        }
     }
 
     /// Whether it is neither read nor ignored, and has a title or a value.

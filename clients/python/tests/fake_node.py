@@ -34,6 +34,7 @@ REQUESTS: dict[str, type[Message]] = {
     ACTIVITIES + "DisputeActivity": activity_pb2.DisputeActivityRequest,
     PLATFORM + "Explain": platform_pb2.ExplainRequest,
     PLATFORM + "GetFlags": platform_pb2.GetFlagsRequest,
+    PLATFORM + "GetNotice": platform_pb2.GetNoticeRequest,
     REVIEW + "ListDisputes": review_pb2.ListDisputesRequest,
     LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
 }

@@ -11,12 +11,13 @@ import grpc
 import pytest
 from consortium import Consortium
 from fake_node import LOANS, FakeNode
-from interlock_client.v1 import loans_pb2
+from interlock_client.v1 import diagnostic_pb2, loans_pb2
 
 from interlock_client import (
     AsyncClient,
     Client,
     DerivedKind,
+    Diagnostic,
     InterlockError,
     LoanReport,
     LoanResult,
@@ -56,6 +57,22 @@ def test_a_failed_report_raises_after_all_batches(node: FakeNode, result: LoanRe
         assert requests[1] == requests[2]
         assert [(it.loan, it.result, it.after) for it in raised.value.failed] == [("B-7", result, None)]
         assert client.report_loans(BOOK, allow=[result]) == raised.value.outcomes
+
+
+def test_an_outcome_lists_its_diagnostics(node: FakeNode) -> None:
+    at = {"at": "2026-12-24T10:30:00Z"}
+    first = diagnostic_pb2.Diagnostic(code="DIAGNOSTIC_CODE_LOAN_SUPERSEDED", args=at)
+    response = loans_pb2.ReportLoansResponse()
+    response.outcomes.add(result=int(LoanResult.SUPERSEDED), why_diagnostic=first, diagnostics=[first, {"code": 9_999}])
+    response.outcomes.add(result=int(LoanResult.SUPERSEDED), why_diagnostic=first)
+    response.outcomes.add(result=int(LoanResult.APPLIED))
+
+    node.answers[LOANS + "ReportLoans"] = lambda _request, _context: response
+    with Client(node.target) as client:
+        both, without_list, plain = client.report_loans(BOOK[:3])
+    assert both.diagnostics == (Diagnostic("LOAN_SUPERSEDED", at), Diagnostic("UNKNOWN_9999", {}))
+    assert without_list.diagnostics == both.diagnostics[:1]
+    assert plain.diagnostics == ()
 
 
 def test_invalid_arguments_fail_before_anything_is_sent(node: FakeNode) -> None:

@@ -41,7 +41,7 @@ def test_the_examples_run(
         connection.execute("INSERT INTO accounts VALUES ('C-7', 'NONE')")
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
-    check, shared, look_up, lend, draw, repay, flag, explain, follow, mirror = blocks("python")
+    check, shared, look_up, lend, draw, repay, diagnose, flag, explain, follow, mirror = blocks("python")
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
@@ -62,6 +62,7 @@ def test_the_examples_run(
     assert run(draw) == drawn
     assert run(repay) == repaid
     until(lambda: run(check) == checked, "the repaid loan no longer counts")
+    assert run(diagnose).startswith("a later report is stored, as of 20")
     assert run(flag) == ""
     printed = run(explain)
     assert re.fullmatch(re.escape(explained).replace("…", ".*"), printed), printed

@@ -36,6 +36,28 @@ def published(*effects: int) -> platform_pb2.PublishResponse:
     return response
 
 
+def test_the_outcome_of_a_flag_lists_its_diagnostics(node: FakeNode) -> None:
+    response = published(1)
+    response.outcomes[0].diagnostics.add(code="DIAGNOSTIC_CODE_NO_WEIGHT")
+    response.outcomes[0].diagnostics.add(code="DIAGNOSTIC_CODE_TIME_UNSET")
+
+    node.answers[PLATFORM + "RaiseFlags"] = lambda _request, _context: response
+    with Client(node.target) as client:
+        outcome = client.raise_flags([FLAG]).outcome
+    assert [it.code for it in outcome.diagnostics] == ["NO_WEIGHT", "TIME_UNSET"]
+
+
+def test_a_notice_lists_its_diagnostics(node: FakeNode) -> None:
+    response = platform_pb2.GetNoticeResponse()
+    response.diagnostics.add(code="DIAGNOSTIC_CODE_CUSTOMER_OUTDATED")
+    response.diagnostics.add(code="DIAGNOSTIC_CODE_NOTICE_INCOMPLETE")
+
+    node.answers[PLATFORM + "GetNotice"] = lambda _request, _context: response
+    with Client(node.target) as client:
+        notice = client.get_notice(device("dev-7"))
+    assert [it.code for it in notice.diagnostics] == ["CUSTOMER_OUTDATED", "NOTICE_INCOMPLETE"]
+
+
 def test_a_write_is_tried_again_with_its_key(node: FakeNode) -> None:
     keys: list[str] = []
 

@@ -9,6 +9,7 @@ from .client import Client
 from .counter import MetRule, SharedCounts, SharedIdentifier
 from .customers import AddedCustomers, CustomerWarning, KnownCustomer, RefusedCustomer
 from .database import Dialect, Tables, schema
+from .diagnostics import Diagnostic
 from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Refused, StaleMirror, Unavailable
 from .explanations import CheckReasons, Dispute, Explanation, KnownFlag, LastCheck, Notice
 from .follower import Follower, State
@@ -78,6 +79,7 @@ __all__ = [
     "DegradedReason",
     "DerivedKind",
     "DerivedStatement",
+    "Diagnostic",
     "Dialect",
     "Dispute",
     "DisputeGround",

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from .activities import ActivityCounts, read_counts
 from .counter import MetRule, SharedIdentifier, read_rule, read_shared
+from .diagnostics import Diagnostic, read_diagnostics
 from .lookups import SubjectAnswer, read_freshness, subject_answer
 from .readiness import Readiness, read_readiness
 from .subjects import Tag
@@ -86,7 +87,7 @@ class CheckReasons:
 
 @dataclass(frozen=True)
 class Notice:
-    """What a borrower may be told."""
+    """What a borrower may be told. `diagnostics` has the codes of `warning`."""
 
     text: str
     measure: Measure
@@ -97,6 +98,7 @@ class Notice:
     readiness: Readiness
     details: platform_pb2.GetNoticeResponse = field(repr=False)
     last_check: CheckReasons | None = None
+    diagnostics: tuple[Diagnostic, ...] = ()
 
     @property
     def is_degraded(self) -> bool:
@@ -170,6 +172,7 @@ def read_notice(notice: platform_pb2.GetNoticeResponse) -> Notice:
         readiness=read_readiness(notice.readiness),
         details=notice,
         last_check=_check_reasons(notice.borrower.last_check) if notice.borrower.HasField("last_check") else None,
+        diagnostics=read_diagnostics(notice.diagnostics, notice.warning_diagnostic),
     )
 
 

@@ -11,6 +11,7 @@ from typing import Generic, TypeVar
 from . import methods
 from .calls import Calls
 from .customers import batches
+from .diagnostics import Diagnostic, read_diagnostics
 from .errors import InterlockError, LoansNotApplied
 from .subjects import Borrower, Tag, borrower_message
 from .terms import DerivedKind, IdType, LoanResult, LoanStatus, Measure, OverQuota, Severity, WithdrawCause, number
@@ -67,7 +68,7 @@ class DerivedStatement:
 
 @dataclass(frozen=True)
 class LoanOutcome:
-    """The outcome of one report. `why` is the cause or a warning, and may be empty.
+    """The outcome of one report. `diagnostics` has the cause and all warnings, and `why` says the same for people.
 
     `before` and `after` are the announced measures on the borrower; None if the report was refused or the token may not
     look borrowers up. If a flag must wait for the quota and the outcome is not `ok`, send the report again at
@@ -83,6 +84,7 @@ class LoanOutcome:
     borrower_corrected: bool
     room_at: datetime | None
     standing_flag: bytes | None = None
+    diagnostics: tuple[Diagnostic, ...] = ()
 
     @property
     def ok(self) -> bool:
@@ -257,6 +259,7 @@ def _outcome(loan: str, outcome: loans_pb2.LoanOutcome, *, is_hidden: bool) -> L
         borrower_corrected=outcome.borrower_corrected,
         room_at=optional_time(outcome, "room_at"),
         standing_flag=outcome.standing_flag or None,
+        diagnostics=read_diagnostics(outcome.diagnostics, outcome.why_diagnostic),
     )
 
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import ClassVar
 
+from .diagnostics import Diagnostic, read_diagnostics
 from .errors import NotInEffect
 from .subjects import Subject, Tag, subject_message
 from .terms import Effect, Measure, Reason, Severity, number
@@ -36,12 +37,16 @@ class Flag:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What became of a statement: one of the types below. `statement` is its id, `why` a sentence for people."""
+    """What became of a statement: one of the types below. `statement` is its id. `diagnostics` has the cause and all
+    warnings, and `why` says the same for people.
+    """
 
     effect: ClassVar[Effect] = Effect.UNSPECIFIED
 
     statement: bytes
     why: str
+    # Not a parameter, because the subclasses add parameters without defaults.
+    diagnostics: tuple[Diagnostic, ...] = field(default=(), init=False)
 
     def __str__(self) -> str:
         return f"{self.effect}: {self.why}" if self.why else str(self.effect)
@@ -175,6 +180,12 @@ def written(answer: platform_pb2.PublishResponse, key: str, accept: tuple[type[O
 
 
 def _outcome(statement: bytes, outcome: platform_pb2.StatementOutcome, *, is_hidden: bool) -> Outcome:
+    result = _by_effect(statement, outcome, is_hidden=is_hidden)
+    object.__setattr__(result, "diagnostics", read_diagnostics(outcome.diagnostics, outcome.why_diagnostic))
+    return result
+
+
+def _by_effect(statement: bytes, outcome: platform_pb2.StatementOutcome, *, is_hidden: bool) -> Outcome:
     effect, why = Effect(outcome.effect), outcome.why
     if effect is Effect.IN_EFFECT:
         return InEffect(

@@ -36,9 +36,14 @@ public final class LoanOutcome {
         .contains(result());
   }
 
-  /** The cause or a warning; may be empty. */
+  /** The cause and all warnings, for people; may be empty. */
   public String why() {
     return message.getWhy();
+  }
+
+  /** The same as codes, the most important first. */
+  public List<Diagnostic> diagnostics() {
+    return Diagnostic.of(message.getDiagnosticsList(), message.getWhyDiagnostic());
   }
 
   /** The statements derived from the report. */

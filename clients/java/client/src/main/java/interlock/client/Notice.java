@@ -33,6 +33,11 @@ public final class Notice {
     return message.getWarning();
   }
 
+  /** The same as codes. */
+  public List<Diagnostic> diagnostics() {
+    return Diagnostic.of(message.getDiagnosticsList(), message.getWarningDiagnostic());
+  }
+
   /** The node's verdict, which is always present. Do not send a degraded node's notice. */
   public Optional<Readiness> readiness() {
     return Optional.of(Readiness.of(message.getReadiness()));

@@ -13,11 +13,13 @@ public abstract class Outcome {
   private final String name;
   private final String statement;
   private final String why;
+  private final List<Diagnostic> diagnostics;
 
-  private Outcome(String name, String statement, String why) {
+  private Outcome(String name, String statement, StatementOutcome outcome) {
     this.name = name;
     this.statement = statement;
-    this.why = why;
+    this.why = outcome.getWhy();
+    this.diagnostics = Diagnostic.of(outcome.getDiagnosticsList(), outcome.getWhyDiagnostic());
   }
 
   static Outcome of(StatementOutcome outcome, String statement, boolean hidesMeasures) {
@@ -27,9 +29,9 @@ public abstract class Outcome {
         // Nodes that know no outcomes have written what they accept.
         return new InEffect(statement, outcome, hidesMeasures);
       case STATEMENT_EFFECT_HELD:
-        return new Held(statement, outcome.getWhy());
+        return new Held(statement, outcome);
       case STATEMENT_EFFECT_INERT:
-        return new Inert(statement, outcome.getWhy());
+        return new Inert(statement, outcome);
       case STATEMENT_EFFECT_NO_EFFECT:
         return new NoEffect(statement, outcome);
       case STATEMENT_EFFECT_REFUSED:
@@ -57,6 +59,11 @@ public abstract class Outcome {
     return why;
   }
 
+  /** The same as codes: the cause and all warnings, the most important first. */
+  public final List<Diagnostic> diagnostics() {
+    return diagnostics;
+  }
+
   @Override
   public final String toString() {
     return name + (why.isEmpty() ? "" : ": " + why);
@@ -68,7 +75,7 @@ public abstract class Outcome {
     private final boolean hidesMeasures;
 
     private InEffect(String statement, StatementOutcome outcome, boolean hidesMeasures) {
-      super("IN_EFFECT", statement, outcome.getWhy());
+      super("IN_EFFECT", statement, outcome);
       this.outcome = outcome;
       this.hidesMeasures = hidesMeasures;
     }
@@ -121,15 +128,15 @@ public abstract class Outcome {
 
   /** It is written, is over this member's quota, and counts once other members accept it. */
   public static final class Held extends Outcome {
-    private Held(String statement, String why) {
-      super("HELD", statement, why);
+    private Held(String statement, StatementOutcome outcome) {
+      super("HELD", statement, outcome);
     }
   }
 
   /** It is written, and counts for nothing. */
   public static final class Inert extends Outcome {
-    private Inert(String statement, String why) {
-      super("INERT", statement, why);
+    private Inert(String statement, StatementOutcome outcome) {
+      super("INERT", statement, outcome);
     }
   }
 
@@ -138,7 +145,7 @@ public abstract class Outcome {
     private final String stands;
 
     private NoEffect(String statement, StatementOutcome outcome) {
-      super("NO_EFFECT", statement, outcome.getWhy());
+      super("NO_EFFECT", statement, outcome);
       this.stands = Wire.hex(outcome.getStands());
     }
 
@@ -153,7 +160,7 @@ public abstract class Outcome {
     private final Instant roomAt;
 
     private NotWritten(String statement, StatementOutcome outcome) {
-      super("REFUSED", statement, outcome.getWhy());
+      super("REFUSED", statement, outcome);
       this.roomAt = outcome.hasRoomAt() ? Wire.instant(outcome.getRoomAt()) : null;
     }
 
@@ -166,7 +173,7 @@ public abstract class Outcome {
   /** A newer node gives an effect that this version of the client does not know. */
   public static final class Unknown extends Outcome {
     private Unknown(String statement, StatementOutcome outcome) {
-      super("EFFECT_" + outcome.getEffectValue(), statement, outcome.getWhy());
+      super("EFFECT_" + outcome.getEffectValue(), statement, outcome);
     }
   }
 }

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import interlock.v1.DiagnosticOuterClass;
+import interlock.v1.DiagnosticOuterClass.DiagnosticCode;
 import interlock.v1.LoansGrpc;
 import interlock.v1.LoansOuterClass;
 import interlock.v1.LoansOuterClass.ReportLoansRequest;
 import interlock.v1.LoansOuterClass.ReportLoansResponse;
+import interlock.v1.PlatformOuterClass.GetNoticeResponse;
+import interlock.v1.PlatformOuterClass.StatementOutcome;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
@@ -75,6 +79,33 @@ class LoansTest {
       assertEquals(
           "B-1000", client.reportLoansAsync(BOOK, OPTIONS.allow(result)).join().get(1_000).loan());
     }
+  }
+
+  @Test
+  void anOutcomeListsItsDiagnostics() {
+    DiagnosticOuterClass.Diagnostic first =
+        DiagnosticOuterClass.Diagnostic.newBuilder()
+            .setCode(DiagnosticCode.DIAGNOSTIC_CODE_LOAN_SUPERSEDED)
+            .putArgs("at", "2026-12-24T10:30:00Z")
+            .build();
+    LoansOuterClass.LoanOutcome.Builder message = LoansOuterClass.LoanOutcome.newBuilder();
+    assertEquals(List.of(), new LoanOutcome("B-1", message.build(), false).diagnostics());
+
+    message.setWhyDiagnostic(first);
+    assertEquals(1, new LoanOutcome("B-1", message.build(), false).diagnostics().size());
+
+    message.addDiagnostics(first).addDiagnosticsBuilder().setCodeValue(9_999);
+    List<Diagnostic> both = new LoanOutcome("B-1", message.build(), false).diagnostics();
+    assertEquals(List.of("LOAN_SUPERSEDED", "UNKNOWN_9999"), Wire.list(both, Diagnostic::code));
+    assertEquals("2026-12-24T10:30:00Z", both.get(0).args().get("at"));
+
+    StatementOutcome statement =
+        StatementOutcome.newBuilder().addAllDiagnostics(message.getDiagnosticsList()).build();
+    assertEquals(2, Outcome.of(statement, "", false).diagnostics().size());
+
+    GetNoticeResponse notice =
+        GetNoticeResponse.newBuilder().addAllDiagnostics(message.getDiagnosticsList()).build();
+    assertEquals(2, new Notice(notice).diagnostics().size());
   }
 
   @Test

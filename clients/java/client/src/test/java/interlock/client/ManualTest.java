@@ -24,6 +24,7 @@ class ManualTest {
               "\nNONE\n",
               "NONE, asked 1 lender within 7 days, 1 running loan",
               "SETTLED as of",
+              "a later report is stored, as of 20",
               "OVERDUE by you",
               "FRAUD_SUSPECTED by you",
               "NONE as of",

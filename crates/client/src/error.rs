@@ -104,6 +104,8 @@ pub struct Refusal {
     pub retry_after: Option<Duration>,
     /// The id of the request for approval that it is about.
     pub approval: Option<u64>,
+    /// Whether a role is missing because the identity provider has left the person's groups out of the token.
+    pub are_groups_withheld: bool,
 }
 
 impl Error {
@@ -216,6 +218,7 @@ impl From<&Status> for Refusal {
             diagnostic: DiagnosticView::from_wire(interlock_wire::first_violation(status)),
             retry_after: interlock_wire::retry_delay(status),
             approval: interlock_wire::approval_id(status),
+            are_groups_withheld: interlock_wire::are_groups_withheld(status),
         }
     }
 }
@@ -228,12 +231,10 @@ impl fmt::Display for Refusal {
             message => message,
         };
         f.write_str(message)?;
-        for (field, description) in &self.violations {
-            let violation = format!("{field}: {description}");
-            // A node's message begins with the first violation.
-            if !message.starts_with(&violation) {
-                write!(f, "; {violation}")?;
-            }
+        // The diagnostic stands for the first violation, which is also the message.
+        let in_message = usize::from(self.diagnostic.is_some());
+        for (field, description) in self.violations.iter().skip(in_message) {
+            write!(f, "; {field}: {description}")?;
         }
         self.reason
             .as_ref()
@@ -276,6 +277,17 @@ mod tests {
         );
         let address = "unix:a.sock".parse().expect("an address");
         assert!(!Error::from_status(&address, &status).is_transient());
+    }
+
+    #[test]
+    fn the_violation_in_the_message_is_not_repeated() {
+        let mut violations = interlock_wire::Violations::default();
+        violations.add("why", "expected a reason");
+        violations.add("by", "expected a name");
+        assert_eq!(
+            Refusal::from(&violations.into_status()).to_string(),
+            "why: expected a reason; by: expected a name [BAD_REQUEST]"
+        );
     }
 
     #[test]

@@ -29,6 +29,7 @@
 //! - [`Client::call`], [`Client::pages`] and [`Client::stream`] return the API's own messages.
 //! - [`Client::follow`] reads a stream across restarts of the node.
 //! - With several addresses in a [`NodeAddress`], calls and followers fail over between the nodes.
+//! - [`Remarks`] gives the warnings on an outcome as codes, and as messages in a time zone.
 //! - [`explanation::Explanation`] describes a decision for staff, in a language and time zone.
 //!
 //! The crate prints nothing and has no global state. Address, token, certificates, language and
@@ -47,11 +48,11 @@ mod methods;
 mod nodes;
 mod paging;
 mod proxy;
+mod remarks;
 mod rpc;
 mod token;
 mod unary;
 
-pub mod diagnostic;
 pub mod explanation;
 pub mod term;
 pub mod view;
@@ -70,6 +71,7 @@ pub use methods::{
     RestorePlan, identifier, random_key,
 };
 pub use paging::{Paged, Pages};
+pub use remarks::{Remark, Remarks};
 pub use rpc::{PreviewLoans, Rpc};
 
 #[cfg(test)]

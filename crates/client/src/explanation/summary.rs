@@ -6,7 +6,7 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
 use super::{Lists, Writer, check_notes, duration, name};
-use crate::diagnostic;
+use crate::Remarks;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
     member_list,
@@ -297,21 +297,15 @@ impl Writer<'_> {
 
     pub(super) fn missing_tags(&self) -> Option<Message> {
         let decision = &self.account.decision;
-        let translated = decision
-            .warning_diagnostic
-            .as_ref()
-            .and_then(diagnostic::message);
-        let problem = translated.unwrap_or_else(|| Message::verbatim(&decision.warning));
-        (!decision.warning.is_empty()).then(|| msg!(explain_note_incomplete, problem))
+        let warning = Remarks::single(&decision.warning, decision.warning_diagnostic.as_ref());
+        let problem = warning.messages(self.zone).pop()?;
+        Some(msg!(explain_note_incomplete, problem))
     }
 
     pub(super) fn clock_warning(&self) -> Option<Message> {
         let clock = self.account.freshness.clock.as_ref()?;
-        let translated = clock
-            .problem_diagnostic
-            .as_ref()
-            .and_then(diagnostic::message);
-        let problem = translated.or_else(|| clock.problem.as_ref().map(Message::verbatim))?;
+        let problem = Remarks::single(clock.problem.as_ref()?, clock.problem_diagnostic.as_ref());
+        let problem = problem.messages(self.zone).pop()?;
         Some(msg!(explain_clock_warning, state = clock.state, problem))
     }
 }

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 /// The machine-readable form of a sentence. Where a view has none, show the sentence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct DiagnosticView {
-    /// What the sentence says.
+    /// What the sentence says. In a list, a code that this library does not know is `Unspecified`.
     #[serde(serialize_with = "code_name")]
     pub code: DiagnosticCode,
     /// The arguments that the code's documentation names.
@@ -18,16 +18,23 @@ pub struct DiagnosticView {
 impl DiagnosticView {
     /// Returns `None` if the node sent no code, or one that this library does not know.
     pub fn from_wire(diagnostic: Option<v1::Diagnostic>) -> Option<Self> {
-        let known = diagnostic.filter(|it| it.code() != DiagnosticCode::Unspecified)?;
-        Some(Self {
-            code: known.code(),
-            args: known.args,
-        })
+        diagnostic
+            .map(Self::from)
+            .filter(|it| it.code != DiagnosticCode::Unspecified)
     }
 
     /// The value of an argument.
     pub fn arg(&self, name: &str) -> Option<&str> {
         self.args.get(name).map(String::as_str)
+    }
+}
+
+impl From<v1::Diagnostic> for DiagnosticView {
+    fn from(diagnostic: v1::Diagnostic) -> Self {
+        Self {
+            code: diagnostic.code(),
+            args: diagnostic.args,
+        }
     }
 }
 

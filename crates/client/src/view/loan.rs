@@ -16,8 +16,10 @@ pub struct LoanOutcomeView {
     pub result: LoanResult,
     /// The cause or a warning.
     pub why: Option<String>,
-    /// The code and arguments of `why`.
+    /// The code and arguments of the first part of `why`.
     pub why_diagnostic: Option<DiagnosticView>,
+    /// The code and arguments of every part of `why`; see [`Remarks`](crate::Remarks).
+    pub diagnostics: Vec<DiagnosticView>,
     /// The derived statements.
     pub statements: Vec<DerivedView>,
     /// The borrower's announced measure before the report; `None` if the report was refused, or the
@@ -107,6 +109,7 @@ impl LoanOutcomeView {
                 result,
                 why: some(outcome.why),
                 why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
+                diagnostics: outcome.diagnostics.into_iter().map(Into::into).collect(),
                 statements: outcome.statements.into_iter().map(Into::into).collect(),
                 before: has_measures.then(|| Term::from_wire(outcome.before)),
                 after: has_measures.then(|| Term::from_wire(outcome.after)),

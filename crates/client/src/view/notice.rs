@@ -4,7 +4,9 @@ use interlock_record::{IdType, Measure, Outcome, Reason, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{AppliedBecause, CheckReasonsView, EndingView, ReadinessView, Term, ids, time};
+use super::{
+    AppliedBecause, CheckReasonsView, DiagnosticView, EndingView, ReadinessView, Term, ids, time,
+};
 
 /// What a borrower may be told.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -263,6 +265,9 @@ pub struct Notice {
     /// Why the notice may be wrong and should not be sent.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub warning: String,
+    /// The code and arguments of every part of `warning`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub diagnostics: Vec<DiagnosticView>,
     /// Do not send a notice from a degraded node. A node always sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub readiness: Option<ReadinessView>,
@@ -275,6 +280,7 @@ impl From<v1::GetNoticeResponse> for Notice {
             borrower,
             time_zone,
             warning,
+            diagnostics,
             readiness,
             ..
         } = notice;
@@ -284,6 +290,7 @@ impl From<v1::GetNoticeResponse> for Notice {
             text,
             time_zone,
             warning,
+            diagnostics: diagnostics.into_iter().map(Into::into).collect(),
             readiness,
         }
     }

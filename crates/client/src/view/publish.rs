@@ -34,9 +34,12 @@ pub struct OutcomeView {
     /// The node's explanation, if one is needed.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub why: String,
-    /// The code and arguments of `why`.
+    /// The code and arguments of the first part of `why`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_diagnostic: Option<DiagnosticView>,
+    /// The code and arguments of every part of `why`; see [`Remarks`](crate::Remarks).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub diagnostics: Vec<DiagnosticView>,
     /// The ground that a dispute states.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ground: Option<Term<DisputeGround>>,
@@ -96,6 +99,7 @@ impl From<v1::StatementOutcome> for OutcomeView {
             open_cases: outcome.open_cases,
             why: outcome.why,
             why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
+            diagnostics: outcome.diagnostics.into_iter().map(Into::into).collect(),
         }
     }
 }

@@ -15,7 +15,7 @@ use crate::commands::{
     self, GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,
 };
-use crate::exit::{self, Exit, Failure, say};
+use crate::exit::{self, Exit, Failure, say_as_program};
 use crate::output::{Format, Output};
 use crate::screen;
 
@@ -129,7 +129,7 @@ impl Cli {
         if self.options.format == Format::Human
             && let Err(why) = screen::write_for_people()
         {
-            say(&format!("interlock: {why}: times are shown in UTC"));
+            say_as_program(&format!("{why}: times are shown in UTC"));
         }
 
         let mut output = Output::new(self.options.format);

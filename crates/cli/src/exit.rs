@@ -110,11 +110,11 @@ pub(crate) fn report(error: &anyhow::Error) -> Exit {
     // A mistake in a file begins with file and line, as editors like it.
     let in_file = error.chain().any(<dyn Error>::is::<FileError>);
     let text = format!("{error:#}");
-    say(&if in_file {
-        text
+    if in_file {
+        say(&text);
     } else {
-        format!("interlock: {text}")
-    });
+        say_as_program(&text);
+    }
     exit
 }
 
@@ -150,7 +150,7 @@ pub(crate) fn report_usage(error: &clap::Error) -> Exit {
             Exit::Usage
         }
         _ => {
-            say(&format!("interlock: {}", usage_line(&error.to_string())));
+            say_as_program(&usage_line(&error.to_string()));
             Exit::Usage
         }
     }
@@ -171,14 +171,22 @@ fn usage_line(text: &str) -> String {
 /// One line on stderr, whatever `text` contains.
 pub(crate) fn say(text: &str) {
     if logging::is_json() {
-        let message = text.strip_prefix("interlock: ").unwrap_or(text);
-        logging::unfiltered(|| tracing::warn!("{message}"));
+        logging::unfiltered(|| tracing::warn!("{text}"));
         return;
     }
 
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Nobody can be told that stderr is closed.
     let _ = writeln!(io::stderr(), "{}", printable(&line));
+}
+
+/// As [`say`], after the program's name, which a JSON log leaves out.
+pub(crate) fn say_as_program(text: &str) {
+    if logging::is_json() {
+        say(text);
+    } else {
+        say(&format!("interlock: {text}"));
+    }
 }
 
 #[cfg(test)]

@@ -330,27 +330,15 @@ impl fmt::Display for LocalTime {
     }
 }
 
-/// A text of the node's with its times as a terminal shows them; for other programs it stays as it is.
-pub(crate) fn localised(text: &str) -> String {
-    match screen::time_zone() {
-        Some(zone) => with_times_in(text, zone),
-        None => text.to_owned(),
-    }
+/// The time zone for the times in a message: the terminal's, or UTC for another program.
+pub(crate) fn reader_zone() -> TimeZone {
+    screen::time_zone().cloned().unwrap_or(TimeZone::UTC)
 }
 
-/// The text with each word that is an instant in UTC in another time zone.
-fn with_times_in(text: &str, zone: &TimeZone) -> String {
-    let word = |word: &str| {
-        let core = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
-        if core.ends_with('Z')
-            && let Ok(at) = core.parse()
-        {
-            word.replacen(core, &in_zone(at, zone), 1)
-        } else {
-            word.to_owned()
-        }
-    };
-    text.split(' ').map(word).collect::<Vec<_>>().join(" ")
+/// A stored value as a terminal shows it, if it is a time. For other programs it stays as it is.
+pub(crate) fn stored_time(value: &str) -> Option<String> {
+    let zone = screen::time_zone()?;
+    Some(in_zone(value.parse().ok()?, zone))
 }
 
 /// To the second, as RFC 3339 has it but for minutes of the offset that are zero.

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::eventually;
 use crate::privacy::documented;
+use crate::program::terminal::{terminal, typing};
 use crate::support::consortium::{Consortium, run};
 use crate::support::governed::{CommandOutput, said, say, word};
 use crate::support::needles::{contains, files};
@@ -133,6 +134,46 @@ async fn a_repayment_is_applied_without_invalid_fields_that_it_does_not_need() {
             "{rest}: {outcome}"
         );
     }
+}
+
+#[tokio::test]
+async fn a_report_with_several_warnings_returns_the_code_of_each() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let acme = &consortium.nodes[0];
+    let loan = format!("loan report L-1 {ID}");
+    done(acme, &format!("{loan} --as-of 9d --status SETTLED"));
+
+    for (rest, expected) in [
+        (
+            "--correction --dry-run",
+            &["LOAN_NOTHING_CORRECTED", "LOAN_REOPENED"][..],
+        ),
+        (
+            "--phone 12",
+            &["LOAN_REOPENED", "LOAN_FIELD_IGNORED", "IDENTIFIER_LENGTH"],
+        ),
+    ] {
+        let outcome = done(acme, &format!("{loan} --as-of 2d --status CURRENT {rest}"));
+        let diagnostics = outcome["diagnostics"].as_array().expect("a list");
+        let codes: Vec<_> = diagnostics.iter().map(|it| it["code"].clone()).collect();
+        assert_eq!(codes, expected, "{outcome}");
+        assert_eq!(outcome["why_diagnostic"], diagnostics[0]);
+    }
+}
+
+#[tokio::test]
+async fn a_terminal_shows_warnings_in_its_language_and_time_zone() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let acme = &consortium.nodes[0];
+    let loan = format!("loan report L-1 {ID} --status SETTLED");
+    done(acme, &format!("{loan} --as-of 2d"));
+
+    let older = documented(&format!("{loan} --as-of 9d --node {}", acme.api()));
+    let mut report = terminal(&older.split(' ').collect::<Vec<_>>());
+    report.env("LC_ALL", "zh_CN.UTF-8");
+    let shown = typing(report, "").stdout;
+    assert!(shown.contains("已有日期更晚的报送"), "{shown}");
+    assert!(shown.contains("+08"), "{shown}");
 }
 
 #[tokio::test]

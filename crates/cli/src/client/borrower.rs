@@ -10,6 +10,7 @@ use super::connect::warn_once;
 use super::subjects::EXPECTED;
 use super::{Named, SubjectArgs};
 use crate::exit::{Failure, say};
+use crate::view::remark;
 
 /// The person that a command is about.
 #[derive(Debug, Clone, Args)]
@@ -113,7 +114,8 @@ pub(crate) fn report_problems(labels: &[String], decisions: &[SubjectView]) -> b
     let mut is_well_formed = true;
     for (index, decision) in decisions.iter().enumerate() {
         if !decision.problem.is_empty() && decision.problem != decision.warning {
-            say(&format!("{}: {}", label(labels, index), decision.problem));
+            let problem = remark(&decision.problem, decision.problem_diagnostic.as_ref());
+            say(&format!("{}: {problem}", label(labels, index)));
             is_well_formed &= !decision.subject.is_empty();
         }
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use interlock_client::{Client, Error, Followed, Follower, NodeAddress, Options, Watch};
 
-use crate::exit::{Failure, say};
+use crate::exit::{Failure, say, say_as_program};
 
 /// Holds the token: other users of this machine could read an argument.
 pub(super) const TOKEN_VARIABLE: &str = "INTERLOCK_TOKEN";
@@ -47,17 +47,17 @@ pub(crate) async fn next_or_outage<W: Watch>(
     let before = follower.address().clone();
     let next = follower.next().await?;
     let address = follower.address();
-    say(&match next {
+    say_as_program(&match next {
         Followed::Message(message) => return Ok(Some(message)),
         Followed::Disconnected => {
             // The runtime's shutdown also closes the connection. A cancelled task ends here.
             tokio::task::yield_now().await;
-            format!("interlock: lost the node at {address}, trying until it is back")
+            format!("lost the node at {address}, trying until it is back")
         }
         Followed::Reconnected if *address != before => {
-            format!("interlock: continuing with the node at {address}")
+            format!("continuing with the node at {address}")
         }
-        Followed::Reconnected => format!("interlock: the node at {address} is back"),
+        Followed::Reconnected => format!("the node at {address} is back"),
     });
     Ok(None)
 }

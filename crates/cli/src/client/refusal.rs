@@ -6,7 +6,6 @@ use interlock_client::view::ErrorReason;
 use super::connect::{CA_VARIABLE, TOKEN_VARIABLE, ca_file};
 use crate::exit::{Exit, Failure};
 use crate::manual;
-use crate::times::localised;
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
@@ -45,7 +44,7 @@ impl From<Error> for Failure {
                 Self::new(exit, error.to_string())
             }
             Error::Unavailable { .. } | Error::Refused { .. } => {
-                let mut text = localised(&error.to_string());
+                let mut text = error.to_string();
                 if error.reason() == Some(&ErrorReason::NoToken) {
                     text = format!(
                         "{text}: the environment variable {TOKEN_VARIABLE} has it for this program"

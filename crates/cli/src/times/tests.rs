@@ -197,18 +197,6 @@ proptest! {
 }
 
 #[test]
-fn the_times_in_a_text_are_shown_in_the_readers_time_zone() {
-    let text = "NONE until 2027-01-23T14:38:33.808371Z, or (2026-12-24T00:00:00Z): never 24Z";
-    let shown = "NONE until 2027-01-23T22:38:33+08, or (2026-12-24T08:00:00+08): never 24Z";
-    assert_eq!(with_times_in(text, &named("Asia/Shanghai")), shown);
-    assert_eq!(
-        localised(text),
-        text,
-        "nobody reads the tests' output at a terminal"
-    );
-}
-
-#[test]
 fn what_is_shown_begins_at_a_time_that_has_come() {
     let come = |text: &str| since(text).expect(text).without_node()?.come("--since");
     assert!(come("2h").is_ok() && come("+1s").is_ok());

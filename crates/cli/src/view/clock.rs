@@ -4,13 +4,15 @@ use std::fmt;
 
 use interlock_client::view::ClockView;
 
-use super::Render;
-use crate::times::localised;
+use super::{Render, remark};
 
 impl Render for ClockView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (&self.problem, self.ahead_micros) {
-            (Some(problem), _) => write!(f, "{}: {}", self.state, localised(problem)),
+            (Some(problem), _) => {
+                let problem = remark(problem, self.problem_diagnostic.as_ref());
+                write!(f, "{}: {problem}", self.state)
+            }
             (None, Some(ahead)) => write!(f, "{} from the others", signed_seconds(ahead)),
             (None, None) => write!(f, "not compared with others"),
         }

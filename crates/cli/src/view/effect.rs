@@ -5,9 +5,8 @@ use std::fmt;
 use interlock_client::Error;
 use interlock_client::view::{ChangeView, EffectView, EffectWarningView};
 
-use super::Render;
+use super::{Render, remark};
 use crate::output::{people, printable};
-use crate::times::localised;
 
 /// The answer of `Client::effect_of`. A failed preview must not prevent a write, which may be urgent.
 pub(crate) fn previewed(effect: &Result<EffectView, Error>) -> String {
@@ -53,7 +52,8 @@ impl Render for EffectView {
 
 impl Render for EffectWarningView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", printable(&localised(&self.why)))?;
+        let why = remark(&self.why, self.why_diagnostic.as_ref());
+        write!(f, "{}", printable(&why))?;
         if self.count > 1 {
             write!(f, " (and {} more like it)", self.count - 1)?;
         }

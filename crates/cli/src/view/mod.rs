@@ -11,6 +11,7 @@ pub(crate) mod moves;
 mod operator;
 mod peers;
 mod publish;
+mod remarks;
 mod review;
 mod storage;
 
@@ -27,6 +28,7 @@ pub(crate) use cluster::seconds;
 pub(crate) use effect::previewed;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;
+pub(crate) use remarks::{remark, remarks};
 pub(crate) use storage::lost_data;
 
 use crate::times::LocalTime;

@@ -5,10 +5,10 @@ use std::fmt;
 use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, StatusView};
 use interlock_node::custody::peppers::FETCH_ADVICE;
 
-use super::{Render, short, time_or_dash};
+use super::{Render, remark, short, time_or_dash};
 use crate::output::{counted, people, printable};
 use crate::table::Table;
-use crate::times::{LocalTime, localised};
+use crate::times::LocalTime;
 
 impl Render for CustomersView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -45,7 +45,10 @@ impl Render for CounterStatusView {
 
 fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
     match &status.not_signing {
-        Some(why) => writeln!(f, "signing      no: {}", localised(why))?,
+        Some(why) => {
+            let why = remark(why, status.not_signing_diagnostic.as_ref());
+            writeln!(f, "signing      no: {why}")?;
+        }
         None => writeln!(f, "signing      yes")?,
     }
     if !status.awaited_members.is_empty() {
@@ -114,7 +117,8 @@ impl Render for StatusView {
             )?;
         }
         if let Some(why) = &self.not_listening {
-            writeln!(f, "address      NOT REACHABLE: {}", localised(why))?;
+            let why = remark(why, self.not_listening_diagnostic.as_ref());
+            writeln!(f, "address      NOT REACHABLE: {why}")?;
         }
 
         writeln!(

@@ -5,10 +5,10 @@ use std::fmt;
 use interlock_client::view::{PeerView, PeersView, Withholding};
 
 use super::clock::signed_seconds;
-use super::{Render, or_dash, time_or_dash};
+use super::{Render, or_dash, remark, time_or_dash};
 use crate::output::{counted, printable};
 use crate::table::Table;
-use crate::times::{LocalTime, localised};
+use crate::times::LocalTime;
 
 impl Render for PeersView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -26,18 +26,7 @@ impl Render for PeersView {
             "RULES",
             "LAST ERROR",
         ];
-        let mut table = Table::new(&titles)
-            .right(&["BEHIND", "LAG", "REFUSED FRAMES", "RULES"])
-            .prose(&["LAST ERROR"])
-            // Remarks below the table say the same in words, where it matters.
-            .spare(&[
-                "RULES",
-                "REFUSED FRAMES",
-                "LAG",
-                "HEARD AT",
-                "BUDGET",
-                "CLOCK",
-            ]);
+        let mut table = Table::new(&titles).right(&["BEHIND", "LAG", "REFUSED FRAMES", "RULES"]);
 
         let yes_no = |yes: bool| if yes { "yes" } else { "no" }.to_owned();
         for peer in &self.peers {
@@ -53,7 +42,7 @@ impl Render for PeersView {
                 budget(peer),
                 or_dash(peer.clock_ahead_micros.map(signed_seconds).as_ref()),
                 or_dash(peer.newest_rules.as_ref()),
-                or_dash(peer.last_error.as_deref().map(localised).as_ref()),
+                or_dash(last_error(peer).as_ref()),
             ]);
         }
         write!(f, "{table}")?;
@@ -73,6 +62,11 @@ impl Render for PeersView {
         }
         Ok(())
     }
+}
+
+fn last_error(peer: &PeerView) -> Option<String> {
+    let error = peer.last_error.as_ref()?;
+    Some(remark(error, peer.last_error_diagnostic.as_ref()))
 }
 
 fn budget(peer: &PeerView) -> String {

@@ -2,11 +2,12 @@
 
 use std::fmt;
 
+use interlock_client::Remarks;
 use interlock_client::view::{OutcomeView, PublishView, QuotaView, StatementEffect};
 
-use super::Render;
+use super::{Render, remarks};
 use crate::output::counted;
-use crate::times::{LocalTime, localised};
+use crate::times::LocalTime;
 
 impl Render for QuotaView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -93,7 +94,6 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
     let told = |(number, (statement, outcome)): (usize, (&String, &OutcomeView))| {
         let OutcomeView {
             effect,
-            why,
             stands,
             room_at,
             ..
@@ -116,16 +116,15 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
         } else {
             effect.to_string()
         };
-        let why = localised(why);
-        (!why.is_empty()).then(|| format!("{effect}: {which}: {why}{stands}{room}"))
+        let why = remarks(&outcome.into());
+        format!("{effect}: {which}: {why}{stands}{room}")
     };
 
-    let mut warnings: Vec<String> = (1..)
+    let mut remarked = (1..)
         .zip(written.statements.iter().zip(&written.outcomes))
-        .filter_map(told)
-        .collect();
-    let more = warnings.len().saturating_sub(SHOWN);
-    warnings.truncate(SHOWN);
+        .filter(|(_, (_, outcome))| !Remarks::from(*outcome).is_empty());
+    let mut warnings: Vec<String> = remarked.by_ref().take(SHOWN).map(told).collect();
+    let more = remarked.count();
     if more > 0 {
         warnings.push(format!("and {more} more (-o json has all)"));
     }

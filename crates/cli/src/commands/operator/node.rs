@@ -18,7 +18,7 @@ use super::{clock, doctor, forks, journal, peers, status, support_bundle};
 use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure, say_as_program};
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 
@@ -134,9 +134,7 @@ pub(super) enum Start {
 
 pub(super) fn warn_of_misspelled_variables<T: DeserializeOwned>(file: ConfigFile) {
     for (name, meant) in Environment::misspelled::<T>(file) {
-        say(&format!(
-            "interlock: {name} is ignored: did you mean {meant}?"
-        ));
+        say_as_program(&format!("{name} is ignored: did you mean {meant}?"));
     }
 }
 

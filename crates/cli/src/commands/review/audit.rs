@@ -16,7 +16,7 @@ use crate::exit::Exit;
 use crate::output::{Output, counted, printable};
 use crate::screen;
 use crate::table::Table;
-use crate::times::localised;
+use crate::times::stored_time;
 use crate::view::{Render, or_dash, short, time_or_dash};
 
 /// Show or verify the audit log, export the look-up log, or recompute all decisions.
@@ -134,12 +134,16 @@ impl Entry {
     }
 }
 
-/// At a terminal an id is as short as in the column of subjects: nothing cuts it elsewhere.
-fn with_short_ids(text: &str) -> String {
+/// The stored detail of an entry. A terminal shows its times in the reader's time zone, and its ids
+/// as short as in the column of subjects.
+fn shown_detail(text: &str) -> String {
     let is_id = |word: &str| word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
     let word = |word: &str| {
+        let value = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
         if is_id(word) {
             short(word)
+        } else if let Some(time) = stored_time(value) {
+            word.replacen(value, &time, 1)
         } else {
             word.to_owned()
         }
@@ -154,10 +158,7 @@ fn with_short_ids(text: &str) -> String {
 impl fmt::Display for Listed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let titles = ["#", "AT", "BY", "UID", "ACT", "SUBJECT", "WHAT", "WHY"];
-        let mut table = Table::new(&titles)
-            .right(&["#", "UID"])
-            .prose(&["WHY"])
-            .spare(&["UID"]);
+        let mut table = Table::new(&titles).right(&["#", "UID"]);
         for Entry { view: entry, .. } in &self.entries {
             table.row([
                 entry.number.to_string(),
@@ -172,7 +173,7 @@ impl fmt::Display for Listed {
                         .map(|subject| short(subject))
                         .as_ref(),
                 ),
-                with_short_ids(&localised(&entry.detail)),
+                shown_detail(&entry.detail),
                 entry.why.clone(),
             ]);
         }

@@ -5,9 +5,9 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
-use interlock_client::Borrower;
 use interlock_client::explanation::{Explanation, check_notes};
 use interlock_client::view::{DecisionView, EndingView, ExplanationView, Notice, group_periods};
+use interlock_client::{Borrower, Remarks};
 use interlock_i18n::{Language, msg};
 use interlock_wire::{timestamp, v1};
 use jiff::tz::TimeZone;
@@ -20,7 +20,7 @@ use crate::language;
 use crate::output::{Output, printable};
 use crate::screen;
 use crate::times::{self, Moment, TypedTime};
-use crate::view::{ActivityTable, Arithmetic, Render, standing_name, time_or_dash};
+use crate::view::{ActivityTable, Arithmetic, Render, remarks, standing_name, time_or_dash};
 
 /// Explain a decision: points, rules and changes.
 ///
@@ -82,12 +82,11 @@ impl Explain {
                 consent,
                 borrower,
             };
-            let notice = Notice::from(node.call(&request).await?);
-            if !notice.warning.is_empty() {
-                say(&format!(
-                    "warning: do not send this notice: {}",
-                    notice.warning
-                ));
+            let response = node.call(&request).await?;
+            let warning = remarks(&Remarks::from(&response));
+            let notice = Notice::from(response);
+            if !warning.is_empty() {
+                say(&format!("warning: do not send this notice: {warning}"));
             } else if let Some(verdict) = notice.readiness.as_ref().filter(|it| !it.ready) {
                 say(&format!("warning: do not send this notice: {verdict}"));
             }

@@ -29,7 +29,6 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure, say};
 use crate::manual::LEAVING;
 use crate::output::{Output, quoted};
-use crate::times::localised;
 use crate::view::{Render as _, short};
 
 const WOULD_VOID: &str = "it would void acknowledged records";
@@ -303,7 +302,7 @@ async fn send(
                 Code::FailedPrecondition | Code::InvalidArgument
             ) =>
         {
-            Ok(Err(localised(&refusal.to_string())))
+            Ok(Err(refusal.to_string()))
         }
         Err(error) => Err(error.into()),
     }

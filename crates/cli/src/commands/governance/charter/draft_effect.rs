@@ -12,7 +12,7 @@ use interlock_rules::charter::Charter;
 use super::diff::Change;
 use crate::output::{counted, printable};
 use crate::view::moves::{write_captioned, write_kept, write_moves};
-use crate::view::{Render, time_or_dash};
+use crate::view::{Render, remark, time_or_dash};
 
 /// The customers that a row names. The JSON output has more.
 const EXAMPLES: usize = 3;
@@ -58,7 +58,8 @@ impl Render for CharterReviewView {
             )?;
         }
         for caveat in &self.caveats {
-            write!(f, "\nnote: {}", printable(&caveat.message))?;
+            let note = remark(&caveat.message, caveat.message_diagnostic.as_ref());
+            write!(f, "\nnote: {}", printable(&note))?;
         }
         if self.readiness.ready {
             Ok(())

@@ -2,8 +2,7 @@
 
 use std::fmt::Write as _;
 
-use interlock_client::diagnostic;
-use interlock_client::view::DiagnosticView;
+use interlock_client::Remark;
 use interlock_i18n::{Language, Message, msg};
 use interlock_node::protection;
 use interlock_wire::v1;
@@ -13,6 +12,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::manual::Section;
 use crate::output::printable;
 use crate::table::padded;
+use crate::times::reader_zone;
 
 /// Width of the column that shows the state.
 const STATE_WIDTH: usize = 7;
@@ -130,9 +130,8 @@ impl Finding {
 
     /// Adds a sentence from the node, and its translation if there is one.
     pub(super) fn reported(self, sentence: &str, code: Option<&v1::Diagnostic>) -> Self {
-        let code = DiagnosticView::from_wire(code.cloned());
         Self {
-            translation: code.as_ref().and_then(diagnostic::message),
+            translation: code.and_then(|it| Remark::from(it).message(&reader_zone())),
             ..self.saying(&sentence)
         }
     }
@@ -183,7 +182,7 @@ impl Finding {
             (msg!(doctor_label_detail), detail),
             (
                 msg!(doctor_label_translation),
-                translation.map(|message| message.text(language)),
+                translation.map(|message| message.text_with_advice(language)),
             ),
             (msg!(doctor_label_why), why),
             (msg!(doctor_label_fix), fix),

@@ -11,7 +11,7 @@ use super::site::Site;
 use super::users::Users;
 use super::{access, counter, country, files};
 use crate::commands::operator::node::bad_input;
-use crate::exit::{Exit, say};
+use crate::exit::{Exit, say, say_as_program};
 use crate::output::{Output, quoted};
 
 pub(in crate::commands::operator) fn check_start(
@@ -46,7 +46,7 @@ pub(in crate::commands::operator) fn check_start(
     }
 
     for fault in &faults {
-        say(&format!("interlock: {fault}"));
+        say_as_program(fault);
     }
     for warning in warnings {
         say(&format!("warning: {warning}"));
@@ -63,8 +63,8 @@ pub(in crate::commands::operator) fn check_start(
         _ => {
             // The doctor has remedies for the files that the configuration names.
             if has_keys && faults.len() > setting_faults {
-                say(&format!(
-                    "interlock: what to do: interlock node doctor --config {}",
+                say_as_program(&format!(
+                    "what to do: interlock node doctor --config {}",
                     quoted(path)
                 ));
             }
@@ -109,9 +109,9 @@ fn confirm(
         "{name} is in order, and so are the files that it names"
     ))?;
     if config.signer.is_some() {
-        say("interlock: the signer was not checked: see `interlock node doctor`");
+        say_as_program("the signer was not checked: see `interlock node doctor`");
     } else if config.lacks_passphrase() {
-        say("interlock: the feed key's passphrase was not checked");
+        say_as_program("the feed key's passphrase was not checked");
     }
     Ok(())
 }

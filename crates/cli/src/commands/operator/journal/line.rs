@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::output::{counted, printable};
 use crate::table::wrapped;
-use crate::times::{LocalTime, localised};
+use crate::times::{LocalTime, stored_time};
 use crate::view::{or_dash, short, time};
 
 /// How many columns most names of kinds take.
@@ -82,7 +82,7 @@ impl Line {
                 Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join(" "),
                 value => plain(value),
             };
-            format!("{key} {}", printable(&localised(&text)))
+            format!("{key} {}", printable(&text))
         });
         match columns {
             None => format!("{text}  {}", all.collect::<Vec<_>>().join("  ")),
@@ -193,9 +193,10 @@ fn phrase(key: &str, value: &Value) -> Option<String> {
     })
 }
 
+/// A value without quotes. A time is in the reader's time zone.
 fn plain(value: &Value) -> String {
     match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) => stored_time(text).unwrap_or_else(|| text.clone()),
         value => value.to_string(),
     }
 }
@@ -207,7 +208,7 @@ fn word(value: &Value) -> String {
     if is_id {
         short(&text)
     } else {
-        printable(&localised(&text))
+        printable(&text)
     }
 }
 

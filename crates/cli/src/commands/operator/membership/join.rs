@@ -19,7 +19,7 @@ use crate::chain::{Chain, CharterFile, write_charters};
 use crate::cli::block_on;
 use crate::client::duration;
 use crate::commands::governance::charter::{must_sign_beside, with_member};
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure, say_as_program};
 use crate::output::{Output, quoted};
 use crate::secret::write_public;
 
@@ -200,7 +200,7 @@ async fn go_on(
                         if let Some(progress) = level.progress()
                             && progress_at.elapsed() >= PROGRESS_EVERY
                         {
-                            say(&format!("interlock: {progress}"));
+                            say_as_program(&progress);
                             progress_at = Instant::now();
                         }
                         (level.is_level(), "the node runs, and catches up".to_owned())
@@ -221,7 +221,7 @@ async fn go_on(
         };
 
         if told != waits_for {
-            say(&format!("interlock: {waits_for}"));
+            say_as_program(&waits_for);
             told = waits_for;
         }
         let next = Instant::now() + every;

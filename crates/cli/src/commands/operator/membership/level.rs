@@ -11,6 +11,7 @@ use serde::Serialize;
 use super::files::NodeFiles;
 use crate::client::connect;
 use crate::output::{counted, printable};
+use crate::view::remark;
 
 /// How long the node may take to answer.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -76,11 +77,12 @@ pub(super) async fn level(
         .map(|peer| NotReached {
             member: peer.member.clone(),
             address: peer.address.clone(),
-            error: peer.last_error.clone(),
+            error: remark(&peer.last_error, peer.last_error_diagnostic.as_ref()),
         });
+    let not_signing = remark(&status.not_signing, status.not_signing_diagnostic.as_ref());
 
     Ok(Some(Level {
-        not_signing: Some(status.not_signing).filter(|why| !why.is_empty()),
+        not_signing: Some(not_signing).filter(|why| !why.is_empty()),
         other_members: members().count(),
         not_reached: not_reached.collect(),
         not_heard: members()

@@ -22,6 +22,7 @@ use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, quoted};
 use crate::public_key;
 use crate::times::{self, LocalTime, Moment, TypedTime};
+use crate::view::remark;
 
 /// Replace a running node's feed key without losing a record.
 ///
@@ -220,8 +221,9 @@ impl Rotation {
             };
             Step::RetireFeed(self.draft(old, &feed)?)
         } else {
+            let diagnostic = self.status.not_signing_diagnostic.as_ref();
             Step::Wait {
-                reason: self.status.not_signing.clone(),
+                reason: remark(&self.status.not_signing, diagnostic),
             }
         };
 

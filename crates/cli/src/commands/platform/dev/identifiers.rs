@@ -1,7 +1,7 @@
 //! The sandbox's identifiers, each of which always brings the same outcome. All are valid, and nobody can have
 //! them: there is no region 999999, no country code 999, and no Utopia, which is the country of specimens of passports.
 
-use interlock_record::{Country, IdType, normalise_in};
+use interlock_record::{Country, IdType, Measure, normalise_in};
 use interlock_wire::v1::{ActivityKind, Reason, Severity};
 use serde::Serialize;
 
@@ -13,8 +13,11 @@ pub(super) struct Identifiers {
     pub phone: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passport: Option<&'static str>,
-    /// What happens, for people. It begins with the measure of a look-up.
+    /// What happens, for people.
     pub outcome: &'static str,
+    /// The measure of the first look-up.
+    #[serde(skip)]
+    pub measure: Measure,
     #[serde(skip)]
     pub cause: Cause,
 }
@@ -70,6 +73,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000001",
         passport: Some("UTO 100000001"),
         outcome: "LOCK",
+        measure: Measure::Lock,
         cause: Cause::Flags(&[
             flag(0, Reason::Overdue, Severity::Critical),
             flag(1, Reason::FraudSuspected, Severity::High),
@@ -81,6 +85,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000002",
         passport: Some("UTO 100000002"),
         outcome: "REVIEW; LOCK if you report a default",
+        measure: Measure::Review,
         cause: Cause::Flags(&[flag(0, Reason::Overdue, Severity::High)]),
     },
     Identifiers {
@@ -89,6 +94,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000003",
         passport: Some("UTO 100000003"),
         outcome: "LOCK, after 10 s REVIEW, and so on",
+        measure: Measure::Lock,
         cause: Cause::Alternating(&[flag(0, Reason::FraudSuspected, Severity::High)]),
     },
     Identifiers {
@@ -97,6 +103,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000004",
         passport: Some("UTO 100000004"),
         outcome: "REDUCE_LIMIT",
+        measure: Measure::ReduceLimit,
         cause: Cause::Flags(&[
             flag(0, Reason::Overdue, Severity::High),
             flag(1, Reason::FraudSuspected, Severity::Medium),
@@ -108,6 +115,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000005",
         passport: Some("UTO 100000005"),
         outcome: "NONE: a placeholder, nobody",
+        measure: Measure::None,
         cause: Cause::Placeholder,
     },
     Identifiers {
@@ -116,6 +124,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000006",
         passport: Some("UTO 100000006"),
         outcome: "an error: UNAVAILABLE",
+        measure: Measure::None,
         cause: Cause::Unavailable,
     },
     Identifiers {
@@ -124,6 +133,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000007",
         passport: Some("UTO 100000007"),
         outcome: "NONE, after 5 s",
+        measure: Measure::None,
         cause: Cause::Slow,
     },
     Identifiers {
@@ -132,6 +142,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000008",
         passport: Some("UTO 100000008"),
         outcome: "NONE; REVIEW if it applies",
+        measure: Measure::None,
         cause: Cause::Activities(ActivityKind::Applied, 4),
     },
     Identifiers {
@@ -140,6 +151,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000009",
         passport: Some("UTO 100000009"),
         outcome: "NONE; REVIEW if it applies",
+        measure: Measure::None,
         cause: Cause::Activities(ActivityKind::Granted, 3),
     },
     Identifiers {
@@ -148,6 +160,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000010",
         passport: Some("UTO 100000010"),
         outcome: "NONE; REVIEW if it applies",
+        measure: Measure::None,
         cause: Cause::Shared {
             people: 29,
             defaulted: 8,
@@ -159,6 +172,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000011",
         passport: Some("UTO 100000011"),
         outcome: "NONE, even if it applies",
+        measure: Measure::None,
         cause: Cause::Shared {
             people: 3,
             defaulted: 0,
@@ -170,6 +184,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000012",
         passport: Some("UTO 100000012"),
         outcome: "NONE; a check finds no counter",
+        measure: Measure::None,
         cause: Cause::Uncounted,
     },
     Identifiers {
@@ -178,6 +193,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000013",
         passport: None,
         outcome: "NONE; LOCK if you report a default",
+        measure: Measure::None,
         cause: Cause::SecondDefault,
     },
 ];

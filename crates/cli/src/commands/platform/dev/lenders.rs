@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use interlock_client::{Client, Rpc, identifier};
 use interlock_record::IdType;
-use interlock_wire::v1::{self, Subject};
+use interlock_wire::v1;
 use tokio::time::{Instant, sleep};
 
 use super::home::{Home, LENDERS, OWN_MEMBER};
@@ -98,18 +98,19 @@ impl Lenders {
 
     async fn wait_at(&self, client: &Client) -> anyhow::Result<()> {
         let give_up = Instant::now() + START_LIMIT;
-        let brought = self.identifiers.iter().filter(|row| {
+        let is_brought = |row: &&Identifiers| {
             matches!(
                 row.cause,
                 Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..)
             )
-        });
-        // The policy limits devices and phones to REVIEW.
-        let named: Vec<(&str, Subject)> = brought
-            .map(|row| (row.outcome, identifier(IdType::IdNumber, row.id_number)))
-            .collect();
+        };
+        let brought: Vec<&Identifiers> = self.identifiers.iter().filter(is_brought).collect();
 
-        let subjects = named.iter().map(|(_, subject)| subject.clone()).collect();
+        // The policy limits devices and phones to REVIEW.
+        let subjects = brought
+            .iter()
+            .map(|row| identifier(IdType::IdNumber, row.id_number))
+            .collect();
         let request = v1::LookupRequest {
             subjects,
             purpose: "sandbox start-up".to_owned(),
@@ -119,15 +120,14 @@ impl Lenders {
 
         loop {
             let found = client.lookup(request.clone()).await?.decisions;
-            let mut both = found.iter().zip(&named);
-            let late =
-                both.find(|(decision, (outcome, _))| !outcome.starts_with(&*decision.apply.name()));
-            let Some((_, (outcome, _))) = late else {
+            let mut both = found.iter().zip(&brought);
+            let Some((_, late)) = both.find(|(decision, row)| decision.apply != row.measure) else {
                 return Ok(());
             };
             anyhow::ensure!(
                 Instant::now() < give_up,
-                "a measure did not come into force in {START_LIMIT:?}: {outcome}"
+                "a measure did not come into force in {START_LIMIT:?}: {}",
+                late.outcome
             );
             sleep(POLL).await;
         }

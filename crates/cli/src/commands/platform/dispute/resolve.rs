@@ -14,8 +14,7 @@ use crate::consent::Consent;
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, counted};
 use crate::term::{term, wire};
-use crate::times::localised;
-use crate::view::{previewed, short};
+use crate::view::{previewed, remarks, short};
 
 /// Answer a dispute of this member's flag, application or loan, or those of a complaint.
 ///
@@ -205,7 +204,7 @@ async fn send_answer(
             let caveats: Vec<_> = written
                 .outcomes
                 .iter()
-                .map(|it| localised(&it.why))
+                .map(|it| remarks(&it.into()))
                 .filter(|it| !it.is_empty())
                 .collect();
             Ok(Sent::Done(caveats.join("; ")))

@@ -4,8 +4,8 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
-use interlock_client::PreviewLoans;
 use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
+use interlock_client::{PreviewLoans, Remarks};
 use interlock_record::{IdType, Measure, hex};
 use interlock_wire::v1;
 use serde::Serialize;
@@ -14,8 +14,8 @@ use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::{Exit, Failure, say};
 use crate::output::{Output, printable};
 use crate::term::{term, wire};
-use crate::times::{self, LocalTime, TypedTime, localised};
-use crate::view::timestamp;
+use crate::times::{self, LocalTime, TypedTime};
+use crate::view::{remarks, timestamp};
 
 /// Report the state of a loan; the node derives flags and cures from it.
 ///
@@ -248,10 +248,10 @@ impl Reported {
 
     /// Prints the cause or the warning on stderr.
     pub(super) fn say_why(&self) {
-        let Some(why) = &self.outcome.why else {
+        let why = remarks(&Remarks::from(&self.outcome));
+        if why.is_empty() {
             return;
-        };
-        let why = localised(&why.replace("loans[0].", "").replace("backfill[0].", ""));
+        }
         let room = self
             .outcome
             .room_at

@@ -19,6 +19,7 @@ use crate::client::NodeArgs;
 use crate::exit::{Exit, Failure};
 use crate::file::read_text;
 use crate::output::{Output, counted};
+use crate::view::remark;
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
 /// with code 1 on any difference. For a stopped node, pass --data and --charter. Needs disk space
@@ -87,10 +88,13 @@ impl AuditReplay {
 
 impl From<Recomputed> for ReplayView {
     fn from(again: Recomputed) -> Self {
-        let view = |difference: &Difference| DifferenceView {
-            subject: difference.subject().map(|subject| subject.to_string()),
-            detail: difference.to_string(),
-            detail_diagnostic: DiagnosticView::from_wire(Some(difference.diagnostic())),
+        let view = |difference: &Difference| {
+            let diagnostic = difference.diagnostic();
+            DifferenceView {
+                subject: difference.subject().map(|subject| subject.to_string()),
+                detail: remark(diagnostic.code().name(), Some(&diagnostic)),
+                detail_diagnostic: Some(diagnostic.into()),
+            }
         };
         Self {
             records: again.records,
@@ -120,7 +124,8 @@ impl From<v1::ReplayLogResponse> for ReplayView {
 impl fmt::Display for ReplayView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for difference in &self.differences {
-            writeln!(f, "{}", difference.detail)?;
+            let diagnostic = difference.detail_diagnostic.as_ref();
+            writeln!(f, "{}", remark(&difference.detail, diagnostic))?;
         }
         write!(f, "{} and ", counted(self.records, "record"))?;
         write!(f, "{} checked: ", counted(self.subjects, "subject"))?;

@@ -13,7 +13,7 @@ use crate::exit::{Exit, say};
 use crate::file::read_policy_text;
 use crate::output::{Output, counted, printable};
 use crate::view::moves::{write_kept, write_moves};
-use crate::view::{Render, time_or_dash};
+use crate::view::{Render, remark, time_or_dash};
 
 /// Show whose measures would change if a policy took effect now. Changes nothing.
 ///
@@ -78,7 +78,8 @@ impl Render for PolicyEffectView {
             write_kept(f, kept, examples)?;
         }
         for caveat in &self.caveats {
-            write!(f, "\n\nnote: {}", printable(&caveat.message))?;
+            let note = remark(&caveat.message, caveat.message_diagnostic.as_ref());
+            write!(f, "\n\nnote: {}", printable(&note))?;
         }
         Ok(())
     }

@@ -25,7 +25,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::client::{connect, duration};
-use crate::exit::{Exit, Failure, say};
+use crate::exit::{Exit, Failure, say_as_program};
 use crate::output::{Output, counted};
 use crate::term::term;
 use observer::Observer;
@@ -119,7 +119,7 @@ impl Replay {
         };
         let events = events::read_and_tell(&self.file, &reading).inspect_err(|_| {
             if asked.is_err() && matches!(self.id_type, Some(IdType::IdNumber | IdType::Phone)) {
-                say("interlock: a node could not be asked for its country, so China is assumed");
+                say_as_program("a node could not be asked for its country, so China is assumed");
             }
         })?;
         asked?;

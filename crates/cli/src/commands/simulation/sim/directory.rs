@@ -15,7 +15,7 @@ use interlock_sim::cascade::{Run, Scenario, Topic, row_columns};
 
 use crate::exit::Failure;
 #[cfg(not(feature = "parquet"))]
-use crate::exit::say;
+use crate::exit::say_as_program;
 
 /// One tidy row a run.
 pub(super) const ROWS: &str = "rows.csv";
@@ -154,8 +154,8 @@ pub(super) fn parquet(directory: &Path, keys: &[&str], rows: &[Row]) -> anyhow::
 #[cfg(not(feature = "parquet"))]
 #[expect(clippy::unnecessary_wraps, reason = "with the feature it can fail")]
 pub(super) fn parquet(_: &Path, _: &[&str], _: &[Row]) -> anyhow::Result<()> {
-    say(&format!(
-        "interlock: {PARQUET} is left out, {ROWS} has the same rows; to have it, build with \
+    say_as_program(&format!(
+        "{PARQUET} is left out, {ROWS} has the same rows; to have it, build with \
          `cargo build --release -p interlock-cli --features parquet`"
     ));
     Ok(())

@@ -2,8 +2,9 @@
 
 use askama::Template;
 use interlock_client::view::{ChangeView, EffectView};
-use interlock_client::{Client, Error, diagnostic, v1};
+use interlock_client::{Client, Error, Remarks, v1};
 use interlock_i18n::{Message, msg};
+use jiff::tz::TimeZone;
 
 use crate::{filters, problem, words};
 
@@ -18,7 +19,7 @@ pub(crate) struct EffectSummary {
 }
 
 impl EffectSummary {
-    pub(crate) fn new(effect: impl Into<EffectView>) -> Self {
+    pub(crate) fn new(effect: impl Into<EffectView>, zone: &TimeZone) -> Self {
         let effect: EffectView = effect.into();
         let mut warnings = Vec::new();
         warnings.extend(effect.no_effect.then(|| msg!(ui_effect_nothing)));
@@ -28,14 +29,11 @@ impl EffectSummary {
         } else {
             (effect.measures.is_empty() && warnings.is_empty()).then(|| msg!(ui_effect_no_changes))
         };
-        warnings.extend(effect.warnings.iter().map(|it| {
-            let translated = it.why_diagnostic.as_ref().and_then(diagnostic::message);
-            let why = translated.unwrap_or_else(|| Message::verbatim(&it.why));
-            msg!(
-                ui_effect_warning,
-                why,
-                count = (it.count > 1).then_some(it.count)
-            )
+        warnings.extend(effect.warnings.iter().filter_map(|it| {
+            let remarks = Remarks::single(&it.why, it.why_diagnostic.as_ref());
+            let why = words::remarks(&remarks, zone)?;
+            let count = (it.count > 1).then_some(it.count);
+            Some(msg!(ui_effect_warning, why, count))
         }));
         Self {
             measures: effect.measures,
@@ -44,10 +42,19 @@ impl EffectSummary {
         }
     }
 
+    /// Changes of measures, without warnings.
+    pub(crate) fn of_changes(changes: &[ChangeView]) -> Self {
+        Self::new(changes, &TimeZone::UTC)
+    }
+
     /// Asks the node. A failure is only shown, because the write may be urgent.
-    pub(crate) async fn preview(client: &Client, action: v1::PreviewActionRequest) -> Self {
+    pub(crate) async fn preview(
+        client: &Client,
+        action: v1::PreviewActionRequest,
+        zone: &TimeZone,
+    ) -> Self {
         match client.effect_of(&action).await {
-            Ok(effect) => Self::new(effect),
+            Ok(effect) => Self::new(effect, zone),
             Err(error) => Self::unknown(&error),
         }
     }
@@ -63,14 +70,6 @@ impl EffectSummary {
             measures: Vec::new(),
             absence: None,
             warnings: vec![warning],
-        }
-    }
-
-    /// For a place that explains the write's outcome itself.
-    pub(crate) fn without_warnings(self) -> Self {
-        Self {
-            warnings: Vec::new(),
-            ..self
         }
     }
 
@@ -117,7 +116,8 @@ mod tests {
         let node = "unix:missing.sock".parse().expect("a valid address");
         let client =
             Client::connect_lazy(&node, Options::default()).expect("it does not connect yet");
-        let shown = EffectSummary::preview(&client, v1::PreviewActionRequest::default()).await;
+        let action = v1::PreviewActionRequest::default();
+        let shown = EffectSummary::preview(&client, action, &TimeZone::UTC).await;
         assert!(shown.has_warnings() && shown.absence.is_none());
     }
 }

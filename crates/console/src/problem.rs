@@ -4,9 +4,11 @@ use askama::Template;
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
+use interlock_client::v1::DiagnosticCode;
 use interlock_client::view::ErrorReason;
-use interlock_client::{Error, diagnostic};
+use interlock_client::{Error, Remark};
 use interlock_i18n::{Message, msg};
+use jiff::tz::TimeZone;
 use tonic::Code;
 
 use crate::layout::Section;
@@ -158,16 +160,13 @@ pub(crate) fn describe(error: &Error) -> Message {
         return msg!(ui_error_old_node);
     }
 
-    refusal
-        .diagnostic
-        .as_ref()
-        .and_then(diagnostic::message)
-        .unwrap_or_else(|| {
-            let reason = refusal
-                .reason
-                .as_ref()
-                .map(ToString::to_string)
-                .unwrap_or_default();
-            msg!(ui_error_refused, reason, detail = refusal.message)
-        })
+    // Only the node's message says which field is invalid, if no more specific code applies.
+    let violation = refusal.diagnostic.as_ref();
+    let violation = violation.filter(|it| it.code != DiagnosticCode::InvalidField);
+    if let Some(message) = violation.and_then(|it| Remark::from(it).message(&TimeZone::UTC)) {
+        return message.into_sentence();
+    }
+
+    let reason = refusal.reason.as_ref().map_or("", ErrorReason::name);
+    msg!(ui_error_refused, reason, detail = refusal.message)
 }

@@ -13,7 +13,7 @@ use axum::response::{AppendHeaders, IntoResponse as _, Redirect, Response};
 use axum::routing::get;
 use axum::{Form, Router};
 use interlock_i18n::msg;
-use interlock_oidc::{Attempt, Error, RelyingParty, TOO_MANY_GROUPS};
+use interlock_oidc::{Attempt, Error, RelyingParty};
 use serde::{Deserialize, Serialize};
 use tonic::Code;
 
@@ -151,8 +151,9 @@ async fn redeem(
         }
         Err(error) => {
             tracing::warn!(%address, %error, "the node did not accept an ID token");
+            let are_groups_withheld = error.refusal().is_some_and(|it| it.are_groups_withheld);
             let (status, advice) = match error.code() {
-                Some(Code::PermissionDenied) if error.to_string().contains(TOO_MANY_GROUPS) => {
+                Some(Code::PermissionDenied) if are_groups_withheld => {
                     (StatusCode::FORBIDDEN, msg!(ui_sso_too_many_groups))
                 }
                 Some(Code::PermissionDenied) => (StatusCode::FORBIDDEN, msg!(ui_sso_no_role)),

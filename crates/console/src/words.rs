@@ -1,7 +1,9 @@
 //! Terms, lists and numbers as arguments of messages.
 
+use interlock_client::Remarks;
 use interlock_i18n::{Message, msg};
 use interlock_record::{Measure, Reason, Severity, hex};
+use jiff::tz::TimeZone;
 
 pub(crate) fn measure(measure: Measure) -> Message {
     msg!(ui_measure, measure)
@@ -56,6 +58,14 @@ pub(crate) fn contact(contact: &str) -> Message {
 /// An enumeration, or `None` if there are no items.
 pub(crate) fn items(items: impl IntoIterator<Item = Message>) -> Option<Message> {
     Message::list(items, msg!(separator_items))
+}
+
+/// A sentence for each of a node's remarks, with the remedy for staff. `None` if there are none.
+pub(crate) fn remarks(remarks: &Remarks<'_>, zone: &TimeZone) -> Option<Message> {
+    let messages = remarks.messages(zone).into_iter();
+    messages
+        .map(Message::into_sentence)
+        .reduce(|first, next| msg!(ui_sentences, first, next))
 }
 
 /// A whole number with thousands separators.

@@ -13,6 +13,12 @@ pub const MAX_BY_BYTES: usize = 64;
 /// The longest reason for an act, in bytes.
 pub const MAX_WHY_BYTES: usize = 512;
 
+/// The stored reason of an act for which the caller gave none.
+pub const NO_REASON: &str = "(no reason given)";
+
+/// How the stored detail of a `REPORT` entry begins if it is the report of results.
+pub const RESULTS_REPORT: &str = "results";
+
 const DOMAIN: &[u8] = b"interlock/audit/v1\0";
 
 /// One entry of the audit log. Exactly these bytes are hashed.

@@ -386,7 +386,7 @@ fn settle_first_loan(console: &ConsoleSession) {
     let (path, date) = (format!("{}/loan", found.headers["location"]), day(2));
     let submit = |form: &str| console.post(&path, &format!("as_of={date}&{form}"));
     for (form, warning) in [
-        ("loan=L-1&status=SOLD", "a trustee can only report"),
+        ("loan=L-1&status=SOLD", "A trustee reports only repayments"),
         ("loan=L-11&status=SETTLED", "has none with this loan number"),
     ] {
         let page = submit(form).body;

@@ -13,7 +13,7 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::{NO_REASON, RESULTS_REPORT};
 use serde::Deserialize;
 use tonic::Code;
 
@@ -227,7 +227,7 @@ impl Entry {
             .effect
             .take()
             .filter(|it| !it.measures_hidden)
-            .map(EffectSummary::new);
+            .map(|it| EffectSummary::new(it, &staff.locale.zone));
 
         let assignment = entry.assignment.take().unwrap_or_default();
 
@@ -241,7 +241,7 @@ impl Entry {
 
         let act = match (view.act.as_str(), &view.subject) {
             ("EXPORT", None) => "EXPORT_DATA",
-            ("REPORT", None) if view.detail.starts_with("results") => "REPORT_RESULTS",
+            ("REPORT", None) if view.detail.starts_with(RESULTS_REPORT) => "REPORT_RESULTS",
             ("REPORT", None) => "REPORT_MONTH",
             (act, _) => act,
         };

@@ -4,7 +4,7 @@ use interlock_client::view::time;
 use interlock_client::{Client, Error, Time, v1};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::Dispute;
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::NO_REASON;
 
 use crate::staff::Staff;
 use crate::words;

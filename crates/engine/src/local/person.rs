@@ -2,11 +2,8 @@
 //! contain a borrower's identifier.
 
 use interlock_record::{Country, IdType};
-use interlock_types::audit::{AuditRow, MAX_BY_BYTES, MAX_WHY_BYTES};
+use interlock_types::audit::{AuditRow, MAX_BY_BYTES, MAX_WHY_BYTES, NO_REASON};
 use interlock_types::identifiers::refused_identifier;
-
-/// The reason recorded when the caller gave none.
-const NO_REASON: &str = "(no reason given)";
 
 /// The author of an act, and the reason.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -125,7 +125,6 @@ ui_effect_verify_identity =
        *[OFF] Lenders will no longer be asked to verify identity.
     }
 ui_effect_needs_approval = Needs a second person
-ui_effect_held = Our quota is used up, so this counts only once other lenders accept it.
 # $why may be the node's message in English.
 ui_effect_none = No effect: { $why }
 ui_action_full_case = Full history and letter

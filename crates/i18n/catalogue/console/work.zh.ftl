@@ -125,7 +125,6 @@ ui_effect_verify_identity =
        *[OFF] 各机构不再收到核实身份的提示。
     }
 ui_effect_needs_approval = 需第二人批准
-ui_effect_held = 本机构的标记配额已用完，须经其他机构接受后才生效。
 # $why may be the node's message in English.
 ui_effect_none = 不产生效果：{ $why }
 ui_action_full_case = 查看全部记录和告知函

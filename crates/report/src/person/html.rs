@@ -6,13 +6,11 @@ use interlock_client::view::{
 };
 use interlock_client::{Language, Measure, Time};
 use interlock_i18n::{Message, msg};
+use interlock_types::audit::NO_REASON;
 
 use super::{Action, Check, FollowUp, Limitation, PersonReport};
 use crate::document::{Cell, Document, Section, case, date, short};
 use crate::history::FlagHistory;
-
-/// What the audit log has, in English, if the caller gave no reason.
-pub const NO_REASON: &str = "(no reason given)";
 
 impl PersonReport {
     /// A self-contained, printable HTML document.

@@ -10,7 +10,6 @@ use interlock_client::{Client, Error, IdType, Time, v1};
 use serde::Serialize;
 
 pub use self::entries::{Action, Activity, Check, FollowUp, Identifier, Lookup, LostPeriod};
-pub use self::html::NO_REASON;
 use crate::Source;
 use crate::history::{Dispute, FlagHistory};
 use crate::source::{Parts, required};

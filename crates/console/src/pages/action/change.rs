@@ -9,6 +9,7 @@ use axum::{Extension, Form};
 use interlock_client::v1;
 use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView};
 use interlock_i18n::{Message, msg};
+use jiff::tz::TimeZone;
 use serde::Deserialize;
 
 use super::item::{self, Facts};
@@ -64,12 +65,15 @@ pub(super) struct RequestEffect {
 }
 
 impl RequestEffect {
-    pub(super) fn of(approval: &v1::Approval) -> Option<Self> {
+    pub(super) fn of(approval: &v1::Approval, zone: &TimeZone) -> Option<Self> {
         let approved = approval
             .effect
             .as_ref()
             .or(approval.requested_effect.as_ref())?;
-        let summary = approval.effect.clone().map(EffectSummary::new);
+        let summary = approval
+            .effect
+            .clone()
+            .map(|it| EffectSummary::new(it, zone));
         Some(Self {
             summary,
             approved: approved.clone().into(),
@@ -107,7 +111,7 @@ async fn form(
     let owners = Owners::read(staff).await?;
     let ownership = owners.of(staff, position, &[Assignable::request(&approval)]);
     let facts = item::approval(staff, &approval);
-    let effect = RequestEffect::of(&approval);
+    let effect = RequestEffect::of(&approval, &staff.locale.zone);
     let change = approval.change.unwrap_or_default();
     let admits_import = change.act == "IMPORT";
     let mut import = None;
@@ -178,7 +182,11 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
                 } else {
                     response.effect
                 };
-                with_effect((Tone::Done, msg!(ui_change_approved)), effect)
+                with_effect(
+                    (Tone::Done, msg!(ui_change_approved)),
+                    effect,
+                    &staff.locale.zone,
+                )
             })
         }
         Ok(why) => staff

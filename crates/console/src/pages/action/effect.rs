@@ -1,12 +1,12 @@
 //! Previews a request, and words what would come of it.
 
 use interlock_client::v1::preview_action_request::Action;
-use interlock_client::view::{
-    LoanOutcomeView, LoanResult, OutcomeView, StatementEffect, SubjectView, Term,
-};
-use interlock_client::{Error, Measure, diagnostic, v1};
+use interlock_client::view::{EffectView, SubjectView, Term};
+use interlock_client::{Error, Measure, v1};
 use interlock_i18n::{Message, msg};
+use jiff::tz::TimeZone;
 
+use super::caveat::Caveat;
 use super::request::Request;
 use crate::effect::EffectSummary;
 use crate::pages::borrower::subject::Subject;
@@ -26,17 +26,22 @@ pub(super) struct Effect {
 }
 
 impl Effect {
-    /// Adds the node's summary. A `caveat` about the write's outcome takes the place of its warnings.
+    /// Adds the caveat about the write's outcome, and the rest of the node's summary.
     pub(super) fn summarised(
         mut self,
         effect: Option<v1::EffectSummary>,
-        caveat: Option<Message>,
+        caveat: Option<Caveat>,
+        zone: &TimeZone,
     ) -> Self {
-        let mut summary = effect.map(EffectSummary::new);
+        let mut effect = effect.map(EffectView::from);
         if let Some(caveat) = caveat {
-            self.notes.insert(0, caveat);
-            summary = summary.map(EffectSummary::without_warnings);
+            if let Some(effect) = &mut effect {
+                caveat.remove_from(effect);
+            }
+            self.notes.insert(0, caveat.text);
         }
+
+        let summary = effect.map(|it| EffectSummary::new(it, zone));
         let shown = [self.here, self.everywhere];
         self.summary =
             summary.and_then(|all| all.beyond(|it| shown.contains(&Some((it.from, it.to)))));
@@ -66,10 +71,11 @@ impl Request {
         };
         let preview = staff.client.call(&request).await?;
 
+        let zone = &staff.locale.zone;
         let caveat = preview
             .outcomes
             .into_iter()
-            .find_map(|it| caveat(&it.into()));
+            .find_map(|it| Caveat::of_statement(&it.into(), zone));
         // An approval's page shows the summary above its choices.
         let summary = if is_approval { None } else { preview.effect };
         let mut effect = Effect {
@@ -77,7 +83,7 @@ impl Request {
             ..Effect::default()
         };
         let Some((before, after)) = preview.before.zip(preview.after) else {
-            return Ok(effect.summarised(summary, caveat));
+            return Ok(effect.summarised(summary, caveat, zone));
         };
 
         let before = SubjectView::from(before);
@@ -106,41 +112,6 @@ impl Request {
             let state = if after.verify_identity { "ON" } else { "OFF" };
             effect.notes.push(msg!(ui_effect_verify_identity, state));
         }
-        Ok(effect.summarised(summary, caveat))
-    }
-}
-
-/// Why a statement does less than its author expects.
-pub(super) fn caveat(outcome: &OutcomeView) -> Option<Message> {
-    let translated = outcome
-        .why_diagnostic
-        .as_ref()
-        .and_then(diagnostic::message);
-    let why = translated
-        .clone()
-        .unwrap_or_else(|| Message::verbatim(&outcome.why));
-    match outcome.effect {
-        StatementEffect::Held => Some(msg!(ui_effect_held)),
-        StatementEffect::InEffect if !outcome.not_opened => translated,
-        _ => Some(msg!(ui_effect_none, why)),
-    }
-}
-
-/// The same for a loan report.
-pub(super) fn loan_caveat(outcome: &LoanOutcomeView) -> Option<Message> {
-    let translated = outcome
-        .why_diagnostic
-        .as_ref()
-        .and_then(diagnostic::message);
-    let why = translated.or_else(|| outcome.why.as_ref().map(Message::verbatim));
-    match outcome.result {
-        LoanResult::Applied => why,
-        LoanResult::Held => Some(msg!(ui_effect_held)),
-        LoanResult::Unchanged => Some(msg!(ui_loan_unchanged)),
-        LoanResult::Superseded => Some(msg!(ui_loan_superseded)),
-        result => Some(msg!(
-            ui_effect_none,
-            why = why.unwrap_or_else(|| Message::verbatim(result.name()))
-        )),
+        Ok(effect.summarised(summary, caveat, zone))
     }
 }

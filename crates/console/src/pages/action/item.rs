@@ -6,7 +6,7 @@ use interlock_client::{Error, Measure, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, hex, unhex};
 use interlock_report::history::FlagHistory;
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::NO_REASON;
 
 use super::{Task, Work};
 use crate::pages::borrower::case::Case;
@@ -319,7 +319,9 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
         (msg!(ui_dispute_other_cases), words::items(others)),
         (
             msg!(ui_dispute_note),
-            dispute.moot.then(|| msg!(node_dispute_moot)),
+            dispute
+                .moot
+                .then(|| msg!(diagnostic_dispute_moot, deadline = None::<Message>)),
         ),
         (
             msg!(ui_dispute_note),

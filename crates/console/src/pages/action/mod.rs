@@ -1,6 +1,7 @@
 //! One form for every action: its choices, each with its effect, and a reason.
 
 mod answer;
+mod caveat;
 pub(super) mod change;
 mod effect;
 pub(crate) mod entry;
@@ -305,7 +306,9 @@ impl Work {
             case,
             facts: if awaits_approval { None } else { facts },
             awaits_approval,
-            effect: pending.as_ref().and_then(RequestEffect::of),
+            effect: pending
+                .as_ref()
+                .and_then(|it| RequestEffect::of(it, &staff.locale.zone)),
             assignable: pending.as_ref().map(Assignable::request),
             reinstatement,
             position: position.0,

@@ -5,7 +5,8 @@ use interlock_client::{Error, PreviewLoans, v1};
 use interlock_i18n::{Message, msg};
 
 use super::Task;
-use super::effect::{Effect, loan_caveat};
+use super::caveat::Caveat;
+use super::effect::Effect;
 use super::item::Facts;
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::subject::masked;
@@ -85,17 +86,21 @@ impl Reinstatement {
             return Err(msg!(ui_effect_unknown));
         };
 
-        let mut caveat = loan_caveat(&outcome);
+        let zone = &staff.locale.zone;
+        let mut caveat = Caveat::of_loan(&outcome, zone);
         if outcome.result == LoanResult::Refused {
-            return Err(caveat.unwrap_or_else(|| msg!(ui_effect_unknown)));
+            return Err(caveat.map_or_else(|| msg!(ui_effect_unknown), |it| it.text));
         }
 
         let mut count = None;
         match self.standing.uncounted {
             Some(it) if !it.permanent => count = Some(msg!(ui_standing_counts_again)),
-            // The node's own warning would not say why.
+            // The node's own warning is worded for a report, not for this form.
             Some(_) if outcome.result == LoanResult::Applied => {
-                caveat = Some(msg!(ui_standing_never_counts));
+                caveat = Some(Caveat {
+                    text: msg!(ui_standing_never_counts),
+                    codes: vec![v1::DiagnosticCode::LoanNotCounted],
+                });
             }
             _ => {}
         }
@@ -106,7 +111,7 @@ impl Reinstatement {
             needs_approval,
             ..Effect::default()
         };
-        Ok(effect.summarised(summary, caveat))
+        Ok(effect.summarised(summary, caveat, zone))
     }
 }
 

@@ -5,8 +5,9 @@ use interlock_client::view::{ActView, EffectView, LoanOutcomeView, PublishView, 
 use interlock_client::{Client, Error, RestoreCounts, RestoreOrder, v1};
 use interlock_i18n::{Message, msg};
 use interlock_record::StatementId;
+use jiff::tz::TimeZone;
 
-use super::effect::{caveat, loan_caveat};
+use super::caveat::Caveat;
 use super::request::{Replaced, Request};
 use crate::effect::EffectSummary;
 use crate::layout::Tone;
@@ -28,7 +29,8 @@ macro_rules! send {
 impl Request {
     /// Performs the request for the reason `why`. Having to wait for a second person is not an error.
     pub(crate) async fn send(self, staff: &Staff, why: &str) -> Result<Notice, Error> {
-        match Box::pin(self.write(&staff.client.with_reason(why), why.to_owned())).await {
+        let client = staff.client.with_reason(why);
+        match Box::pin(self.write(&client, why.to_owned(), &staff.locale.zone)).await {
             Err(error) if error.pending_approval().is_some() => {
                 Ok((Tone::Warning, msg!(ui_done_pending)))
             }
@@ -36,27 +38,28 @@ impl Request {
         }
     }
 
-    async fn write(self, client: &Client, why: String) -> Result<Notice, Error> {
+    async fn write(self, client: &Client, why: String, zone: &TimeZone) -> Result<Notice, Error> {
         let by = String::new();
         let done = match self {
-            Self::Action(action) => return act(client, *action).await,
+            Self::Action(action) => return act(client, *action, zone).await,
             Self::Recall(request, replaced) => {
-                return recall(client, v1::RecallRequest { why, ..request }, replaced).await;
+                return recall(client, v1::RecallRequest { why, ..request }, replaced, zone).await;
             }
             Self::Loan(request) => {
                 let mut response = client.call(&request).await?;
-                let effect = response.effect.take();
-                let notice = match LoanOutcomeView::all(response).iter().find_map(loan_caveat) {
-                    Some(caveat) => (Tone::Warning, caveat),
-                    None => (Tone::Done, msg!(ui_done_loan)),
-                };
-                return Ok(with_effect(notice, effect));
+                let mut effect = response.effect.take().map(EffectView::from);
+                let outcomes = LoanOutcomeView::all(response);
+                let caveat = outcomes.iter().find_map(|it| Caveat::of_loan(it, zone));
+                let notice =
+                    warned(caveat, effect.as_mut()).unwrap_or((Tone::Done, msg!(ui_done_loan)));
+                return Ok(with_effect(notice, effect, zone));
             }
             Self::ApproveOne(request) => {
                 let response: v1::ActResponse = send!(client, request);
                 return Ok(with_effect(
                     (Tone::Done, msg!(ui_done_acted)),
                     response.effect,
+                    zone,
                 ));
             }
             Self::Reject(request) => client
@@ -97,38 +100,39 @@ impl Request {
                 return Ok(with_effect(
                     (Tone::Done, msg!(ui_brake_done, count = answer.subjects)),
                     effect,
+                    zone,
                 ));
             }
             Self::Release(request, done) => {
                 let response: v1::PublishResponse = send!(client, request);
-                return Ok(with_effect((Tone::Done, done), response.effect));
+                return Ok(with_effect((Tone::Done, done), response.effect, zone));
             }
         };
         Ok((Tone::Done, done))
     }
 }
 
-async fn act(client: &Client, action: Action) -> Result<Notice, Error> {
+async fn act(client: &Client, action: Action, zone: &TimeZone) -> Result<Notice, Error> {
     Ok(match action {
-        Action::Confirm(request) => acted(send!(client, request)),
-        Action::Refuse(request) => acted(send!(client, request)),
-        Action::Exempt(request) => acted(send!(client, request)),
-        Action::Override(request) => acted(send!(client, request)),
-        Action::Lift(request) => acted(send!(client, request)),
-        Action::OpenDispute(request) => published(send!(client, request)),
+        Action::Confirm(request) => acted(send!(client, request), zone),
+        Action::Refuse(request) => acted(send!(client, request), zone),
+        Action::Exempt(request) => acted(send!(client, request), zone),
+        Action::Override(request) => acted(send!(client, request), zone),
+        Action::Lift(request) => acted(send!(client, request), zone),
+        Action::OpenDispute(request) => published(send!(client, request), zone),
         Action::ResolveDispute(request) => {
             let is_at_counter =
                 StatementId::from_slice(&request.flag).is_some_and(StatementId::is_of_counter);
-            match published(send!(client, request)) {
+            match published(send!(client, request), zone) {
                 (Tone::Done, _) if is_at_counter => (Tone::Done, msg!(ui_done_answered)),
                 notice => notice,
             }
         }
-        Action::RaiseFlags(request) => published(send!(client, request)),
-        Action::RaiseCure(request) => published(send!(client, request)),
-        Action::Protect(request) => published(send!(client, request)),
-        Action::Withdraw(request) => published(send!(client, request)),
-        Action::Approve(request) => acted(send!(client, request)),
+        Action::RaiseFlags(request) => published(send!(client, request), zone),
+        Action::RaiseCure(request) => published(send!(client, request), zone),
+        Action::Protect(request) => published(send!(client, request), zone),
+        Action::Withdraw(request) => published(send!(client, request), zone),
+        Action::Approve(request) => acted(send!(client, request), zone),
         Action::DisputeActivity(request) if request.identifiers_of.is_some() => {
             match client.dispute_activity(request).await?.over_limit {
                 0 => (Tone::Done, msg!(ui_done_identifier)),
@@ -153,15 +157,18 @@ async fn recall(
     client: &Client,
     request: v1::RecallRequest,
     replaced: Replaced,
+    zone: &TimeZone,
 ) -> Result<Notice, Error> {
     if replaced == Replaced::Leave {
-        return Ok(published(send!(client, request)));
+        return Ok(published(send!(client, request), zone));
     }
     if request.restore {
-        let done = client.send_recall(request).await?;
+        let mut done = client.send_recall(request).await?;
+        let recalled = outcome(&done.recall, done.effect.as_mut(), zone);
         return Ok(with_effect(
-            restored(outcome(&done.recall), done.counts),
+            restored(recalled, done.counts),
             done.effect,
+            zone,
         ));
     }
     // The request stays as it was previewed.
@@ -174,7 +181,7 @@ async fn recall(
         _ if preview.summary.flags == 0 && preview.replaced.is_empty() => {
             (Tone::Done, msg!(ui_done_published))
         }
-        _ => outcome(&client.recall(request).await?),
+        _ => outcome(&client.recall(request).await?, None, zone),
     };
     let mut restore = client.restore(&preview, &key);
     while restore.next().await?.is_some() {}
@@ -194,14 +201,15 @@ fn restored((tone, result): Notice, restored: RestoreCounts) -> Notice {
     )
 }
 
-/// Adds a write's effect to its confirmation. One that is already a warning gets no further ones.
-pub(super) fn with_effect((tone, text): Notice, effect: Option<impl Into<EffectView>>) -> Notice {
-    let Some(mut summary) = effect.map(EffectSummary::new) else {
+/// Adds a write's effect to its confirmation.
+pub(super) fn with_effect(
+    (tone, text): Notice,
+    effect: Option<impl Into<EffectView>>,
+    zone: &TimeZone,
+) -> Notice {
+    let Some(summary) = effect.map(|it| EffectSummary::new(it, zone)) else {
         return (tone, text);
     };
-    if matches!(tone, Tone::Warning) {
-        summary = summary.without_warnings();
-    }
     (
         if summary.has_warnings() {
             Tone::Warning
@@ -212,10 +220,10 @@ pub(super) fn with_effect((tone, text): Notice, effect: Option<impl Into<EffectV
     )
 }
 
-fn acted(done: WithEffect<ActView>) -> Notice {
+fn acted(done: WithEffect<ActView>, zone: &TimeZone) -> Notice {
     let decision = done.view.decision;
     let is_delayed = decision.own.announced > decision.own.effective;
-    let (tone, first) = with_effect((Tone::Done, msg!(ui_done_acted)), done.effect);
+    let (tone, first) = with_effect((Tone::Done, msg!(ui_done_acted)), done.effect, zone);
     let measure = msg!(ui_measure, measure = decision.apply);
     let next = if is_delayed {
         msg!(ui_done_measure_for_now, measure)
@@ -225,14 +233,26 @@ fn acted(done: WithEffect<ActView>) -> Notice {
     (tone, msg!(ui_sentences, first, next))
 }
 
-fn published(done: WithEffect<PublishView>) -> Notice {
-    with_effect(outcome(&done.view), done.effect)
+fn published(mut done: WithEffect<PublishView>, zone: &TimeZone) -> Notice {
+    let notice = outcome(&done.view, done.effect.as_mut(), zone);
+    with_effect(notice, done.effect, zone)
 }
 
-fn outcome(view: &PublishView) -> Notice {
-    match view.outcomes.iter().find_map(caveat) {
-        Some(caveat) => (Tone::Warning, caveat),
+fn outcome(view: &PublishView, effect: Option<&mut EffectView>, zone: &TimeZone) -> Notice {
+    let mut outcomes = view.outcomes.iter();
+    let caveat = outcomes.find_map(|it| Caveat::of_statement(it, zone));
+    match warned(caveat, effect) {
+        Some(notice) => notice,
         None if view.simulated => (Tone::Warning, msg!(ui_done_simulated)),
         None => (Tone::Done, msg!(ui_done_published)),
     }
+}
+
+/// The caveat as a notice. What it says is removed from the write's effect.
+fn warned(caveat: Option<Caveat>, effect: Option<&mut EffectView>) -> Option<Notice> {
+    let caveat = caveat?;
+    if let Some(effect) = effect {
+        caveat.remove_from(effect);
+    }
+    Some((Tone::Warning, caveat.text))
 }

@@ -3,7 +3,7 @@
 use askama::Template;
 use interlock_client::explanation::{activity_reason, check_notes};
 use interlock_client::view::{AppliedBecause, EndedBecause, LastCheckView, Term, member_list};
-use interlock_client::{Measure, Time, diagnostic};
+use interlock_client::{Measure, Remarks, Time};
 use interlock_i18n::{Message, msg};
 
 use super::case::Case;
@@ -291,10 +291,10 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         (&decision.problem, &decision.problem_diagnostic),
         (&decision.warning, &decision.warning_diagnostic),
     ];
-    for (text, code) in problems.into_iter().filter(|(text, _)| !text.is_empty()) {
-        let problem = code.as_ref().and_then(diagnostic::message);
-        let problem = problem.unwrap_or_else(|| Message::verbatim(text));
-        warnings.push((msg!(explain_note_incomplete, problem), None));
+    for (text, code) in problems {
+        for problem in Remarks::single(text, code.as_ref()).messages(&staff.locale.zone) {
+            warnings.push((msg!(explain_note_incomplete, problem), None));
+        }
     }
 
     warnings.extend(

@@ -5,7 +5,7 @@ use interlock_client::view::{Term, group_copies, group_periods};
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
 use interlock_report::history::{DisputeResult, FlagHistory};
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::NO_REASON;
 
 use super::case::Case;
 use super::flags::{documents, own_case};

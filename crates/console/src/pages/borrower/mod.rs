@@ -20,7 +20,7 @@ use interlock_client::v1::{AuditEntry, Role};
 use interlock_client::view::{ActKind, Hint, Term, time};
 use interlock_client::{Language, Measure};
 use interlock_i18n::{Message, msg};
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::NO_REASON;
 use serde::Deserialize;
 
 use self::answer::Answer;

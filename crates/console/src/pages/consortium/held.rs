@@ -182,7 +182,7 @@ pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
     };
     // Before the last acceptance, "no measure changes" would be true but misleading.
     let effect = if row.missing == 1 {
-        Some(EffectSummary::preview(&staff.client, action).await)
+        Some(EffectSummary::preview(&staff.client, action, &staff.locale.zone).await)
     } else {
         None
     };

@@ -15,7 +15,7 @@ use interlock_rules::policy::{self, Policy};
 use interlock_text::{FileError, parse_toml};
 use toml_edit::{DocumentMut, Item};
 
-use super::drafts::effect::caveat;
+use super::drafts::effect;
 use super::moves::{Exception, Moves, Population};
 use super::warnings::Warnings;
 use super::{Changes, mistakes, table, wording};
@@ -222,7 +222,7 @@ impl Outcome {
                 time = staff.locale.time(at)
             ),
             is_degraded: !readiness.ready,
-            caveats: caveats.iter().map(caveat).collect(),
+            caveats: effect::caveats(&caveats, &staff.locale.zone),
             groups: [
                 Moves::new(
                     msg!(ui_policy_borrowers),

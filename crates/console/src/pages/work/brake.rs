@@ -52,7 +52,7 @@ pub(super) async fn show(staff: Staff) -> Page {
             answer_brake,
             ..Default::default()
         };
-        EffectSummary::preview(&staff.client, action)
+        EffectSummary::preview(&staff.client, action, &staff.locale.zone)
     };
     let (enforced, refused) = tokio::join!(effect(true), effect(false));
     let page = BrakePage {

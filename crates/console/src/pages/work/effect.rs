@@ -37,7 +37,7 @@ impl ItemEffect {
         let Some(effect) = &item.listed_effect else {
             return Self::current(staff, item).await;
         };
-        let summary = Some(EffectSummary::new(effect.clone()));
+        let summary = Some(EffectSummary::new(effect.clone(), &staff.locale.zone));
         Self {
             caption: msg!(ui_change_effect),
             summary,
@@ -50,7 +50,7 @@ impl ItemEffect {
             EffectSource::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
             EffectSource::Requested(effect) => (
                 msg!(ui_work_effect_requested),
-                Some(EffectSummary::new(effect.clone())),
+                Some(EffectSummary::new(effect.clone(), &staff.locale.zone)),
                 None,
             ),
             EffectSource::Preview(action) => {
@@ -65,7 +65,12 @@ impl ItemEffect {
                     _ => msg!(ui_change_effect),
                 };
                 match client.call(&request).await.map(|it| it.effect) {
-                    Ok(effect) => (caption, effect.clone().map(EffectSummary::new), effect),
+                    Ok(effect) => {
+                        let summary = effect
+                            .clone()
+                            .map(|it| EffectSummary::new(it, &staff.locale.zone));
+                        (caption, summary, effect)
+                    }
                     Err(error) => (caption, Some(EffectSummary::unknown(&error)), None),
                 }
             }

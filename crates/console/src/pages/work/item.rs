@@ -7,7 +7,7 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::{DisputeView, EndingView, Term, time};
 use interlock_client::{Measure, Reason, Time};
 use interlock_i18n::{Message, msg};
-use interlock_report::person::NO_REASON;
+use interlock_types::audit::NO_REASON;
 
 use super::complaint::{self, Part};
 use super::effect::{EffectSource, is_mild};

@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use interlock_engine::local::Actor;
 use interlock_record::{SubjectTag, Time};
+use interlock_types::audit::RESULTS_REPORT;
 use interlock_wire::v1::reports_server::Reports;
 use interlock_wire::{Violations, v1};
 use prost_types::Timestamp;
@@ -292,7 +293,7 @@ impl Reports for ReportsService {
             requester,
             "REPORT",
             None,
-            period.describe("results"),
+            period.describe(RESULTS_REPORT),
         )
         .await?;
         let caller = Caller::require()?;

@@ -9,12 +9,12 @@ use interlock_client::v1::DiagnosticCode;
 use interlock_client::view::{
     DerivedKind, DiagnosticView, LoanOutcomeView, LoanResult, LoanStatus, LoanView,
 };
-use interlock_client::{Measure, PreviewLoans, Time, timestamp, v1};
+use interlock_client::{Measure, PreviewLoans, Remark, Time, timestamp, v1};
 use interlock_i18n::{Message, msg};
 use jiff::civil::Date;
 use serde::Deserialize;
 
-use super::super::effect::loan_caveat;
+use super::super::caveat::Caveat;
 use super::fields::{Field, Input, TEXT, Values, invalid};
 use super::{Effect, EntryForm, Person, Plan, Refusal, Request, fingerprint};
 use crate::pages::reports::{instant, today};
@@ -180,18 +180,20 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
     if outcome.borrower_corrected {
         return Err(msg!(ui_loan_of_another).into());
     }
+    let zone = &staff.locale.zone;
+    let caveat = Caveat::of_loan(&outcome, zone);
     if outcome.result == LoanResult::Refused {
         if let Some(error) = outcome.why_diagnostic.as_ref().and_then(form_error) {
             return Err(error.into());
         }
 
-        // A violation has no code of its own, but starts with the path of its field.
-        let why = outcome.why.as_deref().unwrap_or_default();
+        let cause = outcome.why_diagnostic.as_ref().map(Remark::from);
+        let name = cause.and_then(Remark::field_in_item);
         let mut fields = form(staff, person).fields.into_iter();
-        let field = fields.find(|it| why.contains(&format!("loans[0].{}:", it.name)));
+        let field = fields.find(|it| name == Some(it.name));
         let error = field
             .map(|it| invalid(it.name))
-            .or_else(|| loan_caveat(&outcome));
+            .or(caveat.map(|it| it.text));
         return Err(error.unwrap_or_else(|| invalid("loan")).into());
     }
 
@@ -199,7 +201,7 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         needs_approval,
         ..effect(&outcome)
     }
-    .summarised(summary, loan_caveat(&outcome));
+    .summarised(summary, caveat, zone);
     // A trustee's node has the loan's flags, but none of its reports.
     let has_withdrawal = outcome
         .statements

@@ -123,6 +123,7 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
             recall,
             ..Default::default()
         },
+        &staff.locale.zone,
     )
     .await;
     let effect = Effect {

@@ -1,11 +1,12 @@
 //! What a draft would do to this member's customers.
 
 use askama::Template;
-use interlock_client::diagnostic;
+use interlock_client::Remarks;
 use interlock_client::view::{
     BrakeOutlook, CharterReviewView, CustomerEffectView, MoveView, ReviewCaveatView, VoidedFeedView,
 };
 use interlock_i18n::{Message, msg};
+use jiff::tz::TimeZone;
 
 use crate::pages::policy::moves::{Exception, Moves, Population};
 use crate::staff::Staff;
@@ -37,7 +38,7 @@ impl DraftEffect {
         };
 
         let lead = msg!(ui_draft_evaluated, count = words::number(review.accounts));
-        let notices = notices(&review);
+        let notices = notices(&review, &staff.locale.zone);
         let has_customers = review.accounts > 0;
         let time = review
             .after_notice
@@ -96,13 +97,13 @@ impl DraftEffect {
     }
 }
 
-pub(super) fn notices(review: &CharterReviewView) -> Vec<(&'static str, Message)> {
+pub(super) fn notices(review: &CharterReviewView, zone: &TimeZone) -> Vec<(&'static str, Message)> {
     let degraded = (!review.readiness.ready).then(|| ("error", msg!(ui_degraded)));
     let warnings = review
         .voided
         .iter()
         .map(voided)
-        .chain(review.caveats.iter().map(caveat));
+        .chain(caveats(&review.caveats, zone));
     let brake = (review.accounts > 0).then(|| brake(review));
     degraded
         .into_iter()
@@ -139,10 +140,12 @@ fn voided(voided: &VoidedFeedView) -> Message {
     }
 }
 
-pub(in crate::pages::policy) fn caveat(caveat: &ReviewCaveatView) -> Message {
-    let translated = caveat
-        .message_diagnostic
-        .as_ref()
-        .and_then(diagnostic::message);
-    translated.unwrap_or_else(|| Message::verbatim(caveat.message.as_str()))
+pub(in crate::pages::policy) fn caveats(
+    caveats: &[ReviewCaveatView],
+    zone: &TimeZone,
+) -> Vec<Message> {
+    let remarks = caveats
+        .iter()
+        .map(|it| Remarks::single(&it.message, it.message_diagnostic.as_ref()));
+    remarks.filter_map(|it| words::remarks(&it, zone)).collect()
 }

@@ -196,22 +196,25 @@ fn cautions_name_what_the_changes_do_not_show() {
 fn a_review_says_what_it_cannot_tell_and_whether_the_draft_engages_the_brake() {
     let mut review = CharterReviewView::from(v1::CharterReview::default());
     review.readiness.ready = true;
-    assert!(effect::notices(&review).is_empty());
+    assert!(effect::notices(&review, &TimeZone::UTC).is_empty());
     review.accounts = 1;
-    assert_eq!(effect::notices(&review), [("", msg!(ui_draft_no_brake))]);
+    assert_eq!(
+        effect::notices(&review, &TimeZone::UTC),
+        [("", msg!(ui_draft_no_brake))]
+    );
     review.has_brake = true;
     assert_eq!(
-        effect::notices(&review),
+        effect::notices(&review, &TimeZone::UTC),
         [("", msg!(ui_draft_brake_stays_off))]
     );
     review.now.brake_engaged = true;
     assert_eq!(
-        effect::notices(&review),
+        effect::notices(&review, &TimeZone::UTC),
         [("error", msg!(ui_draft_brake_engages))]
     );
     review.now.brake_engaged_without = true;
     assert_eq!(
-        effect::notices(&review),
+        effect::notices(&review, &TimeZone::UTC),
         [("warning", msg!(ui_draft_brake_engaged_anyway))]
     );
 
@@ -230,12 +233,15 @@ fn a_review_says_what_it_cannot_tell_and_whether_the_draft_engages_the_brake() {
         ..Default::default()
     });
     review.readiness.ready = false;
-    let notices = effect::notices(&review);
+    let notices = effect::notices(&review, &TimeZone::UTC);
     assert_eq!(notices[0], ("error", msg!(ui_degraded)));
     let voided = notices[1].1.text(Language::English);
     assert!(
         voided.contains("bolt/1") && voided.ends_with("may be higher."),
         "{voided}"
     );
-    assert_eq!(notices[2].1, Message::verbatim("a caveat of a newer node"));
+    assert_eq!(
+        notices[2].1.text(Language::English),
+        "A caveat of a newer node."
+    );
 }

@@ -273,7 +273,9 @@ fn notes(dispute: &DisputeView) -> Vec<Message> {
     });
     let notes = [
         words::items(others).map(|cases| msg!(ui_complaint_other_cases, cases)),
-        dispute.moot.then(|| msg!(node_dispute_moot)),
+        dispute
+            .moot
+            .then(|| msg!(diagnostic_dispute_moot, deadline = None::<Message>)),
         link,
     ];
     notes.into_iter().flatten().collect()

@@ -1,5 +1,6 @@
-//! The manual's examples, the demo and the published results.
+//! The manual's examples, the demo, the published results and the rules of style.
 
 mod demo;
 mod golden;
+mod style;
 mod tutorial;

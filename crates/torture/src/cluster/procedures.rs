@@ -226,7 +226,7 @@ impl Operator<'_> {
         );
         others().try_for_each(|index| deployment.start_node(index))?;
         let statuses = self
-            .all_report("what they hold", |it| it.diverged.contains("Since then"))
+            .all_report("the lost commits", |it| !it.diverged.is_empty())
             .await?;
 
         // Nothing was written since the restore, so all nodes are on one history.

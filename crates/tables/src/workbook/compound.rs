@@ -1,6 +1,7 @@
 //! Takes a stream out of a compound file, the container of XLS workbooks (MS-CFB).
 //!
 //! The directory is searched as a list, because libraries such as `JExcelApi` do not sort its tree.
+//! The `cfb` crate, which calamine uses, refuses their files.
 
 const HEADER_DIFAT: std::ops::Range<usize> = 76..512;
 const ENTRY_BYTES: usize = 128;

@@ -2,6 +2,8 @@
 
 use calamine::Data;
 
+use crate::cell::damage;
+
 /// The largest whole numbers that a spreadsheet knows exactly have 15 digits.
 const FIRST_ROUNDED: f64 = 1e15;
 
@@ -28,7 +30,9 @@ pub(super) fn text(value: Data, format: Option<&str>) -> String {
         }
         Data::DateTime(span) => span.as_f64().to_string(),
         Data::String(text) | Data::DateTimeIso(text) | Data::DurationIso(text) => text,
-        Data::Error(error) => error.to_string(),
+        Data::Error(error) if damage(&error.to_string()).is_some() => error.to_string(),
+        // An unknown error must not pass for a value.
+        Data::Error(_) => "#VALUE!".to_owned(),
     }
 }
 

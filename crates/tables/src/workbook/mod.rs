@@ -5,7 +5,6 @@
 
 mod compound;
 mod display;
-mod string_count;
 mod xls;
 mod xlsx;
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
-use std::io::Cursor;
+use std::io::{self, Cursor, Write as _};
 
-use calamine::{Reader as _, SheetType, Xls, XlsOptions};
+use calamine::{Reader as _, SheetType, Xls, XlsError, XlsOptions};
 
 use super::compound::Compound;
 use super::{Grid, Position, Sheet, too_large};
@@ -19,14 +19,9 @@ const EOF: u16 = 0x000a;
 const FILE_PASS: u16 = 0x002f;
 const BOUND_SHEET: u16 = 0x0085;
 const MUL_RK: u16 = 0x00bd;
-const R_STRING: u16 = 0x00d6;
 const XF: u16 = 0x00e0;
-const LABEL_SST: u16 = 0x00fd;
 const RECALC_ID: u16 = 0x01c1;
-const DIMENSIONS: u16 = 0x0200;
 const NUMBER: u16 = 0x0203;
-const LABEL: u16 = 0x0204;
-const BOOL_ERR: u16 = 0x0205;
 const ROW: u16 = 0x0208;
 const RK: u16 = 0x027e;
 const FORMAT: u16 = 0x041e;
@@ -34,7 +29,6 @@ const BOF: u16 = 0x0809;
 
 /// The version in the BOF record of Excel 97 to 2003.
 const BIFF8: u16 = 0x0600;
-const COLUMNS: u16 = 256;
 const UTF_16_CODE_PAGE: u16 = 1_200;
 
 const DAMAGED: &str = "it is damaged";
@@ -48,7 +42,7 @@ const ENCRYPTED: Cause = Cause::fixed(
 /// # Errors
 /// When the workbook is damaged, encrypted, too old or too large.
 pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
-    // Calamine indexes into records without checking their lengths.
+    // Calamine may panic on a malformed record.
     let sheets =
         std::panic::catch_unwind(|| sheets(bytes, limits)).unwrap_or_else(|_| Err(DAMAGED.into()));
     sheets.map_err(|error| super::unreadable("XLS or encrypted", &*error))
@@ -63,16 +57,15 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         .map(|offset| View::read(stream.get(*offset..)?));
     let views: Vec<View> = views.collect::<Option<_>>().ok_or(DAMAGED)?;
 
-    // Calamine holds every sheet as a rectangle, however few of its cells are filled.
-    let area = |view: &View| (view.end.0 as usize + 1) * (view.end.1 as usize + 1);
-    if views.iter().map(area).sum::<usize>() > limits.workbook_cells {
-        return Err(too_large(limits).into());
-    }
-
     // Strings are Unicode since Excel 97, whatever code page the workbook names.
     let mut options = XlsOptions::default();
     options.force_codepage = Some(UTF_16_CODE_PAGE);
-    let mut workbook = Xls::new_with_options(Cursor::new(bytes), options)?;
+    // Calamine holds each sheet as two rectangles, of values and of formulas.
+    options.max_cells = 2 * limits.workbook_cells;
+    let mut workbook = match Xls::new_with_options(repacked(&stream)?, options) {
+        Err(XlsError::CellLimitExceeded { .. }) => return Err(too_large(limits).into()),
+        opened => opened?,
+    };
     let mut grid = Grid {
         limits,
         ..Grid::default()
@@ -119,6 +112,16 @@ fn stream(bytes: &[u8]) -> Fallible<Vec<u8>> {
         return Err("it is not from Excel 97 or later: save it as XLSX".into());
     }
     Ok(file.stream("Workbook").ok_or(DAMAGED)?)
+}
+
+/// The records in a new compound file, because calamine refuses one whose directory is not sorted.
+fn repacked(stream: &[u8]) -> io::Result<Cursor<Vec<u8>>> {
+    let mut file = cfb::CompoundFile::create(Cursor::new(Vec::new()))?;
+    let mut records = file.create_stream("Workbook")?;
+    records.write_all(stream)?;
+    records.flush()?;
+    drop(records);
+    Ok(file.into_inner())
 }
 
 /// The settings of the whole workbook.
@@ -189,25 +192,20 @@ struct View {
     styles: BTreeMap<Position, u16>,
     /// Formulas whose value is 0 or the empty text.
     empty_formulas: Vec<Position>,
-    /// The last row and the last column with a value.
-    end: Position,
 }
 
 impl View {
-    /// Gives nothing if the sheet is damaged. Calamine allocates for whatever size a sheet claims,
-    /// so that is checked here.
+    /// Gives nothing if the sheet is damaged.
     fn read(stream: &[u8]) -> Option<Self> {
         const HIDDEN: u16 = 0x20;
         const EMPTY_TEXT: u8 = 3;
         let mut view = Self::default();
         for (kind, data) in records(stream)? {
             let word = |at| word(data, at);
-            let position = || Some((word(0)?.into(), word(2).filter(|it| *it < COLUMNS)?.into()));
+            let position = || Some((word(0)?.into(), word(2)?.into()));
             match kind {
-                DIMENSIONS if word(6)? > 1 || word(10)? > COLUMNS + 1 => return None,
                 ROW if word(12)? & HIDDEN != 0 => _ = view.hidden_rows.insert(word(0)?.into()),
                 NUMBER | RK | FORMULA => {
-                    view.include(position()?);
                     view.styles.insert(position()?, word(4)?);
                     let is_empty = || word(12) == Some(u16::MAX) && data[6] == EMPTY_TEXT;
                     if kind == FORMULA && (data.get(6..14)? == [0; 8] || is_empty()) {
@@ -217,19 +215,13 @@ impl View {
                 MUL_RK => {
                     let (row, first): Position = position()?;
                     for (column, cell) in (first..).zip(data[4..].chunks_exact(6)) {
-                        view.include((row, column));
                         view.styles.insert((row, column), self::word(cell, 0)?);
                     }
                 }
-                LABEL | LABEL_SST | R_STRING | BOOL_ERR => view.include(position()?),
                 _ => {}
             }
         }
         Some(view)
-    }
-
-    fn include(&mut self, (row, column): Position) {
-        self.end = (self.end.0.max(row), self.end.1.max(column));
     }
 }
 

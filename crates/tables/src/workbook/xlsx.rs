@@ -8,7 +8,6 @@ use calamine::{Dimensions, Reader as _, SheetType, Xlsx};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
-use super::string_count::without_large_count;
 use super::{Grid, Position, Sheet};
 use crate::Cause;
 use crate::cell::NOT_CALCULATED;
@@ -28,8 +27,7 @@ pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     let index = Index::read(&mut zip)?;
-    let repaired = without_large_count(&mut zip)?;
-    let mut workbook = Xlsx::new(Cursor::new(repaired.as_deref().unwrap_or(bytes)))?;
+    let mut workbook = Xlsx::new(Cursor::new(bytes))?;
     let mut grid = Grid {
         limits,
         ..Grid::default()
@@ -144,8 +142,16 @@ struct Cell {
     has_formula: bool,
     /// The empty text is a value only if the cell says that its formula gave a text.
     is_text: bool,
-    is_in_value: bool,
-    value: Option<Vec<u8>>,
+    /// A formula's value, once its element has begun.
+    value: Option<String>,
+}
+
+impl Cell {
+    fn push(&mut self, text: &str) {
+        if let Some(value) = &mut self.value {
+            value.push_str(text.trim_ascii());
+        }
+    }
 }
 
 impl View {
@@ -179,21 +185,15 @@ impl View {
                     };
                 }
                 "f" => cell.has_formula = true,
-                "v" | "is" if cell.has_formula => {
-                    cell.is_in_value = true;
-                    cell.value = Some(Vec::new());
-                }
+                "v" | "is" if cell.has_formula => cell.value = Some(String::new()),
                 "mergeCell" => {
                     view.merged
                         .extend(attribute(element, "ref").and_then(|it| range(&it)));
                 }
                 _ => {}
             },
-            Event::Text(text) if cell.is_in_value => {
-                cell.value
-                    .get_or_insert_default()
-                    .extend_from_slice(text.trim_ascii().as_bytes());
-            }
+            Event::Text(text) => cell.push(text),
+            Event::CData(text) => cell.push(text),
             Event::End(element) => match element.local_name().as_ref() {
                 "row" => row = row.saturating_add(1),
                 "c" => {
@@ -206,7 +206,7 @@ impl View {
                             is_text,
                             ..
                         } if is_text || !value.is_empty() => {
-                            let is_zero = value == b"0" || value.is_empty();
+                            let is_zero = value == "0" || value.is_empty();
                             view.zero_formulas.extend(is_zero.then_some((row, column)));
                         }
                         _ => view.empty_formulas.push((row, column)),

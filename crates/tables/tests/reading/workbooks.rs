@@ -1,7 +1,11 @@
 //! XLSX workbooks are read as people see them.
 
+use std::io::{Cursor, Read as _, Write as _};
+
 use interlock_tables::{Concern, HiddenRows, Options, Remedy};
 use rust_xlsxwriter::{Format, Formula, Workbook, Worksheet, XlsxError};
+use zip::write::SimpleFileOptions;
+use zip::{ZipArchive, ZipWriter};
 
 use crate::{A, B, read, refusal, try_read};
 
@@ -28,6 +32,44 @@ fn of_sheets(names: &[&str]) -> Options {
         sheets: names.iter().map(|name| (*name).to_owned()).collect(),
         ..Options::default()
     }
+}
+
+/// A workbook in whose XML a text is replaced.
+fn edited(workbook: &[u8], from: &str, to: &str) -> Result<Vec<u8>, Box<dyn std::error::Error>> {
+    let mut parts = ZipArchive::new(Cursor::new(workbook))?;
+    let mut copy = ZipWriter::new(Cursor::new(Vec::new()));
+    let mut is_found = false;
+    for index in 0..parts.len() {
+        let mut part = parts.by_index(index)?;
+        let mut xml = String::new();
+        part.read_to_string(&mut xml)?;
+        is_found |= xml.contains(from);
+        copy.start_file(part.name()?, SimpleFileOptions::default())?;
+        copy.write_all(xml.replace(from, to).as_bytes())?;
+    }
+    assert!(is_found, "{from}");
+    Ok(copy.finish()?.into_inner())
+}
+
+#[test]
+fn the_xml_of_other_programs_gives_the_same_rows() -> Result<(), Box<dyn std::error::Error>> {
+    let mut loans = sheet("a", &[HEADER, &["", A], &["", B]])?;
+    loans.write(1, 0, 70)?;
+    loans.write(2, 0, Formula::new("=A2").set_result("70"))?;
+    let workbook = saved([loans])?;
+
+    for (from, to) in [
+        ("<v>70</v>", "<v><![CDATA[70]]></v>"),
+        ("<v>70</v>", "<v> 70 </v>"),
+        ("uniqueCount=\"", "uniqueCount=\"99999999999999"),
+    ] {
+        let file = read(edited(&workbook, from, to)?);
+        assert_eq!(file.data(), ["70 A", "70 B"], "{to}");
+    }
+
+    let unknown_error = edited(&workbook, "\"A2\"><v>70", "\"A2\" t=\"e\"><v>#PYTHON!")?;
+    read(unknown_error).has_rows(&["1: (header)", "2! 借据号", "3: 70 B"]);
+    Ok(())
 }
 
 #[test]

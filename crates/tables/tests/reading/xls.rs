@@ -138,8 +138,9 @@ fn unicode_text_is_read_from_a_container_whose_directory_is_not_sorted() {
 }
 
 #[test]
-fn a_damaged_or_encrypted_workbook_is_named() {
-    assert!(refusal(workbook(&[label(u16::MAX, u16::MAX, "far")])).contains("damaged"));
+fn a_huge_damaged_or_encrypted_workbook_is_named() {
+    let far = refusal(workbook(&[label(u16::MAX, u16::MAX, "far")]));
+    assert!(far.contains("at most 20000000 cells"), "{far}");
     assert!(refusal(compound("EncryptedPackage", b"secret")).contains("password"));
     assert!(refusal(&workbook(&[])[..600]).contains("cannot read this XLS"));
 }

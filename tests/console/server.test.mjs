@@ -62,7 +62,7 @@ test("an oversized certificate is refused", async () => {
   writeFileSync(file, "");
   truncateSync(file, 2 ** 32);
   const { stderr } = await tryInterlock(["console", "--node", acme.address, "--tls-certificate", file, "--tls-key", file]);
-  assert.match(stderr, /huge\.crt: expected .* a certificate, got a large file/);
+  assert.match(stderr, /huge\.crt: expected at most 67108864 bytes/);
 });
 
 test("only the health probe answers under any host name", async () => {

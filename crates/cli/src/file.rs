@@ -8,9 +8,9 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 pub(crate) use interlock_files::directory_of;
-use interlock_files::{TextFormat, read_checked};
+use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
 use interlock_rules::limits::MAX_POLICY_BYTES;
-use interlock_tables::{MAX_BYTES, decode, decode_start};
+use interlock_tables::{MAX_BYTES, decode};
 use interlock_text::{FileError, check_toml_limits};
 
 use crate::exit::Failure;
@@ -25,18 +25,23 @@ pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
 
 /// The bytes of a file that has at most `limit` after decompression.
 pub(crate) fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
-    read_unzipped(path, limit, None).map_err(|error| unreadable(path, &error, limit))
+    read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
 }
 
 /// The text of a TOML or JSON document, or of a key. It may be in any encoding that people's
 /// editors save, and loses its byte-order mark.
 pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
-    read_text_as(path, TextFormat::DOCUMENT_OR_KEY)
+    decode_text(path, read_bytes_within(path, MAX_DOCUMENT_BYTES)?)
+}
+
+/// As [`read_text`], for evidence, which may be as large as a table.
+pub(crate) fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
+    decode_text(path, read_bytes(path)?)
 }
 
 /// As [`read_text`], for a file that can only be TOML.
 pub(crate) fn read_toml_text(path: &Path) -> anyhow::Result<String> {
-    within_toml_limits(path, read_text_as(path, TextFormat::TOML)?)
+    within_toml_limits(path, read_text(path)?)
 }
 
 /// Returns the text of a file, if it is safe to give to a TOML parser.
@@ -54,8 +59,8 @@ pub(crate) fn read_policy_text(path: &Path) -> anyhow::Result<String> {
 pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
     let limit = limit as u64;
     // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
-    let bytes = read_unzipped(path, 2 * limit + 4, None)
-        .map_err(|error| unreadable(path, &error, limit))?;
+    let bytes =
+        read_unzipped(path, 2 * limit + 4).map_err(|error| unreadable(path, &error, limit))?;
     let text = decode_text(path, bytes)?;
     if text.len() as u64 > limit {
         Err(too_large(path, limit))
@@ -70,19 +75,9 @@ pub(crate) fn is_gzipped(file: &File) -> bool {
     file.read_exact_at(&mut start, 0).is_ok() && start == GZIP_MAGIC
 }
 
-fn read_text_as(path: &Path, format: TextFormat) -> anyhow::Result<String> {
-    let bytes = read_unzipped(path, MAX_BYTES, Some(format));
-    decode_text(
-        path,
-        bytes.map_err(|error| unreadable(path, &error, MAX_BYTES))?,
-    )
-}
-
-fn read_unzipped(path: &Path, limit: u64, format: Option<TextFormat>) -> io::Result<Vec<u8>> {
+fn read_unzipped(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let (stream, size) = open_unzipped(path, limit)?;
-    read_checked(stream, size, limit, |start| {
-        format.map_or(Ok(()), |it| it.check(&decode_start(start)))
-    })
+    read_stream(stream, size, limit)
 }
 
 /// A file's contents and their size, which is 0 if unknown, and counted only to just beyond `limit`.

@@ -1,9 +1,8 @@
 //! Replaces a file so that, after a crash or a power cut, it has either its old or its new contents. The new contents
 //! are written to a draft beside it. Two writers must not replace the same file at once.
 //!
-//! [`SecretAccess`] decides which modes a secret file may have, and [`read_checked`] refuses oversized and wrong files early.
+//! [`SecretAccess`] decides which modes a secret file may have, and [`read_stream`] refuses oversized files.
 
-mod format;
 mod permissions;
 mod read;
 
@@ -12,9 +11,8 @@ use std::io;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-pub use format::TextFormat;
 pub use permissions::SecretAccess;
-pub use read::{read, read_as, read_checked, read_to_string, read_to_string_within};
+pub use read::{MAX_DOCUMENT_BYTES, read, read_stream, read_to_string, read_to_string_within};
 
 /// Creates or replaces a file with what `write` writes, and returns it, still open. `mode` is subject to the umask.
 ///

@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use interlock_test_support::wait::{MAX_POLL, retry};
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
 use crate::DEADLINE;
@@ -21,9 +20,8 @@ const REPORT_LOANS: &str = "/interlock.v1.Loans/ReportLoans";
 const CAP_KIB: u64 = 256 << 10;
 const POLICY_LIMIT: &str = "at most 262144 bytes";
 const FILE_LIMIT: &str = "at most 2147483648 bytes";
-const NOT_TOML: &str = "TOML, got a large file";
-const NO_DOCUMENT: &str = "TOML, JSON, a key or a certificate, got a large file";
-/// More than the cap, and less than any limit.
+const DOCUMENT_LIMIT: &str = "at most 67108864 bytes";
+/// More than the cap, and less than the limit of a table.
 const WRONG_FILE_BYTES: u64 = 400 << 20;
 
 fn memory_kib(node: &Node, name: &str) -> u64 {
@@ -145,10 +143,6 @@ fn write_sparse(path: &Path, start: &[u8], size: u64) {
         .expect("a sparse file");
 }
 
-fn write_wrong_table(path: &Path) {
-    write_sparse(path, b"loan,days\nL1,65\n", WRONG_FILE_BYTES);
-}
-
 /// Writes `large.gz`, which has 4 GiB after decompression.
 fn write_gzipped(directory: &Path) {
     let mut member = GzEncoder::new(Vec::new(), Compression::default());
@@ -171,7 +165,7 @@ fn oversized_files_are_refused_under_a_memory_cap() {
         ("policy check - < large.gz", POLICY_LIMIT),
         ("policy check /dev/zero", POLICY_LIMIT),
         ("policy eval --policy small --evidence large", FILE_LIMIT),
-        ("sim run ./large --out out", FILE_LIMIT),
+        ("sim run ./large --out out", DOCUMENT_LIMIT),
         (
             "sim run collective-lock --out out --policy ./large",
             POLICY_LIMIT,
@@ -186,40 +180,24 @@ fn oversized_files_are_refused_under_a_memory_cap() {
         ),
         (
             "loan import small --as-of 2026-01-05 --map large",
-            FILE_LIMIT,
+            DOCUMENT_LIMIT,
         ),
         ("events delinquency large --lender a --lender b", FILE_LIMIT),
-        ("charter show large", FILE_LIMIT),
+        ("charter show large", DOCUMENT_LIMIT),
         (
             &format!("proof verify large --consortium {}", "0".repeat(64)),
-            "at most 67108864 bytes",
+            DOCUMENT_LIMIT,
         ),
-        ("node run --config large", NOT_TOML),
-        ("counter run --config large", NOT_TOML),
+        ("node run --config large", DOCUMENT_LIMIT),
+        ("node run --config /dev/zero", DOCUMENT_LIMIT),
+        ("counter run --config large", DOCUMENT_LIMIT),
     ] {
         assert_refused(directory, arguments, limit);
     }
 }
 
 #[test]
-fn wrong_files_are_refused_by_their_start() {
-    let directory = tempfile::tempdir().expect("a temporary directory");
-    let directory = directory.path();
-    write_wrong_table(&directory.join("table"));
-    fs::write(directory.join("small"), "loan\n").expect("a temporary file");
-    for arguments in [
-        "sim run ./table --out out",
-        "loan import small --as-of 2026-01-05 --map table",
-        "loan import small --as-of 2026-01-05 --map - < table",
-        "node run --config /dev/zero",
-    ] {
-        assert_refused(directory, arguments, NOT_TOML);
-    }
-    assert_refused(directory, "charter show table", NO_DOCUMENT);
-}
-
-#[test]
-fn result_tables_may_be_large_but_wrong_ones_are_not_held() {
+fn result_tables_may_be_large_but_not_larger_than_any_table() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let directory = directory.path();
     let succeed = |arguments: &str| {
@@ -234,7 +212,7 @@ fn result_tables_may_be_large_but_wrong_ones_are_not_held() {
     };
     let sweep = "sim sweep herding --set borrowers.count=20,30 --reps 1 --out sweep";
     succeed(sweep);
-    // Large tables of the right kind are read to their end, so resuming adds nothing.
+    // Large tables are read to their end, so resuming adds nothing.
     let rows = directory.join("sweep/rows.csv");
     let padded =
         fs::read_to_string(&rows)
@@ -253,24 +231,17 @@ fn result_tables_may_be_large_but_wrong_ones_are_not_held() {
     .concat();
     fs::write(directory.join("sweep/daily.csv"), days).expect("a temporary file");
     succeed("sim plot sweep");
-    write_wrong_table(&directory.join("sweep/daily.csv"));
-    assert_refused(directory, "sim plot sweep", "results of the simulator");
+    write_sparse(&directory.join("sweep/daily.csv"), b"", 4 << 30);
+    assert_refused(directory, "sim plot sweep", FILE_LIMIT);
     let refused = program()
         .args(["sim", "plot", "sweep"])
         .current_dir(directory)
         .output();
     assert_eq!(refused.expect("the program starts").status.code(), Some(3));
-    write_sparse(&rows, b"", WRONG_FILE_BYTES);
-    let rows = File::options().append(true).open(rows);
-    rows.and_then(|mut it| it.write_all(b"\n"))
-        .expect("a temporary file");
-    for arguments in ["sim plot sweep", sweep] {
-        assert_refused(directory, arguments, "scenario,run,seed");
-    }
 }
 
-/// Starts each program with placeholders that are padded to this size, and sends it long lists.
-async fn assert_large_input_works(placeholders_bytes: u64) {
+#[tokio::test]
+async fn large_input_works_as_in_the_last_release() {
     for path in NEWEST_RELEASE
         .program()
         .into_iter()
@@ -281,19 +252,12 @@ async fn assert_large_input_works(placeholders_bytes: u64) {
         let members = [("acme", ""), ("bolt", "")];
         let mut nodes = found_nodes(&path, directory.path(), POLICY, &options, members, "");
         let node = &mut nodes[0];
-        write_sparse(
-            &node.path("list"),
-            b"# Ours\nPHONE 13912345678\n#",
-            placeholders_bytes,
-        );
+        write_sparse(&node.path("list"), b"# Ours\nPHONE 13912345678\n#", 2 << 20);
         node.configure(
             "acme",
             &format!("#{}\nplaceholders = \"list\"\n", "-".repeat(1 << 20)),
         );
         node.start_program(&path);
-        // Reading gibibytes on a busy machine takes longer than the usual deadline.
-        let listens = async || fs::metadata(node.path("interlock.sock"));
-        drop(retry(DEADLINE * 10, MAX_POLL, listens).await);
         node.answers().await;
 
         let entries = "{},".repeat(70_000) + "{}";
@@ -309,17 +273,6 @@ async fn assert_large_input_works(placeholders_bytes: u64) {
     }
 }
 
-#[tokio::test]
-async fn large_input_works_as_in_the_last_release() {
-    assert_large_input_works(2 << 20).await;
-}
-
-#[tokio::test]
-#[ignore = "slow: scripts/test full"]
-async fn a_node_reads_files_beyond_two_gibibytes() {
-    assert_large_input_works((2 << 30) + 1).await;
-}
-
 #[test]
 fn the_files_that_a_configuration_names_are_limited_too() {
     let consortium = Consortium::found(&["acme", "bolt"]);
@@ -327,13 +280,9 @@ fn the_files_that_a_configuration_names_are_limited_too() {
     write_sparse(&node.path("large"), b"", WRONG_FILE_BYTES);
     node.set_mode("large", 0o600);
     for (from, to, limit) in [
-        ("\"charter.toml\"", "\"large\"", NO_DOCUMENT),
-        ("\"pepper.key\"", "\"large\"", NO_DOCUMENT),
-        (
-            "[api]",
-            "placeholders = \"large\"\n[api]",
-            "a list of placeholders",
-        ),
+        ("\"charter.toml\"", "\"large\"", DOCUMENT_LIMIT),
+        ("\"pepper.key\"", "\"large\"", DOCUMENT_LIMIT),
+        ("[api]", "placeholders = \"large\"\n[api]", DOCUMENT_LIMIT),
         ("[api]", "[local]\noverlay = \"large\"\n[api]", POLICY_LIMIT),
     ] {
         node.configure("acme", "");

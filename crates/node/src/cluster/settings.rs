@@ -41,7 +41,7 @@ pub(super) fn digest(config: &Config, settings: &LocalSettings) -> anyhow::Resul
     }
 
     if let Some(path) = &config.placeholders {
-        let list = interlock_files::read_as(path, Config::PLACEHOLDERS_FORMAT)?;
+        let list = interlock_files::read_to_string(path)?;
         for word in list.trim_start_matches('\u{feff}').split_whitespace() {
             hash.update(word);
         }

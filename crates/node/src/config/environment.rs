@@ -146,7 +146,7 @@ impl Environment {
 }
 
 fn read_file<T: DeserializeOwned>(file: ConfigFile, path: &Path) -> anyhow::Result<Settings> {
-    let text = interlock_files::read_as(path, interlock_files::TextFormat::TOML)
+    let text = interlock_files::read_to_string(path)
         .with_context(|| format!("cannot read the configuration {}", path.display()))?;
     check_toml_limits(&path.display().to_string(), &text)?;
 

@@ -6,10 +6,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, bail, ensure};
 use interlock_engine::local::LocalSettings;
-use interlock_files::TextFormat;
-use interlock_record::{
-    FeedId, FeedNumber, IdType, Pepper, Placeholders, PublicKey, Signer, Time, unhex,
-};
+use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, Time, unhex};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use zeroize::{Zeroize as _, Zeroizing};
 
@@ -165,22 +162,12 @@ impl Config {
         Ok((feed, named.key))
     }
 
-    /// Each line of a list of placeholders starts with the type of its identifier.
-    pub(crate) const PLACEHOLDERS_FORMAT: TextFormat = TextFormat {
-        name: "a list of placeholders",
-        may_start: |text| {
-            text.split_whitespace()
-                .next()
-                .is_some_and(|it| it.parse::<IdType>().is_ok())
-        },
-    };
-
     /// The program's own placeholders, and the member's.
     pub(super) fn placeholders(&self) -> anyhow::Result<Placeholders> {
         let mut placeholders = Placeholders::default();
         if let Some(path) = &self.placeholders {
             let name = path.display();
-            let list = interlock_files::read_as(path, Self::PLACEHOLDERS_FORMAT)
+            let list = interlock_files::read_to_string(path)
                 .with_context(|| format!("cannot read the placeholders {name}"))?;
             placeholders
                 .add(&list, self.country)

@@ -27,7 +27,7 @@ use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
 use crate::commands::platform::import::remarks;
 use crate::exit::{Exit, Failure, say};
-use crate::file::{read_bytes, read_text};
+use crate::file::{read_bytes, read_evidence_text};
 use crate::gain::laid_out;
 use crate::language;
 use crate::output::{Output, counted};
@@ -233,7 +233,7 @@ impl BacktestCommand {
             }
             return Ok(Source::File(EvidenceFile::parse(
                 file,
-                &read_text(Path::new(file))?,
+                &read_evidence_text(Path::new(file))?,
             )?));
         }
         self.lists().map(|it| Source::Lists(Box::new(it)))
@@ -265,11 +265,7 @@ impl BacktestCommand {
             lists.add((lender, as_of), list.states(), named.minimum, &mut refused);
             if let Err(rows) = refused.or(()) {
                 rows.to_string().lines().for_each(say);
-                let advice = if rows
-                    .listed
-                    .iter()
-                    .any(|it| it.cause.kind().expects_chinese_id())
-                {
+                let advice = if rows.listed.iter().any(|it| it.cause.expects_chinese_id()) {
                     ". If their numbers are another country's, pass --country"
                 } else {
                     ""

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::clock;
 use crate::exit::{Exit, Failure, say};
-use crate::file::{read_policy_text, read_text};
+use crate::file::{read_evidence_text, read_policy_text};
 use crate::output::{Format, Output, printable};
 use crate::table::Table;
 use crate::times::{self, Moment, TypedTime};
@@ -75,7 +75,7 @@ impl Eval {
         let policies = schedule(&self.policies)?;
         let file = EvidenceFile::parse(
             &self.evidence.display().to_string(),
-            &read_text(&self.evidence)?,
+            &read_evidence_text(&self.evidence)?,
         )?;
         let members = self.members(&file)?;
         for InertLine { number, why } in file.inert_lines(&members) {

@@ -5,7 +5,6 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
-use interlock_files::TextFormat;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 use serde::{Deserialize, Serialize};
 
@@ -22,11 +21,6 @@ const COLUMNS: [&str; 6] = [
     "acknowledged",
     "deliveries",
 ];
-
-const ROWS_FORMAT: TextFormat = TextFormat {
-    name: "rows of trials",
-    may_start: |text| text.starts_with(&COLUMNS.join(",")),
-};
 
 /// What trials were made of.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +80,8 @@ impl Rows {
                 Failure::bad_input(format!("{}: {expected}", out.display()))
             };
             let earlier: Make = serde_json::from_str(&text).map_err(|_| other())?;
-            let rows = interlock_files::read_as(&path, ROWS_FORMAT).unwrap_or_default();
+            let rows = interlock_files::read_to_string_within(&path, interlock_tables::MAX_BYTES)
+                .unwrap_or_default();
             if earlier != make || !rows.starts_with(&header) {
                 return Err(other().into());
             }

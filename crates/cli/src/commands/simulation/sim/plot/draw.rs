@@ -6,7 +6,6 @@ use std::io::{BufReader, ErrorKind};
 use std::path::Path;
 
 use anyhow::Context as _;
-use interlock_files::{TextFormat, read_as};
 use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
 use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent, phase};
@@ -19,25 +18,14 @@ use crate::commands::simulation::sim::manifest::Manifest;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
-/// The tables of days, lags and money: any header, then rows of three or four fields that end in a number.
-const SERIES_FORMAT: TextFormat = TextFormat {
-    name: "results of the simulator",
-    may_start: |text| {
-        let whole_lines = text.rsplit_once('\n').map_or("", |(lines, _)| lines);
-        let row = whole_lines
-            .lines()
-            .skip(1)
-            .find(|line| !line.trim().is_empty());
-        row.is_none_or(|row| {
-            let fields: Vec<&str> = row.trim_end().split(',').collect();
-            matches!(fields[..], [_, _, last] | [_, _, _, last] if last.parse::<f64>().is_ok())
-        })
-    },
-};
-
 fn read_series(path: &Path) -> anyhow::Result<String> {
-    match read_as(path, SERIES_FORMAT) {
-        Err(error) if error.kind() == ErrorKind::InvalidData => {
+    match interlock_files::read_to_string_within(path, interlock_tables::MAX_BYTES) {
+        Err(error)
+            if matches!(
+                error.kind(),
+                ErrorKind::InvalidData | ErrorKind::FileTooLarge
+            ) =>
+        {
             Err(Failure::bad_input(format!("{}: {error}", path.display())).into())
         }
         text => text.with_context(|| format!("cannot read {}", path.display())),

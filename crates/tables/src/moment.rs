@@ -1,10 +1,13 @@
 //! Times as people and spreadsheets write them.
 
+mod patterns;
+
 use std::fmt;
 use std::str::FromStr;
 
 use interlock_record::Time;
-use time::{Date, Duration, Month, PrimitiveDateTime};
+use jiff::SignedDuration;
+use jiff::civil::{self, DateTime};
 
 use crate::Zone;
 
@@ -30,19 +33,13 @@ pub struct UtcOffset(pub(crate) i16);
 
 /// Why a text is no instant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", crate::Cause::from(self))]
 pub enum MomentError {
-    /// No date that is known here.
-    #[error(
-        "expected a time like 2026-01-05T09:00:00Z, 2026-01-05 09:00 or 2026/1/5 (year, month, day), got {0:?}"
-    )]
+    /// No date that is known here, or a number that is out of range.
     Unknown(String),
     /// Day and month could be either way round.
-    #[error(
-        "expected the year first, as in 2026-01-05: {0:?} means another day in other countries"
-    )]
     YearLast(String),
     /// Such as 31 February.
-    #[error("{0:?} is no day or time that exists")]
     Impossible(String),
 }
 
@@ -65,69 +62,39 @@ const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
 /// # Errors
 /// [`MomentError`], also where the order of day and month cannot be known.
 pub fn moment(text: &str, zone: impl Into<Zone>) -> Result<Moment, MomentError> {
-    if let Ok(at) = text.parse() {
+    // The protocol's own form has a faster parser.
+    if text.ends_with('Z')
+        && let Ok(at) = text.parse()
+    {
         return Ok(Moment {
             at,
             has_offset: true,
         });
     }
 
-    let unknown = || MomentError::Unknown(text.chars().take(40).collect());
-    let impossible = || MomentError::Impossible(text.chars().take(40).collect());
-    if let Some(at) = serial(text) {
-        return Zone::instant(&zone.into(), at)
-            .map(|at| Moment {
-                at,
-                has_offset: false,
-            })
-            .ok_or_else(impossible);
-    }
+    let shown = || text.chars().take(40).collect();
+    let impossible = || MomentError::Impossible(shown());
 
-    let mut rest = Rest(text);
-    let (year, month, day) = if let Some(digits) = compact(text) {
-        rest.0 = &text[8..];
-        digits
-    } else if let Some(date) = rest.named_date() {
-        date
+    let (clock, offset) = if let Some(clock) = serial(text) {
+        (clock, None)
     } else {
-        let year = rest.number().ok_or_else(unknown)?;
-        let between = rest.one_of(&['-', '/', '.', '年']).ok_or_else(unknown)?;
-        rest.spaces();
-        let month = rest.number().ok_or_else(unknown)?;
-        let separator = if between == '年' { '月' } else { between };
-        rest.one_of(&[separator]).ok_or_else(unknown)?;
-        rest.spaces();
-        let day = rest.number().ok_or_else(unknown)?;
-        rest.one_of(&['日', '号']);
-        if year.digits != 4 {
-            let year_last = day.digits == 4 && year.digits <= 2;
-            let text = text.chars().take(40).collect();
-            return Err(if year_last {
-                MomentError::YearLast(text)
+        let text = patterns::normalised(text);
+        let Some((date, rest)) = patterns::date(&text) else {
+            return Err(if patterns::is_ambiguous(&text) {
+                MomentError::YearLast(shown())
             } else {
-                MomentError::Unknown(text)
+                MomentError::Unknown(shown())
             });
-        }
-        (year.value, month.value, day.value)
+        };
+        let date = date.to_date().map_err(|_| impossible())?;
+        let (time, offset) = patterns::time(rest).ok_or_else(|| MomentError::Unknown(shown()))?;
+        (date.to_datetime(time), offset)
     };
 
-    let date = || {
-        let month = Month::try_from(u8::try_from(month).ok()?).ok()?;
-        Date::from_calendar_date(i32::try_from(year).ok()?, month, u8::try_from(day).ok()?).ok()
-    };
-    let date = date().ok_or_else(impossible)?;
-
-    let clock = rest.clock().ok_or_else(unknown)?;
-    let written: Option<UtcOffset> = match rest.0 {
-        "" => None,
-        written => Some(written.parse().map_err(|_| unknown())?),
-    };
-    let at = clock.on(date).ok_or_else(impossible)?;
-    let zone = written.map_or_else(|| zone.into(), Zone::from);
-    let at = zone.instant(at).ok_or_else(impossible)?;
+    let zone = offset.map_or_else(|| zone.into(), Zone::from);
     Ok(Moment {
-        at,
-        has_offset: written.is_some(),
+        at: zone.instant(clock).ok_or_else(impossible)?,
+        has_offset: offset.is_some(),
     })
 }
 
@@ -139,7 +106,9 @@ pub fn month(text: &str) -> Option<Time> {
             .ok()
             .map(|moment| moment.at)
     };
-    if Rest(text).month_name().is_some() {
+    let starts_with_name = text.starts_with(|letter: char| letter.is_ascii_alphabetic())
+        || text.find('月').is_some_and(|at| at <= 2);
+    if starts_with_name {
         return read(&format!("1-{text}"));
     }
     let numbers = text.trim_end_matches('月').replace('年', "-");
@@ -176,7 +145,7 @@ pub fn is_no_date(text: &str) -> bool {
 }
 
 /// Days since 1899-12-30, as spreadsheets count them.
-fn serial(text: &str) -> Option<PrimitiveDateTime> {
+fn serial(text: &str) -> Option<DateTime> {
     if text.split_once('.').map_or(text, |(days, _)| days).len() != 5 {
         return None;
     }
@@ -187,196 +156,13 @@ fn serial(text: &str) -> Option<PrimitiveDateTime> {
         .parse()
         .ok()
         .filter(|days| is_number && SERIALS.contains(days))?;
-    let first = Date::from_calendar_date(1899, Month::December, 30)
-        .ok()?
-        .midnight();
+    let first = civil::date(1899, 12, 30).at(0, 0, 0, 0);
     // Spreadsheets know milliseconds.
     #[expect(clippy::cast_possible_truncation, reason = "at most 80,000 days")]
     let milliseconds = (days * 86_400_000.0).round() as i64;
-    first.checked_add(Duration::milliseconds(milliseconds))
-}
-
-/// Eight digits without anything between them, alone or before a time, which may be six more.
-fn compact(text: &str) -> Option<(u32, u32, u32)> {
-    let digits = text.get(..8)?;
-    let more = text[8..].bytes().take_while(u8::is_ascii_digit).count();
-    let ends =
-        more == 0 || (more == 6 && ["19", "20", "9999"].iter().any(|it| text.starts_with(it)));
-    if !ends || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-        return None;
-    }
-    Some((
-        digits[..4].parse().ok()?,
-        digits[4..6].parse().ok()?,
-        digits[6..].parse().ok()?,
-    ))
-}
-
-#[derive(Debug, Clone, Copy)]
-struct Number {
-    value: u32,
-    digits: usize,
-}
-
-#[derive(Debug, Clone, Copy, Default)]
-struct ClockTime {
-    hour: u32,
-    minute: u32,
-    second: u32,
-    micros: u32,
-}
-
-impl ClockTime {
-    fn on(self, date: Date) -> Option<PrimitiveDateTime> {
-        let Self {
-            hour,
-            minute,
-            second,
-            micros,
-        } = self;
-        let small = |number: u32| u8::try_from(number).ok();
-        date.with_hms_micro(small(hour)?, small(minute)?, small(second)?, micros)
-            .ok()
-    }
-}
-
-/// What has not been read yet.
-struct Rest<'a>(&'a str);
-
-impl Rest<'_> {
-    fn number(&mut self) -> Option<Number> {
-        let digits = self.0.bytes().take_while(u8::is_ascii_digit).count();
-        if digits > 9 {
-            return None;
-        }
-        let value = self.0[..digits].parse().ok()?;
-        self.0 = &self.0[digits..];
-        Some(Number { value, digits })
-    }
-
-    fn one_of(&mut self, letters: &[char]) -> Option<char> {
-        let next = self
-            .0
-            .chars()
-            .next()
-            .filter(|next| letters.contains(next))?;
-        self.0 = &self.0[next.len_utf8()..];
-        Some(next)
-    }
-
-    fn spaces(&mut self) {
-        self.0 = self.0.trim_start();
-    }
-
-    fn word(&mut self, words: &[&str]) -> Option<usize> {
-        let starts = |word: &&str| -> bool {
-            self.0
-                .get(..word.len())
-                .is_some_and(|start| start.eq_ignore_ascii_case(word))
-        };
-        let found = words.iter().position(starts)?;
-        self.0 = &self.0[words[found].len()..];
-        Some(found)
-    }
-
-    /// A month's number, from its English name or abbreviation, or from 1月.
-    fn month_name(&mut self) -> Option<u32> {
-        let letters = self.0.bytes().take_while(u8::is_ascii_alphabetic).count();
-        if letters < 3 {
-            let number = self.number()?;
-            return self.one_of(&['月']).map(|_| number.value);
-        }
-        let (word, rest) = self.0.split_at(letters);
-        self.0 = rest;
-        crate::english_month(&word.to_ascii_lowercase()).map(u32::from)
-    }
-
-    /// Year, month and day of a date whose month has a name. Nothing is consumed if it is none.
-    fn named_date(&mut self) -> Option<(u32, u32, u32)> {
-        /// As in Excel, years of two digits are from 1930 to 2029.
-        const PIVOT: u32 = 30;
-        let mut rest = Rest(self.0);
-        let gap =
-            |rest: &mut Rest<'_>| rest.0 = rest.0.trim_start_matches([' ', '-', '/', '.', ',']);
-        let before = rest.number();
-        gap(&mut rest);
-        let month = rest.month_name()?;
-        gap(&mut rest);
-        let first = before.or_else(|| rest.number())?;
-        gap(&mut rest);
-        let last = rest.number()?;
-        let date = match (first.digits, last.digits) {
-            (4, 1..=2) if before.is_some() => (first.value, month, last.value),
-            (1..=2, 4) => (last.value, month, first.value),
-            (1..=2, 2) => (
-                last.value + if last.value < PIVOT { 2000 } else { 1900 },
-                month,
-                first.value,
-            ),
-            _ => return None,
-        };
-        self.0 = rest.0;
-        Some(date)
-    }
-
-    /// 9:00, 09:00:00, 09.00.00 or 090000; seconds may have a fraction.
-    fn clock_digits(&mut self) -> Option<ClockTime> {
-        let Number { value, digits } = self.number()?;
-        let (hour, minute, second) = if digits == 6 {
-            (value / 10_000, value / 100 % 100, value % 100)
-        } else {
-            let separator = self.one_of(&[':', '.'])?;
-            let minute = self.number()?.value;
-            if self.one_of(&[separator]).is_none() {
-                let clock = ClockTime {
-                    hour: value,
-                    minute,
-                    ..ClockTime::default()
-                };
-                return (separator == ':').then_some(clock);
-            }
-            (value, minute, self.number()?.value)
-        };
-        let mut micros = 0;
-        if self.one_of(&['.']).is_some() {
-            let Number { value, digits } = self.number()?;
-            let nanos = value.checked_mul(10_u32.checked_pow(u32::try_from(9 - digits).ok()?)?)?;
-            micros = nanos / 1_000;
-        }
-        Some(ClockTime {
-            hour,
-            minute,
-            second,
-            micros,
-        })
-    }
-
-    /// Midnight where nothing follows the date. None: it is not understood.
-    fn clock(&mut self) -> Option<ClockTime> {
-        // DB2 writes 2026-01-05-09.00.00.
-        if self.0.matches('.').count() >= 2 {
-            self.one_of(&['-']);
-        }
-        if self.one_of(&['T', 't']).is_none() {
-            self.spaces();
-        }
-        let mut half = self.word(&["上午", "下午"]);
-        self.spaces();
-        if self.0.is_empty() && half.is_none() {
-            return Some(ClockTime::default());
-        }
-        let mut clock = self.clock_digits()?;
-        self.spaces();
-        half = half.or_else(|| self.word(&["AM", "PM"]));
-        self.spaces();
-        if let Some(half) = half {
-            if !(1..=12).contains(&clock.hour) {
-                return None;
-            }
-            clock.hour = clock.hour % 12 + if half == 1 { 12 } else { 0 };
-        }
-        Some(clock)
-    }
+    first
+        .checked_add(SignedDuration::from_millis(milliseconds))
+        .ok()
 }
 
 impl FromStr for UtcOffset {

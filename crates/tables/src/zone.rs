@@ -7,7 +7,6 @@ use interlock_record::{Span, Time};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
-use time::{Duration, PrimitiveDateTime};
 
 use crate::UtcOffset;
 
@@ -37,15 +36,15 @@ impl Zone {
 
     /// When the clocks show this. Where they change, the offset before the change applies, so that a
     /// row is not lost for the sake of an hour.
-    pub(crate) fn instant(&self, clock: PrimitiveDateTime) -> Option<Time> {
-        let second = Timestamp::from_second(clock.assume_utc().unix_timestamp());
-        let civil = second.map_or(DateTime::MAX, |it| Offset::UTC.to_datetime(it));
+    pub(crate) fn instant(&self, clock: DateTime) -> Option<Time> {
+        const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
         let (AmbiguousOffset::Unambiguous { offset }
         | AmbiguousOffset::Gap { before: offset, .. }
         | AmbiguousOffset::Fold { before: offset, .. }) =
-            self.0.to_ambiguous_timestamp(civil).offset();
-        let at = clock.checked_sub(Duration::seconds(offset.seconds().into()))?;
-        Time::from_micros(i64::try_from(at.assume_utc().unix_timestamp_nanos() / 1_000).ok()?)
+            self.0.to_ambiguous_timestamp(clock).offset();
+        // A `Timestamp` cannot hold the last day of the year 9999.
+        let micros = i64::try_from(clock.duration_since(EPOCH).as_micros()).ok()?;
+        Time::from_micros(micros - i64::from(offset.seconds()) * 1_000_000)
     }
 
     fn offset_micros(&self, at: Time) -> i64 {

@@ -74,7 +74,7 @@ pub(crate) struct Loan {
 }
 
 impl Loans {
-    /// Reads a table. Times without an offset are in `zone`.
+    /// Reads a table. Times without an offset are in `zone`, and `country` is the hint for its encoding.
     ///
     /// # Errors
     /// When any row cannot be read: leaving rows out would bias the result.
@@ -82,8 +82,13 @@ impl Loans {
         file: &str,
         source: impl Read + Seek + Send + 'static,
         zone: &Zone,
+        country: Country,
     ) -> Result<Self, FileErrors> {
-        let mut table = Table::open(file, source, &COLUMNS, &Options::default())?;
+        let options = Options {
+            country,
+            ..Options::default()
+        };
+        let mut table = Table::open(file, source, &COLUMNS, &options)?;
         let mut all = Vec::new();
         let mut mistakes = Mistakes::new(file);
         while let Some(entry) = table.next_entry()? {
@@ -160,7 +165,7 @@ impl Loan {
             return Err(format!("outcome: expected good or bad, got {outcome:?}"));
         }
         let subject = row
-            .value(SUBJECT)?
+            .key(SUBJECT)?
             .ok_or("subject: expected a borrower, got none")?;
         if is_masked(&subject) {
             return Err("subject: it is masked, so it would match no evidence".to_owned());

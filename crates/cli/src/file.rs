@@ -9,6 +9,7 @@ use std::path::Path;
 use flate2::read::MultiGzDecoder;
 pub(crate) use interlock_files::directory_of;
 use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
+use interlock_record::Country;
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_tables::{MAX_BYTES, decode};
 use interlock_text::{FileError, check_toml_limits};
@@ -28,15 +29,15 @@ pub(crate) fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u
     read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
 }
 
-/// The text of a TOML or JSON document, or of a key. It may be in any encoding that people's
-/// editors save, and loses its byte-order mark.
+/// The text of a TOML or JSON document, or of a key. It may be in UTF-8, UTF-16 or GB18030, and
+/// loses its byte-order mark.
 pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
-    decode_text(path, read_bytes_within(path, MAX_DOCUMENT_BYTES)?)
+    decode_text(path, &read_bytes_within(path, MAX_DOCUMENT_BYTES)?)
 }
 
 /// As [`read_text`], for evidence, which may be as large as a table.
 pub(crate) fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
-    decode_text(path, read_bytes(path)?)
+    decode_text(path, &read_bytes(path)?)
 }
 
 /// As [`read_text`], for a file that can only be TOML.
@@ -61,7 +62,7 @@ pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<Stri
     // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
     let bytes =
         read_unzipped(path, 2 * limit + 4).map_err(|error| unreadable(path, &error, limit))?;
-    let text = decode_text(path, bytes)?;
+    let text = decode_text(path, &bytes)?;
     if text.len() as u64 > limit {
         Err(too_large(path, limit))
     } else {
@@ -111,12 +112,13 @@ fn open_pipe(pipe: impl Read + 'static) -> io::Result<(Box<dyn Read>, u64)> {
     }
 }
 
-fn decode_text(path: &Path, bytes: Vec<u8>) -> anyhow::Result<String> {
-    let text = decode(bytes).map_err(|error| {
+fn decode_text(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
+    // Documents are read before a node could be asked for its country.
+    let text = decode(bytes, Country::default()).map_err(|error| {
         FileError::new(
             &path.display().to_string(),
             u32::try_from(error.line).unwrap_or(u32::MAX),
-            error.message.to_owned(),
+            error.to_string(),
         )
     })?;
     Ok(text)

@@ -129,6 +129,21 @@ named! {
 pub(crate) struct Qualifiers(u32);
 
 impl Field {
+    /// Whether the node stores its text, and compares it with that of later lists.
+    pub(crate) const fn is_key(self) -> bool {
+        matches!(
+            self,
+            Self::Loan
+                | Self::CaseRef
+                | Self::Contract
+                | Self::Application
+                | Self::LoanApplication
+                | Self::Reference
+                | Self::Group
+                | Self::Notice
+        )
+    }
+
     /// Whether it tells loans apart.
     pub(crate) const fn is_loan_number(self) -> bool {
         matches!(self, Self::Loan | Self::CaseRef)

@@ -4,14 +4,14 @@ use interlock_record::{
     Country, IdType, IdentifierError, has_card_check_digit, marked_as_bvn, normalise, normalise_in,
 };
 
-use crate::cell::plain_number;
+use crate::cell::{is_placeholder, plain_number};
 use crate::country::qualified;
 use crate::header::Column;
 use crate::mask::mask_identifiers;
 use crate::rounded::ends_in_zeros;
 use crate::row::Row;
 use crate::title::{folded, has_word};
-use crate::{Cause, CauseKind, cause};
+use crate::{Cause, Detail, Place, cause};
 
 const ID_NUMBER_TITLES: &[&str] = &[
     "身份证号",
@@ -338,7 +338,7 @@ impl Row<'_> {
         column: IdType,
         place: usize,
     ) -> Result<Option<(IdType, String)>, Cause> {
-        let Some(value) = self.value_at(place)? else {
+        let Some(value) = self.key_at(place)?.filter(|it| !is_placeholder(it)) else {
             return Ok(None);
         };
         let value = if column == IdType::Device {
@@ -401,14 +401,13 @@ impl Row<'_> {
             Some(Some(id_type)) => Ok(id_type),
             // Lenders have their own codes.
             None if self.is_id_number(number) => Ok(IdType::IdNumber),
-            _ => Err(cause!(
-                DocumentType,
-                "{} {:?}: this document type is not supported, so {} does not identify a borrower",
-                self.header.name(type_place),
-                mask_identifiers(&text),
-                self.header.name(place)
-            )
-            .quoting(self.header.name(type_place))),
+            _ => {
+                let title = self.header.name(type_place);
+                let cell = format!("{title} {:?}", mask_identifiers(&text));
+                Err(cause!(DocumentType, title = self.header.name(place))
+                    .at(Place::Cell(title.into()))
+                    .with(Detail::Cell(cell.into())))
+            }
         }
     }
 
@@ -464,27 +463,17 @@ fn is_hashed(value: &str) -> bool {
 
 /// Why a value is only what is left of an identifier.
 fn unusable(id_type: IdType, value: &str) -> Option<Cause> {
-    const MASKED: Cause = Cause::fixed(
-        CauseKind::Masked,
-        "this value is masked, and the whole identifier is needed: export it without masking",
-    );
     if id_type == IdType::Device {
-        return value.contains("***").then_some(MASKED);
+        return value.contains("***").then(|| cause!(Masked));
     }
     // Shorter cards end in zeros by chance; they are judged as a column.
     let is_long_card = id_type == IdType::BankCard && value.len() >= 18;
     if is_hashed(value) {
-        Some(cause!(
-            Hashed,
-            "this value is hashed or encrypted, and the identifier itself is needed: export it as plain text"
-        ))
+        Some(cause!(Hashed))
     } else if is_masked(value) {
-        Some(MASKED)
+        Some(cause!(Masked))
     } else if is_long_card && ends_in_zeros(value) && !has_card_check_digit(value) {
-        Some(cause!(
-            Rounded,
-            "a spreadsheet has rounded this number after 15 digits: format the column as text, and take the numbers from their source again"
-        ))
+        Some(cause!(RoundedCard))
     } else {
         None
     }

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
+use encoding_rs::UTF_8;
 use interlock_record::Country;
 use interlock_text::FileError;
 
-use crate::decode::Script;
 use crate::limits::Limits;
 use crate::mistakes::FileErrors;
-use crate::{Cause, TableError};
+use crate::{Cause, TableError, cause};
 
 /// The user's choices where a file does not speak for itself.
 #[derive(Debug, Clone, Default)]
@@ -29,25 +29,12 @@ pub struct Options {
     pub has_decimal_comma: bool,
     /// Whether hidden rows count.
     pub hidden_rows: HiddenRows,
-    /// The country of identity numbers and phones that name none.
+    /// The country of identity numbers and phones that name none. It is also the hint for the encoding.
     pub country: Country,
     /// How large the file may be.
     pub limits: Limits,
     /// The columns that the caller compares with the others.
     pub checks: Option<Checks>,
-}
-
-impl Options {
-    /// The script to expect, by the lender's country and the titles that the user has listed.
-    pub(crate) fn script(&self) -> Script {
-        let mut titles = self.titles.iter().map(|it| &it.0).chain(&self.ignored);
-        let is_foreign = |it: char| it.is_alphabetic() && it.len_utf8() == 2;
-        if self.country != Country::CHINA || titles.any(|it| it.contains(is_foreign)) {
-            Script::Other
-        } else {
-            Script::Chinese
-        }
-    }
 }
 
 /// Columns whose titles vary too much to be listed, and of which a table may have several. They play
@@ -81,6 +68,17 @@ pub struct Layout {
     pub separator: Option<char>,
     /// Every non-empty sheet. A text file has one.
     pub sheets: Vec<SheetLayout>,
+}
+
+impl Layout {
+    /// What to add to a refusal of the file's titles, which may be garbled.
+    pub fn encoding_note(&self) -> Option<Cause> {
+        self.encoding.and_then(encoding_note)
+    }
+}
+
+pub(crate) fn encoding_note(encoding: &'static str) -> Option<Cause> {
+    (encoding != UTF_8.name()).then(|| cause!(Encoding, encoding))
 }
 
 /// A format that can be read.

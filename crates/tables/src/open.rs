@@ -2,12 +2,11 @@
 
 use interlock_record::Country;
 
-use crate::cause;
 use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number};
 use crate::country::resembles;
 use crate::header::{Header, NoHeader};
 use crate::identifiers::identifier_columns;
-use crate::layout::{OpenError, OpenObstacle, Options, Remedy};
+use crate::layout::{OpenError, OpenObstacle, Options, Remedy, encoding_note};
 use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
 use crate::matcher::{Matcher, score};
 use crate::moment::{UtcOffset, moment};
@@ -15,6 +14,7 @@ use crate::names::sheet_named;
 use crate::source::{Record, read_failed};
 use crate::text::{Dialect, Lines};
 use crate::workbook::Sheet;
+use crate::{Detail, cause};
 
 /// What may be between the cells of a text file, the usual first. Hive writes U+0001.
 pub(crate) const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '\u{1}'];
@@ -79,7 +79,7 @@ impl Opener<'_, '_> {
                 return Err(OpenError::new(
                     self.file,
                     row.line,
-                    cause!(TooManyColumns, "expected at most {MAX_COLUMNS} columns"),
+                    cause!(TooManyColumns, count = MAX_COLUMNS),
                 ));
             }
 
@@ -105,7 +105,13 @@ impl Opener<'_, '_> {
                 separator = terminator;
                 Header::of_list(self.matcher.columns)
             }
-            Err(no_header) => return Err(self.no_header(None, no_header)),
+            Err(no_header) => {
+                let mut refusal = self.no_header(None, no_header);
+                if let Some(note) = encoding_note(lines.guess.encoding.name()) {
+                    *refusal.error.cause = refusal.error.cause.clone().and(&note);
+                }
+                return Err(refusal);
+            }
         };
         let dialect = Dialect {
             separator,
@@ -124,7 +130,11 @@ impl Opener<'_, '_> {
         let names: Vec<&str> = sheets.iter().map(|sheet| sheet.name.as_str()).collect();
         let wanted = self.matcher.options.sheets.iter().map(|name| {
             sheet_named(&names, name).map(str::to_owned).ok_or_else(|| {
-                let message = cause!(WhichSheet, "expected a sheet {name:?}, got {names:?}");
+                let message = cause!(
+                    NoSuchSheet,
+                    name = format!("{name:?}"),
+                    names = format!("{names:?}")
+                );
                 OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet)
             })
         });
@@ -151,11 +161,11 @@ impl Opener<'_, '_> {
             let sheet = &sheets[index];
             if let Some((line, cell)) = &sheet.stray {
                 let message = cause!(
-                    TooManyColumns,
-                    "sheet {:?}: cell {cell} is beyond the first {MAX_COLUMNS} columns: delete it",
-                    sheet.name
-                )
-                .quoting(format!("{}!{cell}", sheet.name));
+                    StrayCell,
+                    sheet = format!("{:?}", sheet.name),
+                    cell,
+                    count = MAX_COLUMNS
+                );
                 return Err(OpenError::new(self.file, *line, message));
             }
 
@@ -254,15 +264,8 @@ impl Opener<'_, '_> {
         });
         let names: Vec<String> = rivals.map(|index| sheets[index].name.clone()).collect();
         if names.len() > 1 {
-            let message = cause!(
-                WhichSheet,
-                "expected one sheet with this table, but {} have it: save the one that counts in a file of its own",
-                names
-                    .iter()
-                    .map(|it| format!("{it:?}"))
-                    .collect::<Vec<_>>()
-                    .join(" and ")
-            );
+            let quoted: Vec<_> = names.iter().map(|it| format!("{it:?}")).collect();
+            let message = cause!(WhichSheet, names = quoted.join(", "));
             let error = OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet);
             return Err(OpenError {
                 obstacle: Some(OpenObstacle::RivalSheets(names)),
@@ -327,10 +330,11 @@ impl Opener<'_, '_> {
             ..
         }: NoHeader,
     ) -> OpenError {
-        let sheet = sheet
-            .map(|name| format!("sheet {name:?}: "))
-            .unwrap_or_default();
-        let error = OpenError::new(self.file, line, cause.reworded(format!("{sheet}{cause}")));
+        let cause = match sheet {
+            Some(name) => cause.with(Detail::Sheet(format!("{name:?}").into())),
+            None => *cause,
+        };
+        let error = OpenError::new(self.file, line, cause);
         OpenError {
             obstacle,
             ..error.with(Remedy::MapColumn)
@@ -338,10 +342,7 @@ impl Opener<'_, '_> {
     }
 
     fn nothing(&self) -> OpenError {
-        let cause = cause!(
-            NoRows,
-            "expected a table, got no visible sheet with anything in it"
-        );
+        let cause = cause!(NoTable);
         OpenError::new(self.file, 1, cause)
     }
 }

@@ -20,6 +20,8 @@ const MAX_SAMPLES: usize = 3;
 pub struct Outline<'a> {
     /// Every non-empty sheet. A text file has one.
     pub sheets: Vec<SheetOutline>,
+    /// The encoding of a text file.
+    pub encoding: Option<&'static str>,
     /// The table, or why the options do not suffice to read it.
     pub table: Result<Table<'a>, OpenError>,
 }
@@ -78,8 +80,13 @@ impl<'a> Outline<'a> {
                 outline.collect()
             }
         };
+        let encoding = match &content {
+            Content::Text(_, lines) => Some(lines.guess.encoding.name()),
+            Content::Workbook(..) => None,
+        };
         Ok(Self {
             sheets,
+            encoding,
             table: Table::open_as(file, content, columns, options, Shape::Table),
         })
     }

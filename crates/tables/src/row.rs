@@ -5,6 +5,7 @@ use interlock_record::{Country, IdType, find_identifier};
 
 use crate::Zone;
 use crate::cell::{clean, damage, is_placeholder};
+use crate::decode::Guess;
 use crate::header::{Column, Header};
 use crate::limits::MAX_CELL_BYTES;
 use crate::moment::{Moment, is_no_date, moment};
@@ -25,6 +26,8 @@ pub struct Row<'a> {
     pub document_type: Option<IdType>,
     /// Whether the caller knows that its identity number is a Nigerian Bank Verification Number.
     pub has_bvn: bool,
+    /// The encoding of a text file.
+    pub(crate) guess: Option<Guess>,
     pub(crate) record: &'a StringRecord,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],
@@ -56,21 +59,44 @@ impl<'a> Row<'a> {
         let text = clean(self.record.get(place).unwrap_or_default());
         let refused = |cause: Cause| Err(cause.under(self.header.name(place)));
         if text.len() > MAX_CELL_BYTES {
-            return refused(cause!(
-                TooLong,
-                "expected at most {MAX_CELL_BYTES} bytes, got {}",
-                text.len()
-            ));
+            return refused(cause!(TooLong, most = MAX_CELL_BYTES, length = text.len()));
         }
         if text.contains(['\n', '\r']) {
-            let name = self.header.name(place);
-            let cause = cause!(
-                Quote,
-                "{name}: expected one line: is a quotation mark not closed?"
-            );
-            return Err(cause.in_field(name));
+            return refused(cause!(Quote));
+        }
+        if let Some(guess) = self.guess
+            && text.contains(char::REPLACEMENT_CHARACTER)
+        {
+            let encoding = guess.encoding.name();
+            return refused(cause!(BrokenText).and(&cause!(Encoding, encoding)));
         }
         damage(&text).map_or_else(|| Ok((!text.is_empty()).then(|| text.to_string())), refused)
+    }
+
+    /// As [`Self::text_at`], for a loan number or another key, which must be the same in every list.
+    ///
+    /// # Errors
+    /// Also when another guess of the file's encoding would give another key.
+    pub fn key_at(&self, place: usize) -> Result<Option<String>, Cause> {
+        let text = self.text_at(place)?;
+        if let (Some(key), Some(guess)) = (&text, self.guess)
+            && !(guess.is_reliable || key.is_ascii() || is_placeholder(key))
+        {
+            let encoding = guess.encoding.name();
+            return Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)));
+        }
+        Ok(text)
+    }
+
+    /// As [`Self::value`], for a key.
+    ///
+    /// # Errors
+    /// As [`Self::key_at`].
+    pub fn key(&self, column: usize) -> Result<Option<String>, Cause> {
+        let Some(place) = self.header.place(column) else {
+            return Ok(None);
+        };
+        Ok(self.key_at(place)?.filter(|key| !is_placeholder(key)))
     }
 
     /// As [`Self::text`], but a placeholder such as `NULL`, `\N`, `-` or 无 is nothing.
@@ -93,7 +119,7 @@ impl<'a> Row<'a> {
     /// Also when it is empty.
     pub fn required(&self, column: usize) -> Result<String, Cause> {
         let name = self.columns[column].name;
-        let missing = || cause!(Empty, "expected a value, got an empty cell").under_field(name);
+        let missing = || cause!(Empty).under(name);
         self.text(column)?.ok_or_else(missing)
     }
 
@@ -111,12 +137,8 @@ impl<'a> Row<'a> {
         moment(&text, zone)
             .map(Some)
             .map_err(|error| match find_identifier(&text) {
-                Some(_) => cause!(
-                    HasIdentifier,
-                    "expected a date, got an identifier: are the columns shifted?"
-                )
-                .under_field(name),
-                None => cause!(BadDate, "{error}").under_field(name),
+                Some(_) => cause!(HasIdentifier).under(name),
+                None => Cause::from(&error).under(name),
             })
     }
 

@@ -1,17 +1,17 @@
 //! Tells a file's format from its content, and unpacks it.
 
-use std::io::{self, Cursor, Read, Seek};
+use std::io::{self, BufReader, Cursor, Read, Seek};
 
 use csv::StringRecord;
 use flate2::read::MultiGzDecoder;
 use zip::ZipArchive;
 
-use crate::decode::{BadText, Rewind, detect};
+use crate::decode::Guess;
 use crate::layout::{Format, OpenError, Options};
 use crate::limits::{Limits, size};
 use crate::text::Lines;
 use crate::workbook::{self, Sheet};
-use crate::{Cause, CauseKind, cause};
+use crate::{Cause, cause, msg};
 
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
@@ -43,7 +43,7 @@ pub(crate) struct Record {
     pub cells: StringRecord,
     pub is_hidden: bool,
     /// Why its cells could not be told apart.
-    pub fault: Option<&'static Cause>,
+    pub fault: Option<Cause>,
 }
 
 /// What a file holds.
@@ -62,7 +62,7 @@ struct Input {
     is_gzip: bool,
 }
 
-impl Rewind for Input {
+impl Input {
     fn restart(&mut self) -> io::Result<Box<dyn Read + '_>> {
         self.source.rewind()?;
         let source = &mut self.source;
@@ -72,9 +72,7 @@ impl Rewind for Input {
             Box::new(source)
         })
     }
-}
 
-impl Input {
     fn into_stream(self) -> io::Result<Box<dyn Read + Send>> {
         let Self {
             mut source,
@@ -103,7 +101,6 @@ impl Input {
 /// Why a file cannot be opened.
 enum Unreadable {
     Io(io::Error),
-    Text(BadText),
     Other(Cause),
 }
 
@@ -115,10 +112,7 @@ impl From<io::Error> for Unreadable {
 
 impl From<zip::result::ZipError> for Unreadable {
     fn from(error: zip::result::ZipError) -> Self {
-        Self::Other(cause!(
-            Damaged,
-            "this XLSX or zip file is damaged, incomplete or encrypted: {error}"
-        ))
+        Self::Other(cause!(Damaged, error))
     }
 }
 
@@ -133,11 +127,6 @@ pub(crate) fn open(
 ) -> Result<Content, OpenError> {
     content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
         Unreadable::Io(error) => OpenError::new(file, 1, read_failed(&error)),
-        Unreadable::Text(bad) => OpenError::new(
-            file,
-            bad.line,
-            Cause::fixed(CauseKind::Encoding, bad.message),
-        ),
         Unreadable::Other(message) => OpenError::new(file, 1, message),
     })
 }
@@ -153,7 +142,7 @@ fn content(
     let limits = options.limits;
     let too_large = || {
         let limit = size(limits.bytes);
-        Unreadable::Other(cause!(TooLarge, "expected at most {limit}: split the file"))
+        Unreadable::Other(cause!(TooLarge, size = limit))
     };
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
@@ -187,9 +176,16 @@ fn content(
     if size > limits.bytes {
         return Err(too_large());
     }
-    let encoding = detect(&mut input, options.script())?.map_err(Unreadable::Text)?;
-    let mut lines = Lines::new(input.into_stream()?, encoding, size);
-    match markup(&lines.beginning()?) {
+    let guess = Guess::read(BufReader::new(input.restart()?), options.country)?;
+    let mut lines = Lines::new(input.into_stream()?, guess, size);
+    let beginning = lines.beginning()?;
+    // UTF-16 without a byte-order mark has a zero beside the end of its first line.
+    let (first, rest) = beginning.split_once('\n').unwrap_or_default();
+    if first.ends_with('\0') || rest.starts_with('\0') {
+        let encoding = guess.encoding.name();
+        return Err(Unreadable::Other(cause!(NotText, encoding)));
+    }
+    match markup(&beginning) {
         Some(name) => Err(other_format(name)),
         None => Ok(Content::Text(as_text, Box::new(lines))),
     }
@@ -236,19 +232,15 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
             zip.by_index(index)?.read_to_end(&mut inner)?;
             content(Box::new(Cursor::new(inner)), Format::ZippedCsv, options)
         }
-        _ => Err(Unreadable::Other(cause!(
-            OtherFormat,
-            "expected one table, got a zip archive that holds something else or several files: unpack it"
-        ))),
+        _ => Err(Unreadable::Other(cause!(OtherArchive))),
     }
 }
 
 fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Unreadable> {
     if bytes > limits.unpacked_bytes {
         return Err(Unreadable::Other(cause!(
-            TooLarge,
-            "expected at most {} after unpacking: save the table as CSV, or split it",
-            size(limits.unpacked_bytes)
+            TooLargeUnpacked,
+            size = size(limits.unpacked_bytes)
         )));
     }
     Ok(())
@@ -280,12 +272,13 @@ fn markup(beginning: &str) -> Option<&'static str> {
 }
 
 pub(crate) fn read_failed(error: &io::Error) -> Cause {
-    cause!(Damaged, "cannot read the file: {error}")
+    cause!(Unreadable, error)
 }
 
 fn other_format(name: &str) -> Unreadable {
-    Unreadable::Other(cause!(
-        OtherFormat,
-        "expected CSV, XLSX or XLS, got {name}: save or export the table as XLSX or CSV"
-    ))
+    Unreadable::Other(
+        cause!(OtherFormat)
+            .got(name)
+            .advise(msg!(advice_other_format)),
+    )
 }

@@ -13,7 +13,7 @@ use crate::open::{Opener, Part, Role, Rows, Shape};
 use crate::row::Row;
 use crate::source::{self, Content, Record};
 use crate::survey::{Summary, Survey};
-use crate::{Cause, TableError, cause};
+use crate::{Cause, TableError, cause, msg};
 
 /// A table whose header has been found.
 pub struct Table<'a> {
@@ -91,10 +91,10 @@ impl<'a> Table<'a> {
         if let Some((title, name)) = options.titles.iter().find(|it| !names.contains(&&*it.1)) {
             let message = cause!(
                 UnknownField,
-                "cannot read {title:?} as {name:?}: expected one of {}",
-                names.join(", ")
-            )
-            .quoting(title.as_str());
+                title = format!("{title:?}"),
+                name = format!("{name:?}"),
+                names = names.join(", ")
+            );
             return Err(OpenError::new(file, 1, message));
         }
 
@@ -109,7 +109,9 @@ impl<'a> Table<'a> {
         };
 
         let (encoding, separator) = match parts.first().map(|part| &part.rows) {
-            Some(Rows::Text(lines, dialect)) => (Some(lines.encoding.name()), dialect.separator),
+            Some(Rows::Text(lines, dialect)) => {
+                (Some(lines.guess.encoding.name()), dialect.separator)
+            }
             _ => (None, None),
         };
         let sheets = parts
@@ -155,8 +157,9 @@ impl<'a> Table<'a> {
                     let titles = [read, other].map(|place| &header.titles[*place]);
                     let message = cause!(
                         DuplicateColumn,
-                        "expected one column {:?}, got {titles:?}: keep one of them",
-                        column.name
+                        name = format!("{:?}", column.name),
+                        titles = format!("{titles:?}"),
+                        letters = None::<&str>
                     );
                     return Err(TableError::new(file, header.lines.1, message).into());
                 }
@@ -217,10 +220,7 @@ impl<'a> Table<'a> {
                 Some(Outcome::Data) => return Ok(Some(self.row())),
                 Some(Outcome::Refused(message)) => message,
                 Some(Outcome::Skipped(Skip::Hidden)) => {
-                    cause!(
-                        Hidden,
-                        "this row is hidden or filtered out: show it, or delete it"
-                    )
+                    cause!(Hidden)
                 }
                 Some(Outcome::Skipped(_)) => continue,
             };
@@ -256,19 +256,18 @@ impl<'a> Table<'a> {
             ..Summary::default()
         };
 
-        for (count, what) in [(refused, "refused"), (hidden, "hidden or filtered out")] {
-            let rows = if count == 1 { "row is" } else { "rows are" };
-            summary
-                .gaps
-                .extend((count > 0).then(|| cause!(Counted, "{count} {rows} {what}")));
+        if refused > 0 {
+            summary.gaps.push(cause!(RefusedRows, count = refused));
+        }
+        if hidden > 0 {
+            summary.gaps.push(cause!(HiddenRows, count = hidden));
         }
 
         for (part, survey) in &self.parts {
             if let (Role::Missed | Role::Refused, Some(name)) = (part.role, &part.name) {
-                summary.gaps.push(cause!(
-                    OtherSheet,
-                    "sheet {name:?} is not read, and may hold rows of the table"
-                ));
+                summary
+                    .gaps
+                    .push(cause!(MissedSheet, name = format!("{name:?}")));
             }
             for unread in survey.unread(&part.header) {
                 match summary
@@ -304,7 +303,12 @@ impl<'a> Table<'a> {
     }
 
     fn row(&self) -> Row<'_> {
-        let (Part { name, header, .. }, _) = &self.parts[self.current];
+        let (
+            Part {
+                name, header, rows, ..
+            },
+            _,
+        ) = &self.parts[self.current];
         let Record { line, cells, .. } = &self.record;
         Row {
             line: *line,
@@ -313,6 +317,10 @@ impl<'a> Table<'a> {
             country: self.matcher.options.country,
             document_type: None,
             has_bvn: false,
+            guess: match rows {
+                Rows::Text(lines, _) => Some(lines.guess),
+                Rows::Sheet(_) => None,
+            },
             record: cells,
             header,
             columns: self.matcher.columns,
@@ -361,10 +369,7 @@ impl<'a> Table<'a> {
             };
             let most = self.matcher.options.limits.rows;
             if has_row && self.counts.all() == most {
-                return Err(cause!(
-                    TooManyRows,
-                    "expected at most {most} rows: split the file"
-                ));
+                return Err(cause!(TooManyRows, count = most));
             }
             if has_row {
                 return Ok(true);
@@ -383,8 +388,7 @@ impl<'a> Table<'a> {
             Role::Skipped | Role::PassedOver | Role::Missed => Outcome::Skipped(Skip::OtherSheet),
             Role::Refused => Outcome::Refused(cause!(
                 OtherSheet,
-                "sheet {:?} may hold rows of the table, but does not have its header: move them to the table's sheet, or choose the sheets to read",
-                part.name.as_deref().unwrap_or_default()
+                name = format!("{:?}", part.name.as_deref().unwrap_or_default())
             )),
         };
         if outcome == Outcome::Data && is_other_header(&self.record, &self.matcher) {
@@ -401,20 +405,14 @@ impl<'a> Table<'a> {
             Outcome::Data | Outcome::Refused(_) if is_left_out => Outcome::Skipped(Skip::Hidden),
             Outcome::Data if self.other_header.is_some() => Outcome::Refused(cause!(
                 OtherTable,
-                "another table with other columns begins on line {}: move it to a file of its own",
-                self.other_header.unwrap_or_default()
+                line = self.other_header.unwrap_or_default()
             )),
             Outcome::Data if is_ragged => {
-                let hint = if cells.len() > width {
-                    ": put quotation marks around a cell that contains the separator"
-                } else {
-                    ""
-                };
-                Outcome::Refused(cause!(
-                    Fields,
-                    "expected {width} fields as in the header, got {}{hint}",
-                    cells.len()
-                ))
+                let mut cause = cause!(Fields, expected = width, count = cells.len());
+                if cells.len() > width {
+                    cause = cause.advise(msg!(advice_quote_separator));
+                }
+                Outcome::Refused(cause)
             }
             outcome => outcome,
         }

@@ -4,34 +4,30 @@
 //! on the next line only if it closes properly and what it encloses is not rows of the table.
 
 use std::collections::VecDeque;
-use std::io::{self, Read};
+use std::io::{self, BufRead as _, BufReader, Read};
+use std::string::FromUtf8Error;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
-use encoding_rs::Encoding;
+use encoding_rs_io::{DecodeReaderBytes, DecodeReaderBytesBuilder};
 
+use crate::cause;
 use crate::cell::is_blank;
-use crate::decode::{Chunks, Decoded};
+use crate::decode::Guess;
 use crate::limits::{MAX_HEAD_ROWS, MAX_ROW_BYTES};
 use crate::source::Record;
-use crate::{Cause, CauseKind};
 
 /// The most lines of one row.
 const MAX_LINES_PER_ROW: usize = 1_000;
 
-static UNCLOSED: Cause = Cause::fixed(
-    CauseKind::Quote,
-    "a quotation mark opens a cell and is not closed on this line: close it or remove it",
-);
-static TOO_LONG: Cause = Cause::fixed(CauseKind::TooLong, "expected a line of at most 1 MiB");
-
 /// The lines of a text, with look-ahead.
 pub(crate) struct Lines {
-    chunks: Chunks<Box<dyn Read + Send>>,
-    pub encoding: &'static Encoding,
+    /// Invalid bytes become the replacement character.
+    text: BufReader<DecodeReaderBytes<Counted, Vec<u8>>>,
+    pub guess: Guess,
+    /// How many bytes of the file have been read, and how many it has.
+    position: Arc<AtomicU64>,
     size: u64,
-    /// Decoded text; what precedes `start` has been split into lines.
-    text: String,
-    start: usize,
-    is_at_end: bool,
     /// Lines that have been split off and not consumed. An overlong one is cut just beyond the limit.
     ahead: VecDeque<String>,
     consumed: u64,
@@ -47,18 +43,20 @@ pub(crate) struct Dialect {
 }
 
 impl Lines {
-    pub(crate) fn new(
-        reader: Box<dyn Read + Send>,
-        encoding: &'static Encoding,
-        size: u64,
-    ) -> Self {
+    pub(crate) fn new(file: Box<dyn Read + Send>, guess: Guess, size: u64) -> Self {
+        let position = Arc::new(AtomicU64::new(0));
+        let counted = Counted {
+            file,
+            position: Arc::clone(&position),
+        };
+        let text = DecodeReaderBytesBuilder::new()
+            .encoding(Some(guess.encoding))
+            .build(counted);
         Self {
-            chunks: Chunks::new(reader, encoding),
-            encoding,
+            text: BufReader::new(text),
+            guess,
+            position,
             size,
-            text: String::new(),
-            start: 0,
-            is_at_end: false,
             ahead: VecDeque::new(),
             consumed: 0,
         }
@@ -66,7 +64,7 @@ impl Lines {
 
     /// The bytes read so far, and all bytes.
     pub(crate) fn progress(&self) -> (u64, u64) {
-        (self.chunks.position, self.size)
+        (self.position.load(Ordering::Relaxed), self.size)
     }
 
     /// The first lines, without consuming them.
@@ -118,13 +116,13 @@ impl Lines {
         let mut splitter = Splitter::new(dialect.separator);
         splitter.feed(&self.ahead[at], record);
         if self.ahead[at].len() > MAX_ROW_BYTES {
-            record.fault = Some(&TOO_LONG);
+            record.fault = Some(cause!(LineTooLong));
         } else if !splitter.is_open {
             return Ok(1);
         } else if let Some(count) = self.continue_row(at, dialect, splitter, record)? {
             return Ok(count);
         } else {
-            record.fault = Some(&UNCLOSED);
+            record.fault = Some(cause!(UnclosedQuote));
         }
         record.cells.clear();
         let cells = self.ahead[at].split(|letter| Some(letter) == dialect.separator);
@@ -189,34 +187,56 @@ impl Lines {
         Ok(true)
     }
 
+    /// Reads a line that ends with LF, CRLF or CR.
     fn read_line(&mut self) -> io::Result<Option<String>> {
-        let mut line = String::new();
+        let mut line = Vec::new();
         loop {
-            let rest = &self.text[self.start..];
-            let end = rest.bytes().position(|byte| byte == b'\n' || byte == b'\r');
-            let length = end.unwrap_or(rest.len());
-            if line.len() <= MAX_ROW_BYTES {
-                line.push_str(&rest[..length]);
-            }
-            self.start += length;
-            // A carriage return at the end of a piece may be followed by a line feed in the next.
-            let rest = &rest[length..];
-            if end.is_some() && (rest != "\r" || self.is_at_end) {
-                self.start += if rest.starts_with("\r\n") { 2 } else { 1 };
-                return Ok(Some(line));
-            }
-            if self.is_at_end {
+            let text = self.text.fill_buf()?;
+            if text.is_empty() {
+                let (position, size) = self.progress();
+                if position != size {
+                    return Err(io::Error::other("it changed while it was being read"));
+                }
                 // DOS programs end a file with Ctrl-Z.
-                return Ok((!line.is_empty() && line != "\u{1a}").then_some(line));
+                if line.is_empty() || line == b"\x1a" {
+                    return Ok(None);
+                }
+                break;
             }
-            self.text.drain(..self.start);
-            self.start = 0;
-            let state = self.chunks.append_to(&mut self.text)?;
-            self.is_at_end = state != Decoded::More;
-            if self.is_at_end && self.chunks.position != self.size {
-                return Err(io::Error::other("it changed while it was being read"));
+
+            let end = text.iter().position(|byte| matches!(byte, b'\n' | b'\r'));
+            let length = end.unwrap_or(text.len());
+            if line.len() <= MAX_ROW_BYTES {
+                line.extend_from_slice(&text[..length]);
             }
+            let Some(&ending) = text.get(length) else {
+                self.text.consume(length);
+                continue;
+            };
+            self.text.consume(length + 1);
+            if ending == b'\r' && self.text.fill_buf()?.starts_with(b"\n") {
+                self.text.consume(1);
+            }
+            break;
         }
+
+        // Only an overlong line can be cut within a character.
+        let cut = |error: FromUtf8Error| String::from_utf8_lossy(error.as_bytes()).into_owned();
+        Ok(Some(String::from_utf8(line).unwrap_or_else(cut)))
+    }
+}
+
+/// Counts the bytes that are read, because the decoder gives no access to its reader.
+struct Counted {
+    file: Box<dyn Read + Send>,
+    position: Arc<AtomicU64>,
+}
+
+impl Read for Counted {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.file.read(buffer)?;
+        self.position.fetch_add(count as u64, Ordering::Relaxed);
+        Ok(count)
     }
 }
 

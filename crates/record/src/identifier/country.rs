@@ -65,6 +65,14 @@ impl Country {
         self.0
     }
 
+    /// Its two letters, if it has any.
+    pub fn short_code(self) -> Option<&'static str> {
+        BY_CODE
+            .iter()
+            .find(|(code, country)| code.len() == 2 && **country == self)
+            .map(|(code, _)| *code)
+    }
+
     /// Whether its identity numbers are validated against a published format.
     pub fn has_scheme(self) -> bool {
         self == Self::CHINA || Self::with_schemes().any(|country| country == self)

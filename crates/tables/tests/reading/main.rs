@@ -1,6 +1,7 @@
 //! Files as people save them, and how each row and column is accounted for.
 
 mod columns;
+mod encodings;
 mod lists;
 mod outline;
 mod strict;
@@ -116,6 +117,7 @@ fn refusal(bytes: impl Into<Vec<u8>>) -> String {
 
 /// The loan, its identifiers (A and B by name) and its days.
 fn values(row: &Row<'_>) -> Result<String, String> {
+    row.key(LOAN)?;
     let mut values = vec![row.required(LOAN)?];
     values.extend(
         row.identifiers()?

@@ -207,27 +207,6 @@ proptest::proptest! {
 }
 
 #[test]
-fn a_character_that_is_cut_off_costs_at_most_its_row() {
-    for encoding in [encoding_rs::UTF_8, encoding_rs::GB18030] {
-        let whole = |text: &str| encoding.encode(text).0.into_owned();
-        let cut = |text: &str| whole(text).split_last().expect("a byte").1.to_vec();
-        let parts = [
-            cut("借据号,备注\n1,电话无人接听\n2,电话无人接听"),
-            cut("\n借三"),
-            whole(",\n"),
-        ];
-        let file = read(parts.concat());
-        file.has_rows(&[
-            "1: (header)",
-            "2: 1",
-            "3: 2",
-            "4! 借据号: a character is cut off",
-        ]);
-        assert_eq!(file.layout.encoding, Some(encoding.name()));
-    }
-}
-
-#[test]
 fn times_without_colons_are_read() {
     for time in [
         "20261120143000",

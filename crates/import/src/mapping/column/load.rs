@@ -28,6 +28,8 @@ impl Column {
             && let Some(plain) = label.notation.without_exponent(raw)
         {
             Ok(plain)
+        } else if field.is_key() {
+            row.key_at(index).map(Option::unwrap_or_default)
         } else {
             row.text_at(index).map(Option::unwrap_or_default)
         };

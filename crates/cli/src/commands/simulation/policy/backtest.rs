@@ -119,7 +119,8 @@ impl BacktestCommand {
 
         let source = self.source()?;
         let name = self.loans.display().to_string();
-        let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), &self.zone()?)?;
+        let table = Cursor::new(read_bytes(&self.loans)?);
+        let mut loans = Loans::read(&name, table, &self.zone()?, self.country)?;
         loans
             .warnings
             .iter()

@@ -17,7 +17,7 @@ use crate::workbook::Sheet;
 use crate::{Detail, cause};
 
 /// What may be between the cells of a text file, the usual first. Hive writes U+0001.
-pub(crate) const SEPARATORS: [char; 6] = [',', ';', '\t', '|', '，', '\u{1}'];
+pub(crate) const SEPARATORS: [char; 5] = [',', ';', '\t', '|', '\u{1}'];
 
 /// What a file is expected to be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Splits a text file into rows as it is streamed.
 //!
-//! A CSV library would let an unclosed quotation mark swallow the rows below it. Here a cell continues
-//! on the next line only if it closes properly and what it encloses is not rows of the table.
+//! The CSV parser gets one line at a time, so that an unclosed quotation mark cannot swallow the rows
+//! below it: a cell continues on the next line only if it closes properly and encloses no rows.
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead as _, BufReader, Read};
@@ -9,6 +9,8 @@ use std::string::FromUtf8Error;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use csv::StringRecord;
+use csv_core::{ReadRecordResult, ReaderBuilder};
 use encoding_rs_io::{DecodeReaderBytes, DecodeReaderBytesBuilder};
 
 use crate::cause;
@@ -31,6 +33,7 @@ pub(crate) struct Lines {
     /// Lines that have been split off and not consumed. An overlong one is cut just beyond the limit.
     ahead: VecDeque<String>,
     consumed: u64,
+    parser: Parser,
 }
 
 /// How lines are split into cells.
@@ -59,6 +62,7 @@ impl Lines {
             size,
             ahead: VecDeque::new(),
             consumed: 0,
+            parser: Parser::new(None),
         }
     }
 
@@ -112,14 +116,16 @@ impl Lines {
     fn split_row(&mut self, at: usize, dialect: Dialect, record: &mut Record) -> io::Result<usize> {
         record.line = self.consumed + at as u64 + 1;
         record.fault = None;
-        record.cells.clear();
-        let mut splitter = Splitter::new(dialect.separator);
-        splitter.feed(&self.ahead[at], record);
+        self.parser.restart(dialect.separator);
+
         if self.ahead[at].len() > MAX_ROW_BYTES {
             record.fault = Some(cause!(LineTooLong));
-        } else if !splitter.is_open {
+        } else if self.parser.feed(&self.ahead[at], &mut record.cells) {
+            if record.cells.iter().any(is_split_quote) {
+                record.fault = Some(cause!(SpaceBeforeQuote));
+            }
             return Ok(1);
-        } else if let Some(count) = self.continue_row(at, dialect, splitter, record)? {
+        } else if let Some(count) = self.continue_row(at, dialect, record)? {
             return Ok(count);
         } else {
             record.fault = Some(cause!(UnclosedQuote));
@@ -136,7 +142,6 @@ impl Lines {
         &mut self,
         at: usize,
         dialect: Dialect,
-        mut splitter: Splitter,
         record: &mut Record,
     ) -> io::Result<Option<usize>> {
         let Some(separator) = dialect.separator else {
@@ -145,16 +150,17 @@ impl Lines {
 
         let mut count = 1;
         let mut bytes = 0;
-        while splitter.is_open {
+        let mut is_complete = false;
+        while !is_complete {
             if count == MAX_LINES_PER_ROW || !self.load(at + count)? {
                 return Ok(None);
             }
             let line = &self.ahead[at + count];
             bytes += line.len();
-            splitter.feed(line, record);
-            if splitter.has_stray_quote || bytes > MAX_ROW_BYTES {
+            if bytes > MAX_ROW_BYTES || has_stray_quote(line, separator) {
                 return Ok(None);
             }
+            is_complete = self.parser.feed(line, &mut record.cells);
             count += 1;
         }
 
@@ -240,74 +246,87 @@ impl Read for Counted {
     }
 }
 
-/// Splits the lines of one row into cells.
-struct Splitter {
+/// The parser of the `csv` crate, and the cells that it has read of the current row.
+struct Parser {
+    reader: csv_core::Reader,
     separator: Option<char>,
-    /// The quoted cell so far.
-    cell: String,
-    /// Whether the last line ended inside quotation marks.
-    is_open: bool,
-    /// Whether a cell from an earlier line was closed in the middle of a text.
-    has_stray_quote: bool,
+    /// The cells without anything between them, and where each ends.
+    text: Vec<u8>,
+    ends: Vec<usize>,
 }
 
-impl Splitter {
-    const fn new(separator: Option<char>) -> Self {
+impl Parser {
+    fn new(separator: Option<char>) -> Self {
+        /// It does not occur in UTF-8.
+        const NO_SEPARATOR: u8 = 0xff;
+        let delimiter = separator.and_then(|it| u8::try_from(it).ok());
         Self {
+            reader: ReaderBuilder::new()
+                .delimiter(delimiter.unwrap_or(NO_SEPARATOR))
+                .build(),
             separator,
-            cell: String::new(),
-            is_open: false,
-            has_stray_quote: false,
+            text: Vec::new(),
+            ends: Vec::new(),
         }
     }
 
-    fn feed(&mut self, mut line: &str, record: &mut Record) {
-        let mut is_continued = self.is_open;
-        if is_continued {
-            self.cell.push('\n');
+    fn restart(&mut self, separator: Option<char>) {
+        if separator != self.separator {
+            *self = Self::new(separator);
         }
-        loop {
-            if !self.is_open
-                && let Some(quoted) = line.trim_start_matches(' ').strip_prefix('"')
-            {
-                self.is_open = true;
-                line = quoted;
-            }
-            let is_quoted = self.is_open;
-            if is_quoted {
-                let Some(rest) = self.close(line) else { return };
-                line = rest;
-            }
-            let split = self
-                .separator
-                .and_then(|separator| line.split_once(separator));
-            let text = split.map_or(line, |(text, _)| text);
-            if is_quoted {
-                self.has_stray_quote |= is_continued && !text.trim().is_empty();
-                self.cell.push_str(text);
-                record.cells.push_field(&self.cell);
-                self.cell.clear();
-            } else {
-                record.cells.push_field(text);
-            }
-            let Some((_, rest)) = split else { return };
-            line = rest;
-            is_continued = false;
-        }
+        self.reader.reset();
+        self.text.clear();
+        self.ends.clear();
     }
 
-    /// Adds quoted text to the cell, and returns what follows the closing mark.
-    fn close<'a>(&mut self, mut line: &'a str) -> Option<&'a str> {
-        while let Some((text, rest)) = line.split_once('"') {
-            self.cell.push_str(text);
-            let Some(rest) = rest.strip_prefix('"') else {
-                self.is_open = false;
-                return Some(rest);
-            };
-            self.cell.push('"');
-            line = rest;
+    /// Parses the next line of a row. If that completes the row, sets its cells and returns true.
+    fn feed(&mut self, line: &str, cells: &mut StringRecord) -> bool {
+        // To the parser, empty input is the end of the file.
+        if !line.is_empty() {
+            self.parse(line);
         }
-        self.cell.push_str(line);
-        None
+        // It passes over an empty line, unless that is within a cell.
+        let is_complete = self.parse("\n") == ReadRecordResult::Record || self.text.is_empty();
+        if is_complete {
+            cells.clear();
+            let text = std::str::from_utf8(&self.text).expect("only ASCII was removed from UTF-8");
+            let mut start = 0;
+            for &end in &self.ends {
+                cells.push_field(&text[start..end]);
+                start = end;
+            }
+        }
+        is_complete
     }
+
+    fn parse(&mut self, input: &str) -> ReadRecordResult {
+        let text_length = self.text.len();
+        let cell_count = self.ends.len();
+        self.text.resize(text_length + input.len(), 0);
+        self.ends.resize(cell_count + input.len(), 0);
+
+        let (result, _, written, ended) = self.reader.read_record(
+            input.as_bytes(),
+            &mut self.text[text_length..],
+            &mut self.ends[cell_count..],
+        );
+        self.text.truncate(text_length + written);
+        self.ends.truncate(cell_count + ended);
+        result
+    }
+}
+
+/// Whether a line that continues a quoted cell closes it in the middle of a text.
+fn has_stray_quote(line: &str, separator: char) -> bool {
+    let unescaped = line.replace("\"\"", "");
+    let (_, rest) = unescaped.split_once('"').unwrap_or_default();
+    let (text, _) = rest.split_once(separator).unwrap_or((rest, ""));
+    !text.trim().is_empty()
+}
+
+/// Whether a cell is only the start of a quoted one, which the parser did not see behind a space.
+fn is_split_quote(cell: &str) -> bool {
+    cell.starts_with(' ')
+        && cell.trim_start().starts_with('"')
+        && cell.matches('"').count() % 2 == 1
 }

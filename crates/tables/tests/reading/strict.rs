@@ -182,7 +182,9 @@ fn a_number_that_a_workbook_has_rounded_is_never_guessed() {
     let row = table.next_row().expect("it is right").expect("a row");
     let error = row.text(1).expect_err("it is rounded");
     assert!(
-        error.contains("a spreadsheet has rounded this number"),
+        error
+            .to_string()
+            .contains("a spreadsheet has rounded this number"),
         "{error}"
     );
 }

@@ -48,6 +48,25 @@ fn a_quoted_cell_may_have_separators_and_lines() {
 }
 
 #[test]
+fn two_stray_quotation_marks_do_not_swallow_the_rows_between_them() {
+    read("loan,remark,device\r1,\"a,d1\r\r2,\"b\",\r3,c,d3\r").has_rows(&[
+        "1: (header)",
+        "2! a quotation mark opens",
+        "4: 2",
+        "5: 3 d3",
+    ]);
+}
+
+#[test]
+fn a_space_before_a_quotation_mark_never_shifts_the_cells() {
+    read("loan, remark, device\n1, \"a\", \"d1\"\n2, \"a, b\", \n").has_rows(&[
+        "1: (header)",
+        "2: 1 d1",
+        "3! a space precedes",
+    ]);
+}
+
+#[test]
 fn totals_and_notes_are_skipped() {
     for row in [
         ",合计,,800",

@@ -15,6 +15,8 @@ const GAP: &str = "  ";
 const FOLD_INDENT: &str = "    ";
 /// A cell up to this wide is not wrapped, and no wrapped column is narrower.
 const MIN_TEXT: usize = 20;
+/// The widest table whose cells are wrapped. `comfy_table` adds widths in 16 bits.
+const MAX_WRAPPED: usize = 60_000;
 
 /// A table that wraps its text on a narrow terminal, but never an id.
 #[derive(Debug)]
@@ -68,7 +70,7 @@ impl Table {
     fn lines(&self, window: usize) -> Vec<String> {
         let room = window.saturating_sub(self.indent);
         let widths = self.widths(str::width);
-        if total(&widths) > room {
+        if room < total(&widths) && total(&widths) <= MAX_WRAPPED {
             let least = self.widths(least_width);
             if total(&least) <= room {
                 return self.with_wrapped_cells(&least, room);
@@ -252,11 +254,15 @@ mod tests {
     }
 
     #[test]
-    fn piped_output_keeps_any_cell_on_its_line() {
+    fn a_huge_cell_is_whole_in_a_pipe_and_fits_a_terminal() {
         let long = "flag, ".repeat(20_000);
         let mut table = Table::new(&["BECAUSE OF", "BY"]);
         table.row(cells([&long, "b"]));
         assert!(table.to_string().ends_with(&format!("BY\n{long}  b")));
+
+        let mut table = Table::new(&["BY", "BECAUSE OF"]);
+        table.row(cells(["b", &long]));
+        assert!(on(&table, 80).iter().all(|line| line.len() <= 80));
     }
 
     #[test]
@@ -331,13 +337,13 @@ mod tests {
             "a thousand platforms and a million borrowers",
         ]));
         assert_eq!(
-            on(&table, 30),
+            on(&table, 28),
             [
                 "NAME",
                 "    WHAT IT MODELS",
                 "industry",
-                "    a thousand platforms and a",
-                "    million borrowers",
+                "    a thousand platforms and",
+                "    a million borrowers",
             ]
         );
     }

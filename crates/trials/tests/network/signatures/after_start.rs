@@ -72,9 +72,9 @@ fn a_quorum_of_groups_must_have_answered() {
     // Of n groups, ceil(2 n / 3) are a quorum, the replica's own among them.
     for (members, needed) in [(1, 0), (2, 1), (3, 1), (4, 2), (5, 3), (7, 4), (9, 5)] {
         let mut lone = opened(members, 1, careful(None));
-        for answered in 0..needed {
+        for (answered, next) in (0..needed).zip(1..) {
             assert_answered(&lone, answered, needed);
-            lone.step(at(0), vec![lone.knows_nothing(member(answered + 1))]);
+            lone.step(at(0), vec![lone.knows_nothing(member(next))]);
         }
         assert_eq!(why(&lone), None, "{needed} of {members} have answered");
     }

@@ -116,6 +116,13 @@ fn why(lone: &Lone, ms: i64) -> Option<NotSigning> {
     lone.replica.not_signing(at(ms))
 }
 
+const fn signed_head(record: &VerifiedRecord) -> SignedHead {
+    SignedHead {
+        sequence: record.header().sequence,
+        id: record.id(),
+    }
+}
+
 /// The number of the record that the replica has signed, or is said to have, and lacks.
 #[track_caller]
 fn awaited_record(why: Option<NotSigning>) -> u64 {

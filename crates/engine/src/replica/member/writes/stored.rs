@@ -187,6 +187,7 @@ impl ChangeRow {
                     unchanged_since: Some(id),
                 },
                 token: None,
+                entries: Vec::new(),
             }
         } else if let Some(write) = &self.counter {
             Write::Counter(write.clone())

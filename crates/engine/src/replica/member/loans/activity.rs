@@ -79,21 +79,22 @@ fn has_run(row: &LoanRow) -> bool {
 }
 
 impl<'a> Derivation<'a> {
-    /// Ends the loan's activity if its latest state requires that, and warns if a loan that is to be
-    /// shared cannot count.
-    pub(super) fn follow_activity(&mut self) {
+    /// Ends the loan's activity if its latest state requires that. Returns a caveat if a loan that is
+    /// to be shared cannot count.
+    pub(super) fn follow_activity(&mut self) -> Option<LoanCaveat> {
         let known = self.retract_mistaken_activities();
         let mut running = known.iter().filter(|(_, it)| it.withdrawn_at.is_none());
 
         if let Some(cause) = self.end_of_activity() {
             let ends = running.map(|(id, _)| withdrawal(*id, cause));
-            self.derived.statements.extend(ends);
-        } else if running.next().is_none()
-            && self.derived.standing.uncounted.is_none()
-            && self.cannot_count(known.last().map(|(id, _)| *id))
-        {
-            self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
+            self.statements.extend(ends);
+            return None;
         }
+
+        let is_not_counted = running.next().is_none()
+            && self.standing.uncounted.is_none()
+            && self.cannot_count(known.last().map(|(id, _)| *id));
+        is_not_counted.then_some(LoanCaveat::NotCounted)
     }
 
     /// Retracts the activities whose reports had a wrong grant date or are void. Returns the others,
@@ -116,7 +117,7 @@ impl<'a> Derivation<'a> {
         known.sort_by_key(|(_, it)| it.position);
 
         // An activity that a dispute has ended no longer stands for a loan that counts again.
-        if self.derived.standing.uncounted.is_none() {
+        if self.standing.uncounted.is_none() {
             known.retain(|(_, it)| !is_disproved(self.history, it));
         }
         known

@@ -54,7 +54,12 @@ pub(super) fn audit(
         };
 
         // A loan that changes its borrower appears in the history of both.
-        let borrowers = loan.former.first().into_iter().chain(loan.borrower.first());
+        let borrowers = loan
+            .changes
+            .former
+            .first()
+            .into_iter()
+            .chain(loan.borrower.first());
         let mut subjects: Vec<_> = borrowers.map(|it| Some(it.current)).collect();
         subjects.resize(subjects.len().max(1), None);
         for subject in subjects {

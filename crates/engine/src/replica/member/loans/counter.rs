@@ -120,9 +120,9 @@ impl MergedLoan {
 
     /// Whether these reports are the first about a running loan of this borrower, and none shares it.
     pub(super) fn starts_unshared(&self) -> bool {
-        (self.is_new() || self.borrower_corrected)
+        (self.is_new() || self.changes.borrower_corrected)
             && self.is_current()
-            && self.undone.is_empty()
+            && self.undone.states.is_empty()
             && self.row.ended_at().is_none()
             && self.row.grant.is_none()
     }
@@ -138,7 +138,7 @@ impl MergedLoan {
             .counted
             .and_then(|it| it.ended_until)
             .max(self.stored.ended_at());
-        if self.is_correction || self.borrower_corrected {
+        if self.changes.is_correction || self.changes.borrower_corrected {
             counted.closed_at = None;
         }
         counted
@@ -147,7 +147,10 @@ impl MergedLoan {
     /// Whether the latest report shares a running loan, but is dated before a call closed it.
     pub(super) fn stays_closed(&self) -> bool {
         let is_shared = self.row.latest.granted_at.is_some() && self.row.ended_at().is_none();
-        is_shared && !self.is_correction && !self.borrower_corrected && self.row.is_closed_by_call()
+        is_shared
+            && !self.changes.is_correction
+            && !self.changes.borrower_corrected
+            && self.row.is_closed_by_call()
     }
 
     /// The loan after these reports, if it is shared and running.
@@ -178,7 +181,7 @@ impl MergedLoan {
             let cause = loan.end.unwrap_or(WithdrawCause::Error);
             return (was_running || ends_entry).then(|| withdrawal(StatementId([0; 32]), cause));
         }
-        if was_running && !self.borrower_corrected {
+        if was_running && !self.changes.borrower_corrected {
             return None;
         }
 
@@ -195,8 +198,8 @@ impl MergedLoan {
 
     /// Whether these reports correct, void or undo states that the counter may have.
     fn overrules_states(&self, row: &LoanRow) -> bool {
-        self.is_correction
-            || !self.undone.is_empty()
+        self.changes.is_correction
+            || !self.undone.states.is_empty()
             || row.voided_at != self.stored.voided_at
             || (self.stored.grant.is_some() && row.grant.is_none())
     }
@@ -211,14 +214,14 @@ impl MergedLoan {
         QueuedLoan {
             key: loan_key(number),
             tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
-            undone: if self.undone.is_empty() {
+            undone: if self.undone.states.is_empty() {
                 Vec::new()
             } else {
                 lost.to_vec()
             },
-            former: bytes(self.retracted.iter().copied()),
+            former: bytes(self.findings.retracted.iter().copied()),
             overrules: self.overrules_states(row),
-            is_correction: self.is_correction,
+            is_correction: self.changes.is_correction,
             loss: None,
         }
     }
@@ -240,7 +243,11 @@ pub(super) fn queue(
     let stored = &loan.stored;
     let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.latest.status().has_ended();
     let is_reinstated = row.reinstated_at > stored.reinstated_at;
-    if loan.retracted.is_empty() && !is_reinstated && runs_unshared(stored) && runs_unshared(row) {
+    if loan.findings.retracted.is_empty()
+        && !is_reinstated
+        && runs_unshared(stored)
+        && runs_unshared(row)
+    {
         return Ok(false);
     }
 
@@ -249,7 +256,7 @@ pub(super) fn queue(
     row.counted = Some(counted);
     row.number = Some(number.to_owned());
 
-    let may_skip = !loan.overrules_states(row) && loan.retracted.is_empty();
+    let may_skip = !loan.overrules_states(row) && loan.findings.retracted.is_empty();
     if may_skip && repeat_filter.is_some_and(|filter| filter.is_repeat(stored, row)) {
         return Ok(false);
     }

@@ -8,11 +8,10 @@
 //! the state has less effect than expected. The statements derived so far remain.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use interlock_record::{
-    Cure, CureKind, Flag, Measure, Reason, Severity, Span, Statement, StatementId, SubjectTag,
-    Time, WithdrawCause,
+    Cure, CureKind, Flag, Measure, Reason, Severity, Span, Statement, StatementId, Time,
+    WithdrawCause,
 };
 use interlock_rules::timeline::FlagStatus;
 use interlock_types::loans::{LoanState, LoanStatus};
@@ -22,6 +21,7 @@ use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
 use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::easing::FlagTrend;
+use crate::replica::member::loans::history::PastStates;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::LoanStanding;
 use crate::replica::publish::{FanOut, withdrawal};
@@ -32,51 +32,58 @@ const UNDATED_WITHIN: Span = Span::from_secs(1);
 
 /// The statements that a loan's row requires, and what to tell the sender about them.
 #[derive(Default)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent facts about a loan"
-)]
 pub(super) struct Derived {
     /// The statements to sign, except for the history flags.
     pub statements: Vec<Statement>,
     /// The links between tags that the statements need, and the dispute that must cover them.
     pub links: FanOut,
-    /// Why the deciding state has less effect than its status suggests.
-    pub caveat: Option<LoanCaveat>,
-    /// Advice about the whole loan, which changes no report's result.
-    pub advice: Option<LoanCaveat>,
-    /// Set if the report asks to share a loan that was erased.
-    pub erased: Option<LoanCaveat>,
-    /// Whether the deciding state was flagged before.
-    pub was_flagged: bool,
-    /// Whether fraud flags outlast the retraction of the loan's other statements.
-    pub keeps_fraud_flags: bool,
+    pub mistakes: Mistakes,
     /// What disputes have done to the loan.
     pub standing: LoanStanding,
-    /// The flags that the loan's history lacks, the newest first, each with the `as_of` of its state.
-    pub history_flags: Vec<(i64, Flag)>,
-    /// The tags on which states are already flagged, each with the `as_of` of its state.
-    pub flagged: Vec<(i64, SubjectTag)>,
-    /// The repaid or more severe flags that the current flag replaces. They are withdrawn if it has to wait.
-    pub outdated: Vec<StatementId>,
-    /// How the current flag among the statements relates to the one before it.
-    pub trend: FlagTrend,
-    /// The earlier flag that covers the current state.
+    pub current: CurrentState,
+    pub past: PastStates,
+    pub summary: FlagSummary,
+    /// Advice about the whole loan, which changes no report's result.
+    pub advice: Option<LoanCaveat>,
+    /// Set by the planner if the report asks to share a loan that was erased.
+    pub erased: Option<LoanCaveat>,
+}
+
+/// The result of withdrawing the loan's mistaken statements.
+#[derive(Default)]
+pub(super) struct Mistakes {
+    /// Whether fraud flags outlast the retraction of the loan's other statements.
+    pub keeps_fraud_flags: bool,
+    /// The additions to `LoanRow::undone`.
+    pub undone: Vec<u64>,
+}
+
+/// The result of following the deciding state.
+#[derive(Default)]
+pub(super) struct CurrentState {
+    /// Why it has less effect than its status suggests.
+    pub caveat: Option<LoanCaveat>,
+    /// Whether it was flagged before.
+    pub was_flagged: bool,
+    /// The earlier flag that covers it.
     pub standing_flag: Option<StatementId>,
-    /// The id and the observation time of the loan's last signed flag.
+    /// How its new flag relates to the one before it.
+    pub trend: FlagTrend,
+    /// The repaid or more severe flags that its flag replaces. They are withdrawn if that has to wait.
+    pub outdated: Vec<StatementId>,
+    /// Whether a dispute keeps its flag off one of the documents.
+    pub has_waiting_document: bool,
+}
+
+/// The loan's flags after all steps.
+#[derive(Default)]
+pub(super) struct FlagSummary {
+    /// Whether the loan is flagged once the statements are signed.
+    pub is_flagged: bool,
+    /// The id and the observation time of its last signed flag.
     pub last_flag: Option<(StatementId, Time)>,
     /// The `as_of` of each state whose covering flag is withdrawn as a mistake.
     pub uncovered: Vec<i64>,
-    /// Why past states are not flagged, by `as_of`.
-    pub past_caveats: BTreeMap<i64, LoanCaveat>,
-    /// See `LoanRow::cleared_until`.
-    pub cleared_until: Option<i64>,
-    /// Whether a dispute keeps the current flag off one of the documents.
-    pub has_waiting_document: bool,
-    /// Whether the loan is flagged once the statements are signed.
-    pub is_flagged: bool,
-    /// The additions to `LoanRow::undone`.
-    pub undone: Vec<u64>,
 }
 
 /// Derives what is missing from the evidence. `history` must cover the borrower's tags and the
@@ -85,65 +92,62 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     let mut this = Derivation::new(number, loan, history);
 
     // The flags are the former member's, so a trustee's mistaken report says nothing against them.
-    if !history.reader.is_trustee() {
-        this.retract();
-    }
+    let keeps_fraud_flags = !history.reader.is_trustee() && this.retract();
     this.undo();
     this.withdraw_corrected_states();
 
     // Mistakes were withdrawn first, so the steps from here on ignore those flags.
-    this.find_standing();
-    if loan.is_current() {
-        if loan.row.latest.status() == LoanStatus::Sold {
-            this.follow_sale();
-        } else {
-            this.derived.caveat = this.follow_state(&loan.row.latest).err();
-        }
-        this.follow_activity();
-        this.note_outdated_flags();
-    }
-
-    this.complete_history();
-    this.derived.is_flagged = this.stays_flagged();
-    this.derived.advice = this
+    this.standing = this.find_standing();
+    let current = this.follow_latest();
+    let past = this.complete_history();
+    let summary = this.summarise();
+    let advice = this
         .left_by_undo()
         .or_else(|| this.flagged_after_sale())
         .or_else(|| this.missing_history());
-    this.derived.uncovered = this.uncovered_states();
 
-    // A current flag takes precedence over history flags, which are the ones with an expiry.
-    let last = this.signed.iter().max_by_key(|it| {
-        (
-            it.flag.expires_at.is_none(),
-            it.placed.position.time,
-            Reverse(it.placed.position.index),
-        )
-    });
-    this.derived.last_flag = last.map(|it| (it.placed.id, it.flag.observed_at));
-    this.derived
+    Derived {
+        statements: this.statements,
+        links: this.links,
+        mistakes: Mistakes {
+            keeps_fraud_flags,
+            undone: this.undone,
+        },
+        standing: this.standing,
+        current,
+        past,
+        summary,
+        advice,
+        erased: None,
+    }
 }
 
-/// One loan's row and evidence, and what has been derived from them so far.
+/// One loan's row and evidence, and those parts of [`Derived`] that later steps read.
 pub(super) struct Derivation<'a> {
     pub number: &'a str,
     pub loan: &'a MergedLoan,
     pub history: &'a History<'a>,
     /// The loan's first-hand OVERDUE flags, including its history flags and those of undone imports.
     pub signed: Vec<KnownFlag<'a>>,
-    pub derived: Derived,
+    pub statements: Vec<Statement>,
+    pub links: FanOut,
+    pub undone: Vec<u64>,
+    pub standing: LoanStanding,
 }
 
 impl<'a> Derivation<'a> {
-    /// Withdraws what was reported in error, or about the wrong person.
-    fn retract(&mut self) {
+    /// Withdraws what was reported in error, or about the wrong person. Returns whether fraud flags
+    /// remain.
+    fn retract(&mut self) -> bool {
         let history = self.history;
         let loan = self.loan;
         let case = Some(self.number);
+        let mut keeps_fraud_flags = false;
 
         for on in history
             .tags
             .iter()
-            .filter(|on| loan.retracted.contains(&on.tag))
+            .filter(|on| loan.findings.retracted.contains(&on.tag))
         {
             // A phone, card or device may be the fraudster's, whoever the loan was in the name of.
             let is_fraud = |it: &KnownFlag<'_>| {
@@ -153,7 +157,7 @@ impl<'a> Derivation<'a> {
                 .flags()
                 .filter(|it| it.is_own() && it.is_of_loan(self.number));
             let (kept, wrong): (Vec<_>, Vec<_>) = own.partition(is_fraud);
-            self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
+            keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
 
             let member = history.reader.member;
             for placed in on
@@ -186,18 +190,59 @@ impl<'a> Derivation<'a> {
                 }
             }
         }
+        keeps_fraud_flags
+    }
+
+    /// Brings the current flag and the activity in line with the latest state.
+    fn follow_latest(&mut self) -> CurrentState {
+        if !self.loan.is_current() {
+            return CurrentState::default();
+        }
+
+        let latest = &self.loan.row.latest;
+        let current = if latest.status() == LoanStatus::Sold {
+            self.follow_sale()
+        } else {
+            self.follow_state(latest)
+        };
+        let not_counted = self.follow_activity();
+        CurrentState {
+            caveat: current.caveat.or(not_counted),
+            outdated: self.outdated_flags(),
+            ..current
+        }
     }
 
     /// Flags or cures the loan, according to its deciding state.
-    pub(super) fn follow_state(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
-        match self.severity(state) {
-            Some(severity) => self.flag(state, severity),
+    pub(super) fn follow_state(&mut self, state: &LoanState) -> CurrentState {
+        let result = match self.severity(state) {
+            Some(severity) => return self.flag(state, severity).unwrap_or_default(),
             None if state.status().is_paid() => self.cure(state),
             None if state.is_trivial => self.cure(state).and(Err(LoanCaveat::BelowMinimum)),
             None if state.status().is_in_arrears() => {
                 self.cure(state).and(Err(LoanCaveat::NoWeight))
             }
             None => Ok(()),
+        };
+        CurrentState {
+            caveat: result.err(),
+            ..CurrentState::default()
+        }
+    }
+
+    fn summarise(&self) -> FlagSummary {
+        // A current flag takes precedence over history flags, which are the ones with an expiry.
+        let last = self.signed.iter().max_by_key(|it| {
+            (
+                it.flag.expires_at.is_none(),
+                it.placed.position.time,
+                Reverse(it.placed.position.index),
+            )
+        });
+        FlagSummary {
+            is_flagged: self.stays_flagged(),
+            last_flag: last.map(|it| (it.placed.id, it.flag.observed_at)),
+            uncovered: self.uncovered_states(),
         }
     }
 
@@ -234,7 +279,7 @@ impl<'a> Derivation<'a> {
 
     /// Whether a flag of the loan is open after the derived statements.
     pub(super) fn stays_flagged(&self) -> bool {
-        let statements = &self.derived.statements;
+        let statements = &self.statements;
         let ends = |it: &KnownFlag<'_>, statement: &Statement| match statement {
             Statement::Cure(cure) => cure.subject == it.on.tag,
             other => other.target() == Some(it.placed.id),
@@ -288,56 +333,64 @@ impl<'a> Derivation<'a> {
             if !it.is_covered_by(&cure) {
                 result = Err(LoanCaveat::NoCureRule);
             }
-            if !self
-                .derived
-                .statements
-                .contains(&Statement::Cure(cure.clone()))
-            {
-                self.derived.statements.push(Statement::Cure(cure));
+            if !self.statements.contains(&Statement::Cure(cure.clone())) {
+                self.statements.push(Statement::Cure(cure));
             }
         }
         result
     }
 
     /// Makes sure that a state in arrears has an open flag under each of the borrower's documents.
-    fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
-        let Some(identifier) = self.identifier_for_flag() else {
-            return Ok(());
-        };
-        let Some(flag) = self.flag_for(state, severity, identifier) else {
-            return Ok(());
-        };
+    /// `None` if the loan has no identifier to flag.
+    fn flag(&mut self, state: &LoanState, severity: Severity) -> Option<CurrentState> {
+        let identifier = self.identifier_for_flag()?;
+        let flag = self.flag_for(state, severity, identifier)?;
         let further = self.further_documents(identifier, &flag);
 
         let row = &self.loan.row;
         let equal = self.find_equal_flag(&flag, state, &further);
+        let open = equal.filter(|it| self.is_open(it));
         // After a correction, an ended flag belongs to the report that was corrected.
-        self.derived.was_flagged = equal
-            .is_some_and(|it| row.corrections.is_empty() || self.is_open(&it))
+        let was_flagged = open.is_some()
+            || (equal.is_some() && row.corrections.is_empty())
             || row.flagged_as_of == Some(state.as_of);
+        let mut current = CurrentState {
+            was_flagged,
+            ..CurrentState::default()
+        };
 
-        if let Some(equal) = equal
-            && self.is_open(&equal)
-            && equal.flag.id_type == flag.id_type
-            && !is_on_any(&equal, &further)
+        if let Some(kept) = open
+            && kept.flag.id_type == flag.id_type
+            && !is_on_any(&kept, &further)
         {
-            self.keep_flag(&equal, state)?;
+            if kept.account().standing == FlagStatus::Held {
+                current.caveat = Some(LoanCaveat::Held(kept.placed.position.sequence));
+                return Some(current);
+            }
+            current.standing_flag = (!self.is_as_of(&kept, state)).then_some(kept.placed.id);
         } else {
             self.withdraw_corrected();
-            self.check_new_flag(&flag, state, equal)?;
-            self.derived.trend = self.trend(&flag, &[&further[..], &[identifier]].concat());
+            // Repeating a report must not revive a flag that was withdrawn, recalled or erased.
+            let has_ended = was_flagged && open.is_none() && !self.is_restated(state);
+            let refusal = self.check_new_flag(&flag, state).err();
+            current.caveat = refusal.or(has_ended.then_some(LoanCaveat::FlagEnded));
+            if current.caveat.is_some() {
+                return Some(current);
+            }
+            current.trend = self.trend(&flag, &[&further[..], &[identifier]].concat());
             self.replace_on_other_tags(&flag, &further);
-            self.derived.statements.push(Statement::Flag(flag.clone()));
+            self.statements.push(Statement::Flag(flag.clone()));
         }
 
         let mut documents = self.loan.documents();
-        self.derived.has_waiting_document =
+        current.has_waiting_document =
             documents.any(|it| it != identifier && !further.contains(&it));
         for document in further {
             self.flag_further(document, &flag, state);
         }
 
-        self.check_weight(&flag)
+        current.caveat = self.check_weight(&flag).err();
+        Some(current)
     }
 
     /// The loan's last signed flag, if it says the same as `flag`. The copies under `further` documents
@@ -362,33 +415,12 @@ impl<'a> Derivation<'a> {
         last_if_equal(&flags).or_else(|| last_if_equal(&copies))
     }
 
-    /// Lets an open flag serve for a state. Tells the sender if it is held, or is an earlier state's.
-    fn keep_flag(&mut self, kept: &KnownFlag<'_>, state: &LoanState) -> Result<(), LoanCaveat> {
-        if kept.account().standing == FlagStatus::Held {
-            return Err(LoanCaveat::Held(kept.placed.position.sequence));
-        }
-        self.derived.standing_flag = (!self.is_as_of(kept, state)).then_some(kept.placed.id);
-        Ok(())
-    }
-
-    /// Checks that nothing rules out a new current flag. `equal` comes from [`Self::find_equal_flag`].
-    fn check_new_flag(
-        &mut self,
-        flag: &Flag,
-        state: &LoanState,
-        equal: Option<KnownFlag<'a>>,
-    ) -> Result<(), LoanCaveat> {
+    /// Checks that no dispute, sale, undo or later statement rules out a new current flag.
+    fn check_new_flag(&mut self, flag: &Flag, state: &LoanState) -> Result<(), LoanCaveat> {
         self.check_disputes(flag)?;
         self.check_sold_arrears(state)?;
         self.check_restored(state)?;
-        self.check_age(flag)?;
-
-        // Repeating a report must not revive a flag that was withdrawn, recalled or erased.
-        let has_ended = self.derived.was_flagged && equal.is_none_or(|it| !self.is_open(&it));
-        if has_ended && !self.is_restated(state) {
-            return Err(LoanCaveat::FlagEnded);
-        }
-        Ok(())
+        self.check_age(flag)
     }
 
     /// Warns if the policy lets a flag support no measure. The flag is signed all the same.
@@ -407,9 +439,9 @@ impl<'a> Derivation<'a> {
     /// Whether a correction or an undo requires the flag of this state, even if an earlier one has
     /// ended.
     fn is_restated(&self, state: &LoanState) -> bool {
-        self.loan.is_correction
+        self.loan.changes.is_correction
             || self.loan.is_restored()
-            || self.loan.corrected.contains(&state.as_of)
+            || self.loan.changes.corrected.contains(&state.as_of)
     }
 
     /// Whether a known flag says what `flag`, derived from `state`, would say.
@@ -452,7 +484,7 @@ impl<'a> Derivation<'a> {
             return Err(LoanCaveat::RepaidLater(repaid.position.time));
         }
         if let Some(at) = self.erased_repayment(as_of)
-            && !self.loan.is_correction
+            && !self.loan.changes.is_correction
         {
             return Err(LoanCaveat::RepaidLater(at));
         }
@@ -461,7 +493,7 @@ impl<'a> Derivation<'a> {
 
     /// When arrears of this time were repaid according to erased statements, unless the loan was flagged since.
     pub(super) fn erased_repayment(&self, observed_at: Time) -> Option<Time> {
-        self.loan.erased_repayment.filter(|at| {
+        self.loan.findings.erased_repayment.filter(|at| {
             *at >= observed_at
                 && self
                     .flags()
@@ -481,12 +513,15 @@ impl<'a> Derivation<'a> {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
         });
 
-        let Derived {
-            statements, links, ..
-        } = &mut self.derived;
+        let Self {
+            statements,
+            links,
+            history,
+            ..
+        } = self;
         let moved = others.iter().filter(|it| it.is_live());
         statements.extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
-        if let Some(on) = self.history.tag(flag.subject) {
+        if let Some(on) = history.tag(flag.subject) {
             links.replace(flag, on, &kept);
             statements.append(&mut links.statements);
         }
@@ -496,7 +531,7 @@ impl<'a> Derivation<'a> {
     /// must not remain as history.
     pub(super) fn withdraw_corrected(&mut self) {
         for it in self.flags() {
-            if self.loan.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
+            if self.loan.changes.is_correction && self.is_as_of(&it, &self.loan.row.latest) {
                 self.withdraw_as_error(it.placed.id);
             }
         }
@@ -509,9 +544,7 @@ impl<'a> Derivation<'a> {
             .withdrawals(id)
             .any(|(_, cause)| cause == WithdrawCause::Error);
         if !is_done && !self.is_retracted(id) {
-            self.derived
-                .statements
-                .push(withdrawal(id, WithdrawCause::Error));
+            self.statements.push(withdrawal(id, WithdrawCause::Error));
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::ledger::rows::LoanRow;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::standing::standing;
+use crate::replica::member::loans::standing::{LoanStanding, standing};
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 
@@ -31,25 +31,23 @@ impl<'a> Derivation<'a> {
     }
 
     /// Finds the loan's standing. A flag that is being retracted or undone no longer ends a block.
-    pub(super) fn find_standing(&mut self) {
-        let mut disputes = self.loan.disputes.clone();
-        let undone = &self.derived.undone;
+    pub(super) fn find_standing(&self) -> LoanStanding {
+        let mut disputes = self.loan.findings.disputes.clone();
         disputes.flags.retain(|(id, _)| {
-            !self.is_retracted(*id) && !undone.contains(&LoanRow::id_prefix(*id))
+            !self.is_retracted(*id) && !self.undone.contains(&LoanRow::id_prefix(*id))
         });
 
-        let policy = self.history.reader.policy();
-        self.derived.standing = standing(&self.loan.row, &disputes, policy);
+        standing(&self.loan.row, &disputes, self.history.reader.policy())
     }
 
     /// Refuses a flag that a closed dispute rules out. If the loan is blocked, this also withdraws
     /// the flags that are live in spite of that.
     pub(super) fn check_disputes(&mut self, flag: &Flag) -> Result<(), LoanCaveat> {
-        if let Some(block) = self.derived.standing.block {
+        if let Some(block) = self.standing.block {
             // The dispute may have missed a flag that only this report ties to the borrower.
             let missed = self.flags().into_iter().filter(KnownFlag::is_live);
             let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
-            self.derived.statements.extend(ends);
+            self.statements.extend(ends);
             return Err(LoanCaveat::Blocked(block));
         }
 

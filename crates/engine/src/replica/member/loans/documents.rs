@@ -57,10 +57,7 @@ impl<'a> Derivation<'a> {
 
         let mut earlier = self.flags();
         earlier.retain(|it| document.all.contains(&it.on.tag));
-        let is_new = self
-            .derived
-            .statements
-            .contains(&Statement::Flag(flag.clone()));
+        let is_new = self.statements.contains(&Statement::Flag(flag.clone()));
         // A repeated report revives no copy that has ended.
         let dated = self.loan.row.state_at(state.as_of);
         let is_backfilled = |it: &KnownFlag<'_>| {
@@ -79,11 +76,9 @@ impl<'a> Derivation<'a> {
             return;
         }
 
-        self.derived.links.replace(&copy, on, &earlier);
-        self.derived
-            .statements
-            .append(&mut self.derived.links.statements);
-        self.derived.statements.push(Statement::Flag(copy));
+        self.links.replace(&copy, on, &earlier);
+        self.statements.append(&mut self.links.statements);
+        self.statements.push(Statement::Flag(copy));
     }
 
     /// Stores that the loan is flagged on both tags. This link outlasts the loan's row.
@@ -91,7 +86,7 @@ impl<'a> Derivation<'a> {
         if let (Some(first), Some(second)) = (self.history.tag(one), self.history.tag(other))
             && one != other
         {
-            self.derived.links.link(first, second, Some(self.number));
+            self.links.link(first, second, Some(self.number));
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Compares a loan's new flag with the ones that it replaces, so that a full quota never keeps a
 //! borrower under a measure that is no longer justified.
 
-use interlock_record::Flag;
+use interlock_record::{Flag, StatementId};
 use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::measure;
@@ -51,7 +51,7 @@ impl Derivation<'_> {
             let still_waits = merged
                 .and_then(|it| it.waiting)
                 .is_some_and(|it| it.is_current);
-            let has_same_documents = loan.retracted.is_empty()
+            let has_same_documents = loan.findings.retracted.is_empty()
                 && loan.row.documents.len() == loan.stored.documents.len();
             let is_same_arrears =
                 Some(dated.state.as_of) > paid_at || loan.row.latest == loan.stored.latest;
@@ -78,13 +78,13 @@ impl Derivation<'_> {
     }
 
     /// Finds the open flags that overstate the current arrears, or date from before the loan last caught up.
-    pub(super) fn note_outdated_flags(&mut self) {
+    pub(super) fn outdated_flags(&self) -> Vec<StatementId> {
         let loan = self.loan;
         let paid_at = self.caught_up_at();
         let mut flags = self.flags();
         flags.retain(|it| self.is_open(it));
         if flags.is_empty() {
-            return;
+            return Vec::new();
         }
 
         let deciding = loan.row.payment();
@@ -98,7 +98,7 @@ impl Derivation<'_> {
                         && !self.is_later(it, new.observed_at)
                 })
         });
-        self.derived.outdated = flags.iter().map(|it| it.placed.id).collect();
+        flags.iter().map(|it| it.placed.id).collect()
     }
 
     /// The `as_of` of the latest state in which the loan had caught up.

@@ -94,7 +94,7 @@ impl MergedLoan {
         row: &LoanRow,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        if self.is_correction
+        if self.changes.is_correction
             && let Some(erased_at) = ErasedLoan::barred_since(&work.draft, number, self.tags())?
             && self.shares_again(row, erased_at)
         {
@@ -111,6 +111,8 @@ impl MergedLoan {
     /// ask to share every loan. It must be dated after the erasure, because old corrections are
     /// resent after a restore.
     const fn shares_again(&self, row: &LoanRow, erased_at: i64) -> bool {
-        self.is_correction && row.latest.granted_at.is_some() && row.latest.as_of > erased_at
+        self.changes.is_correction
+            && row.latest.granted_at.is_some()
+            && row.latest.as_of > erased_at
     }
 }

@@ -6,9 +6,10 @@ use interlock_types::loans::LoanState;
 
 use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
-use crate::replica::member::loans::derive::{Derivation, Derived};
+use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::merge::MergedLoan;
-use crate::replica::publish::withdrawal;
+use crate::replica::member::loans::standing::LoanStanding;
+use crate::replica::publish::{FanOut, withdrawal};
 
 impl<'a> Derivation<'a> {
     pub(super) fn new(number: &'a str, loan: &'a MergedLoan, history: &'a History<'a>) -> Self {
@@ -23,7 +24,10 @@ impl<'a> Derivation<'a> {
             loan,
             history,
             signed,
-            derived: Derived::default(),
+            statements: Vec::new(),
+            links: FanOut::default(),
+            undone: Vec::new(),
+            standing: LoanStanding::default(),
         }
     }
 
@@ -44,7 +48,7 @@ impl<'a> Derivation<'a> {
     /// The loan's first-hand OVERDUE flags, including its history flags, but not those of undone
     /// imports.
     pub(super) fn all_flags(&self) -> Vec<KnownFlag<'a>> {
-        let undone = || self.loan.row.undone.iter().chain(&self.derived.undone);
+        let undone = || self.loan.row.undone.iter().chain(&self.undone);
         let mut flags = self.signed.clone();
         flags.retain(|it| undone().all(|prefix| *prefix != LoanRow::id_prefix(it.placed.id)));
         flags
@@ -104,15 +108,14 @@ impl<'a> Derivation<'a> {
     /// unless the report is a correction.
     pub(super) fn overrules_report(&self, id: StatementId) -> bool {
         // A correction that is resent after a restore precedes the statements that peers have returned.
-        (!self.loan.is_correction || self.loan.is_resent)
+        (!self.loan.changes.is_correction || self.loan.resent.is_possible)
             && !self.loan.row.has_derived(id)
             && !self.is_retracted(id)
     }
 
     /// Whether the statements derived so far withdraw this one as a mistake.
     pub(super) fn is_retracted(&self, id: StatementId) -> bool {
-        self.derived
-            .statements
+        self.statements
             .contains(&withdrawal(id, WithdrawCause::Error))
     }
 }

@@ -4,7 +4,9 @@
 //! every release therefore count it for attributes, while it supports no measure and replaces no
 //! current flag.
 
-use interlock_record::{Outcome, Severity, Statement, SubjectTag};
+use std::collections::BTreeMap;
+
+use interlock_record::{Flag, Outcome, Severity, Statement, SubjectTag};
 use interlock_rules::timeline::FlagStatus;
 
 use crate::ledger::rows::{DatedState, measure};
@@ -14,6 +16,19 @@ use crate::replica::member::loans::derive::Derivation;
 use crate::replica::member::loans::limits::is_flag;
 use crate::replica::member::loans::merge::{MergedLoan, is_listed, time};
 use crate::replica::step::interface::LoanCaveat;
+
+/// The result of completing a loan's history.
+#[derive(Default)]
+pub(super) struct PastStates {
+    /// The history flags that they lack, the newest first, each with the `as_of` of its state.
+    pub flags: Vec<(i64, Flag)>,
+    /// The tags on which they are already flagged, each with the `as_of` of its state.
+    pub flagged: Vec<(i64, SubjectTag)>,
+    /// Why some are not flagged, by `as_of`.
+    pub caveats: BTreeMap<i64, LoanCaveat>,
+    /// See `LoanRow::cleared_until`.
+    pub cleared_until: Option<i64>,
+}
 
 impl MergedLoan {
     /// Unpacks the states that may need a history flag.
@@ -40,6 +55,7 @@ impl<'a> Derivation<'a> {
     pub(super) fn withdraw_corrected_states(&mut self) {
         let loan = self.loan;
         for DatedState { state, .. } in loan
+            .changes
             .corrected
             .iter()
             .filter_map(|it| loan.row.state_at(*it))
@@ -55,13 +71,15 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    /// Adds the history flags that the loan's states lack, and notes why a reported state gets
-    /// none.
-    pub(super) fn complete_history(&mut self) {
+    /// Finds the history flags that the loan's states lack, and why a reported state gets none.
+    pub(super) fn complete_history(&mut self) -> PastStates {
         let loan = self.loan;
         let mut flags = self.all_flags();
         flags.retain(|it| !self.is_retracted(it.placed.id));
-        self.derived.cleared_until = self.cleared_until(&flags);
+        let mut past = PastStates {
+            cleared_until: self.cleared_until(&flags),
+            ..PastStates::default()
+        };
 
         for dated in loan.row.history.iter().rev() {
             let is_reported = loan.is_due(dated.state.as_of);
@@ -69,16 +87,17 @@ impl<'a> Derivation<'a> {
             if !is_reported && loan.is_complete(dated) {
                 continue;
             }
-            if let Err(why) = self.complete_state(dated, &flags)
+            if let Err(why) = self.complete_state(dated, &flags, &mut past)
                 && is_reported
             {
-                self.derived.past_caveats.insert(dated.state.as_of, why);
+                past.caveats.insert(dated.state.as_of, why);
             }
         }
 
-        if !self.derived.history_flags.is_empty() || self.derived.statements.iter().any(is_flag) {
-            self.derived.links.extend_dispute(self.history, self.number);
+        if !past.flags.is_empty() || self.statements.iter().any(is_flag) {
+            self.links.extend_dispute(self.history, self.number);
         }
+        past
     }
 
     /// Adds one state's missing history flags. A state is first flagged when it is reported. Later, its
@@ -87,6 +106,7 @@ impl<'a> Derivation<'a> {
         &mut self,
         dated: &DatedState,
         flags: &[KnownFlag<'a>],
+        past: &mut PastStates,
     ) -> Result<(), LoanCaveat> {
         let state = &dated.state;
         let Some(severity) = self.severity(state) else {
@@ -99,8 +119,7 @@ impl<'a> Derivation<'a> {
 
         let known = self.flags_of_state(dated, flags);
         let valid = known.iter().filter(|it| it.is_valid());
-        self.derived
-            .flagged
+        past.flagged
             .extend(valid.map(|it| (state.as_of, it.on.tag)));
         if self.gets_current_flag(dated) {
             return Ok(());
@@ -130,7 +149,7 @@ impl<'a> Derivation<'a> {
 
         let original = known.iter().find(|it| it.is_valid());
         if original.is_none() {
-            self.check_not_cleared(dated, &known)?;
+            self.check_not_cleared(dated, &known, past.cleared_until)?;
         }
         let reader = self.history.reader;
         if self
@@ -144,7 +163,7 @@ impl<'a> Derivation<'a> {
             return Ok(());
         }
 
-        self.add_history_flags(dated, severity, missing, original.map(|it| it.on.tag));
+        self.add_history_flags(dated, severity, missing, original.map(|it| it.on.tag), past);
         Ok(())
     }
 
@@ -164,7 +183,7 @@ impl<'a> Derivation<'a> {
     /// Whether the derived statements already flag a state.
     fn gets_current_flag(&self, dated: &DatedState) -> bool {
         let observed_at = time(dated.observed_at());
-        let mut planned = self.derived.statements.iter();
+        let mut planned = self.statements.iter();
         planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
     }
 
@@ -187,9 +206,10 @@ impl<'a> Derivation<'a> {
         &self,
         dated: &DatedState,
         known: &[KnownFlag<'_>],
+        cleared_until: Option<i64>,
     ) -> Result<(), LoanCaveat> {
         let observed_at = time(dated.observed_at());
-        if let Some(block) = self.derived.standing.block {
+        if let Some(block) = self.standing.block {
             return Err(LoanCaveat::Blocked(block));
         }
         if let Some(at) = self.erased_repayment(observed_at)
@@ -197,7 +217,7 @@ impl<'a> Derivation<'a> {
         {
             return Err(LoanCaveat::RepaidLater(at));
         }
-        if was_flagged(dated, known) || Some(dated.observed_at()) <= self.derived.cleared_until {
+        if was_flagged(dated, known) || Some(dated.observed_at()) <= cleared_until {
             return Err(LoanCaveat::FlagEnded);
         }
         Ok(())
@@ -210,6 +230,7 @@ impl<'a> Derivation<'a> {
         severity: Severity,
         documents: Vec<&IdentifierTags>,
         mut first_tag: Option<SubjectTag>,
+        past: &mut PastStates,
     ) {
         for document in documents {
             let Some(mut flag) = self.flag_for(&dated.state, severity, document) else {
@@ -217,7 +238,7 @@ impl<'a> Derivation<'a> {
             };
             flag.expires_at = Some(time(dated.observed_at()));
             self.link(*first_tag.get_or_insert(flag.subject), flag.subject);
-            self.derived.history_flags.push((dated.state.as_of, flag));
+            past.flags.push((dated.state.as_of, flag));
         }
     }
 
@@ -226,7 +247,7 @@ impl<'a> Derivation<'a> {
     pub(super) fn missing_history(&self) -> Option<LoanCaveat> {
         let loan = self.loan;
         let row = &self.loan.row;
-        if loan.borrower_corrected
+        if loan.changes.borrower_corrected
             || !loan.stored.has_latest()
             || row.documents.len() <= loan.stored.documents.len().max(1)
         {
@@ -277,7 +298,7 @@ impl<'a> Derivation<'a> {
         let ended_at = ended.map(|it| it.at.micros()).max();
         ended_at
             .max(row.cleared_until)
-            .max(self.derived.standing.cleared_until)
+            .max(self.standing.cleared_until)
     }
 }
 

@@ -7,6 +7,7 @@ use interlock_rules::charter::day_of;
 
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
+use crate::replica::member::loans::history::PastStates;
 use crate::replica::member::loans::waiting::WaitingQueue;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
@@ -70,7 +71,7 @@ impl<'a> Budget<'a> {
             && let Some(room_at) = self.feeds.room_at(self.reader.now, (pending, needed))
         {
             derived.statements.retain(|it| !is_flag(it));
-            derived.caveat = Some(LoanCaveat::FlagWaits(room_at));
+            derived.current.caveat = Some(LoanCaveat::FlagWaits(room_at));
         }
     }
 
@@ -121,7 +122,7 @@ impl<'a> Budget<'a> {
         derived: &mut Derived,
         history: &History<'_>,
     ) {
-        derived.history_flags.clear();
+        derived.past.flags.clear();
         derived.statements.retain(|it| match it {
             Statement::Withdraw(withdraw) => withdraw.cause == WithdrawCause::Error,
             other => matches!(other, Statement::Cure(_)),
@@ -136,6 +137,7 @@ impl<'a> Budget<'a> {
     pub(super) fn admit_outdated(&mut self, derived: &mut Derived, history: &History<'_>) {
         // The cause REPAID would count as a repayment of today, and so overrule the waiting report.
         let mut ends: Vec<_> = derived
+            .current
             .outdated
             .iter()
             .map(|id| withdrawal(*id, WithdrawCause::ExpiredEarly))
@@ -158,16 +160,12 @@ impl<'a> Budget<'a> {
         let mut waiting = Vec::new();
         let reserve = WaitingQueue::History.reserve(self.whole_quota);
         let daily = self.reader.charters.limits_at(now).activities_a_day();
-        let Derived {
-            history_flags: flags,
-            past_caveats,
-            ..
-        } = derived;
+        let PastStates { flags, caveats, .. } = &mut derived.past;
 
         flags.retain(|(as_of, Flag { subject, .. })| {
             let today = history.tag(*subject).map_or(0, |on| self.flags_today(on));
             if self.statements >= daily || today >= MAX_FLAGS_ON_SUBJECT_A_DAY / 2 {
-                past_caveats.insert(*as_of, LoanCaveat::HistoryOverDailyLimit);
+                caveats.insert(*as_of, LoanCaveat::HistoryOverDailyLimit);
                 return false;
             }
             if self.flags + reserve >= self.quota {
@@ -186,7 +184,7 @@ impl<'a> Budget<'a> {
                     .room_at(now, (self.flags.min(self.quota), reserve + flags))
             };
             let room_at = room_for(waiting.len() as u64).or_else(|| room_for(1));
-            past_caveats.extend(
+            caveats.extend(
                 waiting
                     .into_iter()
                     .map(|it| (it, LoanCaveat::HistoryOverQuota(room_at))),

@@ -20,7 +20,8 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DatedState, GrantRow, LoanRow};
 use crate::local::IdentifierTags;
-use crate::replica::member::loans::lost::LoanDisputes;
+use crate::replica::member::loans::read_history::EvidenceFindings;
+use crate::replica::member::loans::recovery::ResentReports;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
@@ -32,10 +33,6 @@ const MAX_IDENTIFIERS: usize = 64;
 /// A loan while the reports of one batch are merged into it. Runs of similar states stay packed as
 /// long as the reports only add to the end of its history.
 #[derive(Debug)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent facts about a batch"
-)]
 pub(super) struct MergedLoan {
     /// The row before the batch.
     pub stored: LoanRow,
@@ -43,40 +40,49 @@ pub(super) struct MergedLoan {
     pub row: LoanRow,
     /// The borrower's identifiers after the merge, the preferred one first.
     pub borrower: Vec<IdentifierTags>,
-    /// The identifiers under which the loan was reported by mistake.
-    pub former: Vec<IdentifierTags>,
-    /// The documents that a correction has removed from the same borrower.
-    pub removed: Vec<IdentifierTags>,
-    /// All tags of `former` and `removed`. Set when the evidence is read.
-    pub retracted: Vec<SubjectTag>,
+    /// What merging has noted.
+    pub changes: MergeChanges,
+    /// The result of [`Self::undo`].
+    pub undone: UndoneImport,
+    /// The result of reading the evidence.
+    pub findings: EvidenceFindings,
+    /// The result of screening the reports after a restore.
+    pub resent: ResentReports,
+    /// The `as_of` of further states to flag: their flag was waiting, or the flag that covered them
+    /// is retracted.
+    pub due: Vec<i64>,
+    pub is_backfill: bool,
+    /// Whether the stored row has no list of states.
+    is_upgraded: bool,
+    now: Time,
+}
+
+/// What a batch has done to a loan, as far as the merged row does not show it.
+#[derive(Debug, Default)]
+pub(super) struct MergeChanges {
+    /// The `as_of` of each accepted report.
+    pub reported: Vec<i64>,
+    /// The `as_of` of each state that a report has corrected.
+    pub corrected: Vec<i64>,
     /// Whether the report that is now the latest is a correction.
     pub is_correction: bool,
     /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
-    pub has_new_identifier: bool,
-    /// The `as_of` of each accepted report.
-    pub reported: Vec<i64>,
-    /// The `as_of` of further states to flag: their flag was waiting, or the flag that covered them
-    /// is retracted.
-    pub due: Vec<i64>,
-    /// Whether a report may have been sent before the store was lost.
-    pub is_resent: bool,
+    /// The identifiers under which the loan was reported by mistake.
+    pub former: Vec<IdentifierTags>,
+    /// The documents that a correction has removed from the same borrower.
+    pub removed: Vec<IdentifierTags>,
+    has_new_identifier: bool,
     /// The tag prefix of each document that an accepted report names, with that report's `as_of`.
     named: Vec<(u32, i64)>,
-    /// The `as_of` of each state that a report has corrected.
-    pub corrected: Vec<i64>,
-    /// The states that an undo has removed.
-    pub undone: Vec<DatedState>,
-    /// When the undone import was started.
-    pub imported_at: i64,
-    pub is_backfill: bool,
-    /// When the loan was repaid according to erased statements. Set when the evidence is read.
-    pub erased_repayment: Option<Time>,
-    /// The disputes that it has lost. Set when the evidence is read.
-    pub disputes: LoanDisputes,
-    /// Whether the stored row has no list of states.
-    is_upgraded: bool,
-    now: Time,
+}
+
+/// What an undo has removed from a loan. It is empty in other batches.
+#[derive(Debug, Default)]
+pub(super) struct UndoneImport {
+    pub states: Vec<DatedState>,
+    /// When the import was started.
+    pub started_at: i64,
 }
 
 /// What became of an accepted report.
@@ -136,22 +142,12 @@ impl MergedLoan {
             borrower: stored.borrower(),
             row: stored.clone(),
             stored,
-            former: Vec::new(),
-            removed: Vec::new(),
-            retracted: Vec::new(),
-            is_correction: false,
-            borrower_corrected: false,
-            has_new_identifier: false,
-            reported: Vec::new(),
+            changes: MergeChanges::default(),
+            undone: UndoneImport::default(),
+            findings: EvidenceFindings::default(),
+            resent: ResentReports::default(),
             due: Vec::new(),
-            is_resent: false,
-            named: Vec::new(),
-            corrected: Vec::new(),
-            undone: Vec::new(),
-            imported_at: 0,
             is_backfill,
-            erased_repayment: None,
-            disputes: LoanDisputes::default(),
             is_upgraded,
             now,
         }
@@ -159,12 +155,15 @@ impl MergedLoan {
 
     /// Whether the batch has changed the row or the borrower.
     pub(super) fn is_changed(&self) -> bool {
-        self.row != self.stored || self.has_new_identifier || self.borrower_corrected
+        self.row != self.stored
+            || self.changes.has_new_identifier
+            || self.changes.borrower_corrected
+            || self.findings.has_new_tag
     }
 
     /// Whether a merged report has replaced or voided something that was reported before.
     pub(super) fn is_corrected_by(&self, report: &LoanReport) -> bool {
-        self.borrower_corrected
+        self.changes.borrower_corrected
             || report.state.status() == LoanStatus::ReportedInError
             || (report.correction && self.stored.state_at(report.state.as_of).is_some())
     }
@@ -188,7 +187,7 @@ impl MergedLoan {
 
     /// Whether to flag the state with this `as_of`, if it was never flagged.
     pub(super) fn is_due(&self, as_of: i64) -> bool {
-        self.reported.contains(&as_of) || self.due.contains(&as_of)
+        self.changes.reported.contains(&as_of) || self.due.contains(&as_of)
     }
 
     /// Whether to derive the current flag and the activity. A back-fill does not, and neither does
@@ -217,7 +216,7 @@ impl MergedLoan {
         };
 
         if merged.dropped().is_none() {
-            self.reported.push(report.state.as_of);
+            self.changes.reported.push(report.state.as_of);
             if self.row.note_grant(report, is_new) && merged.result == LoanResult::Unchanged {
                 merged.result = LoanResult::Stored;
             }
@@ -269,7 +268,7 @@ impl MergedLoan {
             } else if latest.changes_borrower {
                 self.retract();
                 self.void_before(previous_as_of);
-                self.borrower_corrected = true;
+                self.changes.borrower_corrected = true;
             }
         }
         if Some(state.as_of) >= self.row.voided_at {
@@ -358,12 +357,13 @@ impl MergedLoan {
         row.latest = state.clone();
 
         // A later sale says nothing about the flag, so it cannot correct it.
-        self.is_correction = report.correction && !(is_later && state.status() == LoanStatus::Sold);
+        self.changes.is_correction =
+            report.correction && !(is_later && state.status() == LoanStatus::Sold);
     }
 
     /// For a loan that was reported in error: retracts both its stored borrower and the report's.
     fn retract_as_error(&mut self, report: &LoanReport) {
-        self.borrower_corrected |= !self.borrower.is_empty()
+        self.changes.borrower_corrected |= !self.borrower.is_empty()
             && report.borrower.iter().any(IdentifierTags::is_document)
             && self.is_comparable(report)
             && !is_same_person(&self.borrower, &report.borrower);
@@ -374,7 +374,7 @@ impl MergedLoan {
     /// Forgets the borrower and everything that was reported about them. Their identifiers move to
     /// `former`, so that the statements about them are retracted later.
     fn retract(&mut self) {
-        self.former.append(&mut self.borrower);
+        self.changes.former.append(&mut self.borrower);
         self.note_dropped(self.row.latest.as_of);
 
         let row = &mut self.row;
@@ -451,7 +451,7 @@ impl MergedLoan {
         // A correction has overruled the identifiers up to this time, so only another one may add
         // any.
         if Some(as_of) <= row.corrected_until && !self.borrower.is_empty() {
-            let is_new_correction = report.correction && self.corrected.contains(&as_of);
+            let is_new_correction = report.correction && self.changes.corrected.contains(&as_of);
             identifiers
                 .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
         }
@@ -471,7 +471,7 @@ impl MergedLoan {
                 known.current = new.current;
             } else {
                 self.borrower.insert(0, new.clone());
-                self.has_new_identifier = true;
+                self.changes.has_new_identifier = true;
             }
         }
         self.borrower.sort_by_key(IdentifierTags::rank);

@@ -437,7 +437,7 @@ impl PlanExecutor<'_, '_> {
         row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
 
         // Of a completely undone loan, only the counter still needs the number.
-        let is_undone = row.history.is_empty() && !loan.undone.is_empty();
+        let is_undone = row.history.is_empty() && !loan.undone.states.is_empty();
         if is_undone && row.counted.is_none() {
             row.number = None;
         } else if row.number.is_none() {
@@ -446,13 +446,13 @@ impl PlanExecutor<'_, '_> {
 
         // A previous row that has expired, named the wrong person or was completely undone must leave
         // the disk and the backups.
-        if row.content_id.is_empty() || !loan.retracted.is_empty() || is_undone {
+        if row.content_id.is_empty() || !loan.findings.retracted.is_empty() || is_undone {
             if let Some(previous) = self.work.draft.row::<LoanRow>(&key)? {
                 destroy_loan(&key, &previous, self.work);
             }
             row.content_id = self.seed.bytes::<32>().to_vec();
         }
-        for tag in &loan.retracted {
+        for tag in &loan.findings.retracted {
             let checks = &mut self.feeds.erasures.checks;
             checks.delete_drawdowns(number, *tag, self.work)?;
         }
@@ -464,7 +464,7 @@ impl PlanExecutor<'_, '_> {
                     drop_simulated_case(tag, number, self.work)?;
                 }
             }
-            for tag in &loan.retracted {
+            for tag in &loan.findings.retracted {
                 drop_simulated_case(*tag, number, self.work)?;
             }
         }

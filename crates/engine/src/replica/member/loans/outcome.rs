@@ -33,7 +33,7 @@ pub(super) fn report_outcome(
     }
 
     let is_repeat =
-        !merged.is_past && merged.result == LoanResult::Unchanged && derived.was_flagged;
+        !merged.is_past && merged.result == LoanResult::Unchanged && derived.current.was_flagged;
     let result = match caveat {
         // A waiting history flag changes the result only in a back-fill, which an importer paces by it.
         Some(it) if is_waiting_history(it) && !loan.is_backfill => merged.result,
@@ -63,7 +63,7 @@ fn main_caveat(
     derived: &Derived,
 ) -> Option<LoanCaveat> {
     use LoanCaveat::{BeforeRestore, Held, LaterFlagStands, LaterReport};
-    let past = derived.past_caveats.get(&report.state.as_of).copied();
+    let past = derived.past.caveats.get(&report.state.as_of).copied();
 
     if merged.result == LoanResult::Superseded {
         let unflagged =
@@ -77,10 +77,11 @@ fn main_caveat(
             .or(Some(LaterReport(time(loan.newest_as_of()))))
     } else if merged.is_past {
         // The merge cannot know whether the later report really has a flag.
-        let applies = |it: &LoanCaveat| derived.is_flagged || !matches!(it, LaterFlagStands(_));
+        let applies =
+            |it: &LoanCaveat| derived.summary.is_flagged || !matches!(it, LaterFlagStands(_));
         past.or(merged.caveat.filter(applies))
     } else {
-        derived.caveat.or(merged.caveat)
+        derived.current.caveat.or(merged.caveat)
     }
 }
 
@@ -91,8 +92,8 @@ fn fallback_caveat(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> Option<LoanCaveat> {
-    let removes_document = report.correction && !loan.removed.is_empty();
-    let document_waits = derived.has_waiting_document && !merged.is_past;
+    let removes_document = report.correction && !loan.changes.removed.is_empty();
+    let document_waits = derived.current.has_waiting_document && !merged.is_past;
     let id_numbers = report
         .borrower
         .iter()
@@ -101,13 +102,15 @@ fn fallback_caveat(
         None
     } else {
         derived
-            .past_caveats
+            .past
+            .caveats
             .values()
             .copied()
             .find(|it| is_waiting_history(*it))
     };
 
     derived
+        .mistakes
         .keeps_fraud_flags
         .then_some(LoanCaveat::FraudFlagsKept)
         .or(removes_document.then_some(LoanCaveat::DocumentRemoved))
@@ -159,7 +162,7 @@ pub(super) fn loan_warnings(
     // Once a blocked loan has caught up, its next arrears count. Those of a denied loan do not.
     if let Some(block) = standing.block
         && (block.is_denial || standing.blocks_latest(row))
-        && !derived.is_flagged
+        && !derived.summary.is_flagged
     {
         warnings.push(LoanCaveat::Blocked(block));
     }
@@ -205,8 +208,10 @@ fn later_flag_ended(
     let is_unpaid = later
         .chain([&report.state])
         .all(|it| it.status().is_in_arrears() && !it.is_trivial);
-    (is_unpaid && !derived.is_flagged && derived.caveat == Some(LoanCaveat::FlagEnded))
-        .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
+    (is_unpaid
+        && !derived.summary.is_flagged
+        && derived.current.caveat == Some(LoanCaveat::FlagEnded))
+    .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
 }
 
 /// The warning that the loan's open disputes cover nothing that counts once its mistakes are
@@ -227,10 +232,7 @@ pub(super) fn moot_dispute_caveat(
     {
         let is_flag = |it: &Statement| matches!(it, Statement::Flag(it) if it.subject == on.tag);
         if derived.statements.iter().any(is_flag)
-            || derived
-                .history_flags
-                .iter()
-                .any(|it| it.1.subject == on.tag)
+            || derived.past.flags.iter().any(|it| it.1.subject == on.tag)
         {
             return None;
         }
@@ -333,12 +335,12 @@ mod tests {
 
     #[test]
     fn other_remarks_do_not_hide_an_erasure() {
-        let derived = Derived {
-            caveat: Some(LoanCaveat::NoAppliedMeasure),
+        let mut derived = Derived {
             advice: Some(LoanCaveat::UnmatchedRepayment),
             erased: Some(LoanCaveat::Erased),
             ..Derived::default()
         };
+        derived.current.caveat = Some(LoanCaveat::NoAppliedMeasure);
         let found = warnings(
             LoanResult::Stored,
             Merged::past(LoanResult::Stored),

@@ -229,20 +229,25 @@ impl<'a> Planner<'a> {
             main,
         };
 
-        let history =
+        let (history, findings) =
             read_history_and_add_tags(number, &mut loan, &self.reports[main], self.reader)?;
+        loan.findings = findings;
         self.reinstate(&mut loan, &mut reports.accepted);
 
         // Each outcome shows the borrower's measure before and after the loan's statements.
         let borrower_tags = self.borrower_tags(&loan, main, &history)?;
         let borrower = borrower_tags.evidence(&history);
         let former: Vec<_> = loan
+            .findings
             .retracted
             .iter()
             .filter_map(|tag| history.tag(*tag))
             .collect();
         let before = self.measure(&borrower);
-        let former_before = loan.borrower_corrected.then(|| self.measure(&former));
+        let former_before = loan
+            .changes
+            .borrower_corrected
+            .then(|| self.measure(&former));
 
         let mut planned = self.derive_and_admit(reports, loan, &history)?;
 
@@ -290,10 +295,8 @@ impl<'a> Planner<'a> {
         }
 
         Ok(if let Some(scope) = &mut self.undo {
-            vec![(
-                indexes[0],
-                loan.undo(scope.import, &scope.states(&loan.row)?),
-            )]
+            loan.undone = loan.undo(scope.import, &scope.states(&loan.row)?);
+            vec![(indexes[0], Merged::past(LoanResult::Stored))]
         } else if self.batch.signs_waiting {
             let waiting = loan.row.history.iter().filter(|it| it.waiting.is_some());
             loan.due = waiting.map(|it| it.state.as_of).collect();
@@ -440,7 +443,7 @@ impl<'a> Planner<'a> {
             }
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
             if is_applied && !merged.is_past {
-                outcome.standing_flag = derived.standing_flag;
+                outcome.standing_flag = derived.current.standing_flag;
             }
         }
     }
@@ -511,7 +514,7 @@ impl<'a> Planner<'a> {
             ..
         } = planned;
 
-        self.plan.outcomes[reports.main].borrower_corrected = loan.borrower_corrected;
+        self.plan.outcomes[reports.main].borrower_corrected = loan.changes.borrower_corrected;
 
         let import = self.batch.author.import;
         if !is_change && let Some(id) = import {
@@ -544,7 +547,7 @@ impl<'a> Planner<'a> {
         accepted: &[(usize, Merged)],
     ) -> Vec<(usize, Statement)> {
         let current = derived.statements.iter().map(|it| (report, it.clone()));
-        let history = derived.history_flags.iter().map(|(as_of, flag)| {
+        let history = derived.past.flags.iter().map(|(as_of, flag)| {
             let mut indexes = accepted.iter().map(|it| it.0);
             let owner = indexes.rfind(|index| self.reports[*index].state.as_of == *as_of);
             (owner.unwrap_or(report), Statement::Flag(flag.clone()))

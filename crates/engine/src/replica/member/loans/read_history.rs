@@ -1,7 +1,7 @@
 //! Reads what has already been signed about a loan: by earlier reports, by other calls, or before
 //! the loan's row was lost.
 
-use interlock_record::{Reason, WithdrawCause};
+use interlock_record::{Reason, SubjectTag, Time, WithdrawCause};
 use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
@@ -9,17 +9,31 @@ use crate::ledger::rows::LoanRow;
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::step::interface::LoanReport;
 
+/// What the evidence says about a loan, beyond its reports.
+#[derive(Debug, Default)]
+pub(super) struct EvidenceFindings {
+    /// All tags of the former borrower and of the removed documents.
+    pub retracted: Vec<SubjectTag>,
+    /// Whether its case is flagged on a tag that the stored row lacks.
+    pub has_new_tag: bool,
+    /// When it was repaid according to erased statements.
+    pub erased_repayment: Option<Time>,
+    /// The disputes that it has lost. A reinstatement removes the one that keeps it from counting.
+    pub disputes: LoanDisputes,
+}
+
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
-/// Also sets the loan's `retracted`, `erased_repayment` and `disputes`. `report` is its main report.
+/// `report` is its main report.
 pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
     report: &LoanReport,
     reader: EvidenceReader<'a>,
-) -> Result<History<'a>, LedgerError> {
+) -> Result<(History<'a>, EvidenceFindings), LedgerError> {
     let epoch = reader.charters.at(reader.now).pepper_epoch;
     let related = |identifiers: &[IdentifierTags]| {
         let mut history =
@@ -29,21 +43,23 @@ pub(super) fn read_history_and_add_tags<'a>(
     };
 
     let mut history = related(&loan.borrower)?;
-    let former = related(&loan.former)?;
-    loan.retracted = former.tags.iter().map(|on| on.tag).collect();
+    let former = related(&loan.changes.former)?;
+    let mut retracted: Vec<_> = former.tags.iter().map(|on| on.tag).collect();
     let removed: Vec<_> = loan
+        .changes
         .removed
         .iter()
         .flat_map(|it| it.all.iter().copied())
         .collect();
-    loan.retracted.extend(&removed);
+    retracted.extend(&removed);
 
     let stored = loan.stored.borrower();
+    let mut has_new_tag = false;
     let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
     for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
         let tag = it.on.tag;
         // For example, the tag's pepper was missing when the report first came.
-        loan.has_new_identifier |= stored.iter().all(|known| !known.all.contains(&tag));
+        has_new_tag |= stored.iter().all(|known| !known.all.contains(&tag));
         if loan.tags().all(|known| known != tag) {
             loan.borrower
                 .push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
@@ -53,7 +69,7 @@ pub(super) fn read_history_and_add_tags<'a>(
 
     // A repayment that was itself reported is in the row, with its true date.
     let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
-    loan.erased_repayment = if is_reported {
+    let erased_repayment = if is_reported {
         None
     } else {
         history.erased_repayment(number)?
@@ -67,13 +83,19 @@ pub(super) fn read_history_and_add_tags<'a>(
     } else {
         None
     };
-    loan.disputes = history.loan_disputes((number, &loan.row), &loan.borrower, entry)?;
-    history.extend(loan.retracted.iter().copied())?;
+    let disputes = history.loan_disputes((number, &loan.row), &loan.borrower, entry)?;
+    history.extend(retracted.iter().copied())?;
 
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);
     }
-    Ok(history)
+    let findings = EvidenceFindings {
+        retracted,
+        has_new_tag,
+        erased_repayment,
+        disputes,
+    };
+    Ok((history, findings))
 }
 
 /// Treats the cures and withdrawals that other calls signed for a repayment as derived from the

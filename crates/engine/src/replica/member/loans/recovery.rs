@@ -36,6 +36,15 @@ pub(crate) struct LossRecovery {
     until: Option<i64>,
 }
 
+/// Which of a loan's accepted reports are more than repeats of lost ones.
+#[derive(Debug, Default)]
+pub(super) struct ResentReports {
+    /// Whether any report may have been sent before the loss.
+    pub is_possible: bool,
+    /// The `as_of` of the reports that may raise flags.
+    trusted: Vec<i64>,
+}
+
 impl LossRecovery {
     pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let loss = row::<LossRow>(ledger, MetaKey::Loss.bytes())?;
@@ -72,55 +81,55 @@ impl LossRecovery {
         Some(as_of) <= self.until
     }
 
-    /// Notes whether a loan's accepted reports may be resent ones. Returns the `as_of` of those that may raise flags.
+    /// Screens a loan's accepted reports. The states of the trusted ones are no longer withheld.
     pub(super) fn screen<'a>(
         self,
         loan: &mut MergedLoan,
         reports: impl Iterator<Item = &'a LoanReport>,
-    ) -> Vec<i64> {
-        let mut trusted = Vec::new();
+    ) -> ResentReports {
+        let mut resent = ResentReports::default();
         for LoanReport {
             state, correction, ..
         } in reports
         {
             let is_resent = self.may_be_resent(state.as_of);
-            loan.is_resent |= is_resent;
-            if loan.reported.contains(&state.as_of)
+            resent.is_possible |= is_resent;
+            if loan.changes.reported.contains(&state.as_of)
                 && let Some(dated) = loan.row.state_at_mut(state.as_of)
                 && (*correction || !(is_resent || dated.is_withheld))
             {
                 dated.is_withheld = false;
-                trusted.push(state.as_of);
+                resent.trusted.push(state.as_of);
             }
         }
-        trusted
+        resent
     }
 }
 
 impl MergedLoan {
-    /// Removes the new flags of resent reports. `trusted` comes from [`LossRecovery::screen`].
-    pub(super) fn withhold_resent(
-        &mut self,
-        trusted: &[i64],
-        history: &History<'_>,
-        derived: &mut Derived,
-    ) {
+    /// Removes the new flags of resent reports.
+    pub(super) fn withhold_resent(&mut self, history: &History<'_>, derived: &mut Derived) {
+        let trusted = &self.resent.trusted;
         let is_withheld = |as_of: i64| {
-            let is_resent =
-                self.is_resent && (trusted.is_empty() || self.reported.contains(&as_of));
+            let is_resent = self.resent.is_possible
+                && (trusted.is_empty() || self.changes.reported.contains(&as_of));
             !trusted.contains(&as_of)
                 && (is_resent || self.row.state_at(as_of).is_some_and(|it| it.is_withheld))
         };
 
         let mut withheld: Vec<_> = derived
-            .history_flags
+            .past
+            .flags
             .extract_if(.., |it| is_withheld(it.0))
             .map(|it| it.0)
             .collect();
 
         let is_new_easing = |as_of| {
-            derived.trend == FlagTrend::Easing
-                && derived.last_flag.is_some_and(|(_, at)| at.micros() < as_of)
+            derived.current.trend == FlagTrend::Easing
+                && derived
+                    .summary
+                    .last_flag
+                    .is_some_and(|(_, at)| at.micros() < as_of)
         };
         if let Some(as_of) = self.row.payment().map(|it| it.as_of)
             && derived.statements.iter().any(is_flag)
@@ -137,13 +146,18 @@ impl MergedLoan {
                 .retain(|it| !is_flag(it) && !is_replaced(it));
             // A sale requires no flag, so its report succeeds without the one for the earlier
             // state.
-            derived.caveat = (as_of == self.row.latest.as_of).then_some(LoanCaveat::BeforeRestore);
+            derived.current.caveat =
+                (as_of == self.row.latest.as_of).then_some(LoanCaveat::BeforeRestore);
             withheld.push(as_of);
         }
 
-        for as_of in withheld.into_iter().filter(|it| self.reported.contains(it)) {
+        for as_of in withheld
+            .into_iter()
+            .filter(|it| self.changes.reported.contains(it))
+        {
             derived
-                .past_caveats
+                .past
+                .caveats
                 .insert(as_of, LoanCaveat::BeforeRestore);
             if let Some(dated) = self.row.state_at_mut(as_of) {
                 dated.is_withheld = true;
@@ -163,7 +177,7 @@ impl MergedLoan {
             .iter()
             .flat_map(|on| grants(history, on, number));
         let mut ids: Vec<_> = recorded.map(|(id, _)| id).collect();
-        if self.is_resent {
+        if self.resent.is_possible {
             let flags = history.own_flags(|it| it.has_case(Some(number)) && it.is_live());
             ids.extend(flags.iter().map(|it| it.placed.id));
         }
@@ -173,7 +187,7 @@ impl MergedLoan {
     /// For a report that signs nothing: whether it is resent, and the returned records already have
     /// its flag or its repayment.
     pub(super) fn is_already_signed(&self, report: &LoanReport, history: &History<'_>) -> bool {
-        if !self.is_resent {
+        if !self.resent.is_possible {
             return false;
         }
         let number = report.loan.as_str();
@@ -223,7 +237,7 @@ impl MergedLoan {
                 .flat_map(|on| grants(history, on, number))
         };
         for placed in history.own_statements() {
-            let mut states = self.undone.iter();
+            let mut states = self.undone.states.iter();
             let is_match = match &placed.statement {
                 Statement::Flag(flag) => {
                     states.any(|it| it.observed_at() == flag.observed_at.micros())

@@ -79,7 +79,7 @@ impl MergedLoan {
         author: &Actor,
         policy: &Policy,
     ) -> Result<(), LoanCaveat> {
-        let before = standing(&self.stored, &self.disputes, policy);
+        let before = standing(&self.stored, &self.findings.disputes, policy);
         let checked = before.check_reinstatement(&self.stored, report, author);
         self.row.new_facts_at = self.row.new_facts_at.max(report.reinstated_at);
 
@@ -115,6 +115,9 @@ impl MergedLoan {
             row.reinstated_at = Some(reinstated_at);
             row.reinstatement_notice.clone_from(&state.notice);
         }
-        self.disputes.uncounted.take_if(|it| !it.is_permanent);
+        self.findings
+            .disputes
+            .uncounted
+            .take_if(|it| !it.is_permanent);
     }
 }

@@ -33,13 +33,13 @@ pub(super) fn derive_with_renewals(
     }
 
     let derived = derive(number, loan, history);
-    if derived.uncovered.is_empty() {
+    if derived.summary.uncovered.is_empty() {
         return derived;
     }
 
     // A covering flag is being retracted. Mark the states that it covered as due, and derive again.
     loan.unpack(|_| true);
-    for as_of in derived.uncovered {
+    for as_of in derived.summary.uncovered {
         if let Some(dated) = loan.row.state_at_mut(as_of) {
             dated.covered_by = None;
             dated.flagged = Vec::new();
@@ -55,6 +55,7 @@ impl Derivation<'_> {
     fn covered_states(&self, interval: Span) -> Vec<(i64, Time)> {
         let loan = self.loan;
         let states = loan
+            .changes
             .reported
             .iter()
             .chain(&loan.due)
@@ -100,7 +101,7 @@ impl Derivation<'_> {
             return None;
         }
         let severity_has_changed = between.any(|it| self.severity(&it.state) != Some(severity));
-        let mut lost = self.loan.disputes.lost.iter();
+        let mut lost = self.loan.findings.disputes.lost.iter();
         let is_disproved = lost.any(|it| it.closed_at >= at.micros());
         if severity_has_changed || is_disproved {
             return None;

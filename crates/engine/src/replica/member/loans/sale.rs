@@ -5,14 +5,14 @@ use interlock_record::WithdrawCause;
 use interlock_types::loans::{LoanState, LoanStatus};
 
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::Derivation;
+use crate::replica::member::loans::derive::{CurrentState, Derivation};
 use crate::replica::member::loans::merge::time;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 
 impl Derivation<'_> {
     /// Follows the state before the sale, and ends the flags if a member has bought the loan.
-    pub(super) fn follow_sale(&mut self) {
+    pub(super) fn follow_sale(&mut self) -> CurrentState {
         let row = &self.loan.row;
         let reader = self.history.reader;
         self.withdraw_corrected();
@@ -29,18 +29,19 @@ impl Derivation<'_> {
         let payment = row
             .payment()
             .filter(|it| !is_member || self.severity(it).is_none());
+        let mut current = payment
+            .map(|state| self.follow_state(state))
+            .unwrap_or_default();
         // A sale requires no flag, so it succeeds even if the earlier one no longer counts.
-        let caveat = payment
-            .and_then(|state| self.follow_state(state).err())
-            .filter(|it| {
-                use LoanCaveat::{Blocked, FlagEnded, RepaidLater, TooOld, UpheldLater};
-                !matches!(
-                    it,
-                    FlagEnded | RepaidLater(_) | TooOld | Blocked(_) | UpheldLater(_)
-                )
-            });
+        let caveat = current.caveat.filter(|it| {
+            use LoanCaveat::{Blocked, FlagEnded, RepaidLater, TooOld, UpheldLater};
+            !matches!(
+                it,
+                FlagEnded | RepaidLater(_) | TooOld | Blocked(_) | UpheldLater(_)
+            )
+        });
 
-        self.derived.caveat = if is_member {
+        current.caveat = if is_member {
             self.end_flags().err()
         } else {
             let continues = if buyer.is_some() {
@@ -50,13 +51,14 @@ impl Derivation<'_> {
             };
             caveat.or(self.stays_flagged().then_some(continues))
         };
+        current
     }
 
     /// The warning about a loan that is flagged although a member has bought it. It may have been bought back.
     pub(super) fn flagged_after_sale(&self) -> Option<LoanCaveat> {
         let mut states = self.loan.row.history.iter().map(|it| &it.state);
         let sale = states.rfind(|it| it.buyer.is_some())?;
-        (self.derived.is_flagged && self.history.reader.is_member(sale.buyer.as_deref()))
+        (self.stays_flagged() && self.history.reader.is_member(sale.buyer.as_deref()))
             .then(|| LoanCaveat::FlaggedAfterSale(time(sale.as_of)))
     }
 
@@ -71,7 +73,7 @@ impl Derivation<'_> {
                 .state_at(state.as_of)
                 .is_some_and(|it| !it.flagged.is_empty());
         let is_taken_back = state.as_of != row.latest.as_of
-            && !self.loan.corrected.contains(&state.as_of)
+            && !self.loan.changes.corrected.contains(&state.as_of)
             && was_flagged
             && !known.iter().any(KnownFlag::is_valid);
         if is_taken_back {
@@ -100,7 +102,7 @@ impl Derivation<'_> {
         let ends = open
             .iter()
             .map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
-        self.derived.statements.extend(ends);
+        self.statements.extend(ends);
         Err(LoanCaveat::SoldToMember)
     }
 }

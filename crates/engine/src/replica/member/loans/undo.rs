@@ -48,7 +48,7 @@ impl Derivation<'_> {
     /// Withdraws the undone states' flags and cures as mistakes.
     pub(super) fn undo(&mut self) {
         let loan = self.loan;
-        if loan.undone.is_empty() {
+        if loan.undone.states.is_empty() {
             return;
         }
 
@@ -58,17 +58,21 @@ impl Derivation<'_> {
             it.flag.reason == Reason::Overdue
                 && it.is_of_loan(self.number)
                 && (loan.row.has_derived(it.placed.id)
-                    || it.placed.position.time.micros() >= loan.imported_at)
+                    || it.placed.position.time.micros() >= loan.undone.started_at)
         };
         for it in self.history.own_flags(is_imported) {
             let id = it.placed.id;
             let observed_at = it.flag.observed_at.micros();
             // A document that the import added also loses its copies of earlier flags.
-            if loan.retracted.contains(&it.on.tag)
-                || loan.undone.iter().any(|it| it.observed_at() == observed_at)
+            if loan.findings.retracted.contains(&it.on.tag)
+                || loan
+                    .undone
+                    .states
+                    .iter()
+                    .any(|it| it.observed_at() == observed_at)
             {
                 self.withdraw_as_error(id);
-                self.derived.undone.push(LoanRow::id_prefix(id));
+                self.undone.push(LoanRow::id_prefix(id));
             }
         }
 
@@ -87,7 +91,7 @@ impl Derivation<'_> {
     /// The warning about a statement that keeps the loan flagged or cleared after an undo, although
     /// no stored report requires it.
     pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
-        let since = self.loan.undone.first()?.observed_at();
+        let since = self.loan.undone.states.first()?.observed_at();
         let row = &self.loan.row;
         let open = self.flags().into_iter().filter(|it| self.is_open(it));
         open.map(|it| it.flag.observed_at)
@@ -105,8 +109,8 @@ impl Derivation<'_> {
                 && (it.state.is_caught_up() || it.state.buyer.is_some())
         };
 
-        if self.derived.is_flagged
-            || !loan.undone.iter().any(clears)
+        if self.stays_flagged()
+            || !loan.undone.states.iter().any(clears)
             || loan.row.history.iter().any(clears)
         {
             return None;
@@ -172,7 +176,7 @@ impl Derivation<'_> {
                     case_ref: Some(self.number.to_owned()),
                     ..last.flag.clone()
                 };
-                self.derived.statements.push(Statement::Flag(flag));
+                self.statements.push(Statement::Flag(flag));
             }
         }
     }

@@ -177,7 +177,7 @@ impl MergedLoan {
 
         let dated = self.stored.history.iter().rfind(|it| {
             it.observed_at() == flag.observed_at.micros()
-                && !self.corrected.contains(&it.state.as_of)
+                && !self.changes.corrected.contains(&it.state.as_of)
         });
         if let Some(WaitingFlag { since, .. }) = dated.and_then(|it| it.waiting) {
             let rule_version = flag.rule_version.clone();
@@ -246,21 +246,25 @@ impl MergedLoan {
     pub(super) fn mark_waiting(&mut self, derived: &Derived, since: Time) {
         let payment = self.row.payment().map(|it| it.as_of);
         let current = if self.is_current() { payment } else { None };
-        let follows = derived.last_flag.map(|(id, _)| LoanRow::id_prefix(id));
+        let follows = derived
+            .summary
+            .last_flag
+            .map(|(id, _)| LoanRow::id_prefix(id));
 
         for &as_of in self
+            .changes
             .reported
             .iter()
             .chain(&self.due)
             .chain(&current)
-            .chain(derived.past_caveats.keys())
+            .chain(derived.past.caveats.keys())
         {
-            let is_due = self.is_due(as_of) || derived.past_caveats.contains_key(&as_of);
+            let is_due = self.is_due(as_of) || derived.past.caveats.contains_key(&as_of);
             let Some(dated) = self.row.state_at_mut(as_of) else {
                 continue;
             };
-            let is_current =
-                Some(as_of) == current && matches!(derived.caveat, Some(LoanCaveat::FlagWaits(_)));
+            let is_current = Some(as_of) == current
+                && matches!(derived.current.caveat, Some(LoanCaveat::FlagWaits(_)));
             let was_current =
                 Some(as_of) == payment && dated.waiting.is_some_and(|it| it.is_current);
             // A back-fill does not derive the current flag, and a report derives only its own history flag.
@@ -275,17 +279,18 @@ impl MergedLoan {
 
             let waits = is_current
                 || derived
-                    .past_caveats
+                    .past
+                    .caveats
                     .get(&as_of)
                     .is_some_and(|it| is_waiting_history(*it));
-            let known = if self.corrected.contains(&as_of) {
+            let known = if self.changes.corrected.contains(&as_of) {
                 None
             } else {
                 dated.waiting
             };
             let (since, follows) =
                 known.map_or((since.micros(), follows), |it| (it.since, it.follows));
-            let is_easing = is_current && derived.trend == FlagTrend::Easing;
+            let is_easing = is_current && derived.current.trend == FlagTrend::Easing;
             dated.waiting = waits.then_some(WaitingFlag {
                 since,
                 is_current,
@@ -316,7 +321,7 @@ impl MergedLoan {
             let is_recalled = later_recalls
                 .iter()
                 .any(|(at, it)| *at >= since && recalls(it, since, Reason::Overdue, version));
-            if !self.corrected.contains(&state.as_of)
+            if !self.changes.corrected.contains(&state.as_of)
                 && (is_recalled || self.has_lost_predecessor(flag, history)?)
             {
                 cancelled.push(state.as_of);

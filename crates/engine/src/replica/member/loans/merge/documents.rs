@@ -20,7 +20,8 @@ impl MergedLoan {
     /// Whether the batch has given the borrower's tags under the current pepper. If the loan has
     /// documents, it must have named one.
     pub(in crate::replica::member::loans) fn has_current_tags(&self) -> bool {
-        !self.reported.is_empty() && (self.row.documents.is_empty() || !self.named.is_empty())
+        !self.changes.reported.is_empty()
+            && (self.row.documents.is_empty() || !self.changes.named.is_empty())
     }
 
     /// The `as_of` of the latest report that named a document.
@@ -54,7 +55,7 @@ impl MergedLoan {
                 }
                 None => self.row.documents.push(DocumentRow { tag, as_of }),
             }
-            self.named.push((tag, as_of));
+            self.changes.named.push((tag, as_of));
         }
     }
 
@@ -98,7 +99,7 @@ impl MergedLoan {
         if !wrong.is_empty() && self.row.documents.is_empty() {
             self.row.flagged_as_of = None;
         }
-        self.removed.extend_from_slice(&wrong);
+        self.changes.removed.extend_from_slice(&wrong);
         !wrong.is_empty()
     }
 }

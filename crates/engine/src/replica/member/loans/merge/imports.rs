@@ -3,14 +3,14 @@
 use interlock_record::StatementId;
 use interlock_types::loans::LoanStatus;
 
-use super::{Merged, MergedLoan, is_listed, no_state};
+use super::{MergedLoan, UndoneImport, is_listed, no_state};
 use crate::ledger::rows::{DatedState, GrantRow, ImportMark, ImportRow, LoanRow};
-use crate::replica::step::interface::LoanResult;
 
 impl MergedLoan {
     /// Whether a report repeats an imported state.
     pub(in crate::replica::member::loans) fn confirms_import(&self) -> bool {
-        self.reported
+        self.changes
+            .reported
             .iter()
             .filter_map(|it| self.row.state_at(*it))
             .any(|it| it.imported.is_some())
@@ -22,7 +22,7 @@ impl MergedLoan {
             .row
             .history
             .iter_mut()
-            .filter(|it| self.reported.contains(&it.state.as_of))
+            .filter(|it| self.changes.reported.contains(&it.state.as_of))
         {
             if dated.imports().all(|it| it != import)
                 && let Some(mark) = &mut dated.imported
@@ -40,7 +40,7 @@ impl MergedLoan {
         for dated in row
             .history
             .iter_mut()
-            .filter(|it| self.reported.contains(&it.state.as_of))
+            .filter(|it| self.changes.reported.contains(&it.state.as_of))
         {
             let is_new = stored.state_at(dated.state.as_of).is_none();
             dated.is_backfilled = self.is_backfill && (is_new || dated.is_backfilled);
@@ -56,7 +56,7 @@ impl MergedLoan {
         }
 
         // An undo may remove a document only if nothing but imports has named it.
-        for &(tag, as_of) in &self.named {
+        for &(tag, as_of) in &self.changes.named {
             let is_imported = row.state_at(as_of).is_some_and(|it| it.imported.is_some())
                 && (stored.documents.iter().all(|it| it.tag != tag)
                     || imported_documents(&stored.history).contains(&tag));
@@ -75,7 +75,7 @@ impl MergedLoan {
             }
         }
 
-        if row.history.is_empty() && !self.undone.is_empty() {
+        if row.history.is_empty() && !self.undone.states.is_empty() {
             self.borrower.clear();
             row.documents.clear();
             row.leading_types.clear();
@@ -88,7 +88,7 @@ impl MergedLoan {
             .row
             .history
             .iter_mut()
-            .filter(|it| self.reported.contains(&it.state.as_of));
+            .filter(|it| self.changes.reported.contains(&it.state.as_of));
         for mark in reported.filter_map(|it| it.imported.as_mut()) {
             mark.ends.push(LoanRow::id_prefix(id));
         }
@@ -96,13 +96,17 @@ impl MergedLoan {
 
     /// Whether an undone state had led to this cure or withdrawal.
     pub(in crate::replica::member::loans) fn is_undone_end(&self, id: StatementId) -> bool {
-        let mut marks = self.undone.iter().filter_map(|it| it.imported.as_ref());
+        let mut marks = self
+            .undone
+            .states
+            .iter()
+            .filter_map(|it| it.imported.as_ref());
         marks.any(|mark| mark.ends.contains(&LoanRow::id_prefix(id)))
     }
 
     /// Whether an undo has brought back an earlier state as the one that decides the flag.
     pub(in crate::replica::member::loans) fn is_restored(&self) -> bool {
-        !self.undone.is_empty()
+        !self.undone.states.is_empty()
             && (self.row.latest != self.stored.latest
                 || self.row.payment() != self.stored.payment())
     }
@@ -112,8 +116,7 @@ impl MergedLoan {
         &mut self,
         import: &ImportRow,
         states: &[i64],
-    ) -> Merged {
-        self.imported_at = import.started_at;
+    ) -> UndoneImport {
         let mut undone: Vec<_> = self
             .row
             .history
@@ -151,8 +154,10 @@ impl MergedLoan {
             self.forget(as_of);
         }
 
-        self.undone = undone;
-        Merged::past(LoanResult::Stored)
+        UndoneImport {
+            states: undone,
+            started_at: import.started_at,
+        }
     }
 
     /// Recomputes from the remaining states the fields that came from the removed one with this

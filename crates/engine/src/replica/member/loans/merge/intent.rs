@@ -34,7 +34,7 @@ impl MergedLoan {
         }
 
         let is_assumed = self.is_unmatched(report) && !self.names_other_borrower(report);
-        let former = self.former.len();
+        let former = self.changes.former.len();
         let merged = self.merge(report)?;
 
         // The merge stored the hash with the matched `as_of`, but a retry has the `as_of` as sent.
@@ -43,7 +43,7 @@ impl MergedLoan {
         {
             self.row.past_corrections.extend(as_sent);
         }
-        let interpretation = if self.former.len() > former && !self.borrower.is_empty() {
+        let interpretation = if self.changes.former.len() > former && !self.borrower.is_empty() {
             let is_explicit =
                 report.correction && report.borrower.iter().any(IdentifierTags::is_document);
             (!is_explicit).then_some(LoanCaveat::BorrowerChanged)

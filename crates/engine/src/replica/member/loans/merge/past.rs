@@ -234,8 +234,8 @@ impl MergedLoan {
             self.is_current() && later.all(|it| it.status().is_in_arrears() && !it.is_trivial);
 
         self.retract();
-        self.borrower_corrected = true;
-        self.is_correction = true;
+        self.changes.borrower_corrected = true;
+        self.changes.is_correction = true;
         let row = &mut self.row;
         row.past_corrections.append(&mut row.corrections);
         row.corrections.push(fingerprint(report));

@@ -46,7 +46,9 @@ impl MergedLoan {
                 is_corrected
             }
         };
-        self.corrected.extend(is_correction.then_some(state.as_of));
+        self.changes
+            .corrected
+            .extend(is_correction.then_some(state.as_of));
     }
 
     /// Unpacks the runs of similar states whose first state matches. It does so in the stored row

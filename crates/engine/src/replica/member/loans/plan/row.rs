@@ -31,7 +31,7 @@ impl Planner<'_> {
         // The row remembers which states were flagged, so that a repeat cannot revive an erased
         // flag.
         let payment = row.payment().map(|state| state.as_of);
-        if derived.was_flagged || derived.statements.iter().any(is_flag) {
+        if derived.current.was_flagged || derived.statements.iter().any(is_flag) {
             row.flagged_as_of = payment;
         }
         let current = derived
@@ -40,10 +40,14 @@ impl Planner<'_> {
             .filter(|it| is_flag(it))
             .filter_map(|it| payment.zip(it.subject()));
         let past = derived
-            .history_flags
+            .past
+            .flags
             .iter()
             .map(|(as_of, it)| (*as_of, it.subject));
-        for (as_of, tag) in current.chain(past).chain(derived.flagged.iter().copied()) {
+        for (as_of, tag) in current
+            .chain(past)
+            .chain(derived.past.flagged.iter().copied())
+        {
             let prefix = LoanRow::tag_prefix(tag);
             let dated = row.state_at_mut(as_of);
             if let Some(dated) = dated.filter(|it| !it.flagged.contains(&prefix)) {
@@ -51,8 +55,8 @@ impl Planner<'_> {
             }
         }
 
-        row.undone.extend(&derived.undone);
-        row.cleared_until = derived.cleared_until;
+        row.undone.extend(&derived.mistakes.undone);
+        row.cleared_until = derived.past.cleared_until;
         let standing = &derived.standing;
         row.remember_disputes(standing.unresolved.clone());
         row.is_listed =

@@ -10,6 +10,7 @@ use crate::replica::member::loans::easing::FlagTrend;
 use crate::replica::member::loans::limits::{Admission, is_flag};
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::member::loans::outcome::{has_statements, similar_cases};
+use crate::replica::member::loans::recovery::ResentReports;
 use crate::replica::member::loans::renewal::derive_with_renewals;
 use crate::replica::member::loans::undo::respect_claims;
 use crate::replica::member::loans::waiting::WaitingQueue;
@@ -28,7 +29,7 @@ impl Planner<'_> {
             return Ok((Derived::default(), None));
         }
 
-        let trusted = self.screen_resent(number, loan, accepted, history)?;
+        loan.resent = self.screen_resent(number, loan, accepted, history)?;
         let is_changed = loan.is_changed();
 
         loan.cancel_waiting(history)?;
@@ -48,7 +49,7 @@ impl Planner<'_> {
             restrict_to_trustee(number, loan, history, &mut derived)?;
         }
         let simulated = self.remove_unsigned(&mut derived);
-        loan.withhold_resent(&trusted, history, &mut derived);
+        loan.withhold_resent(history, &mut derived);
         if !is_changed && !is_waiting {
             self.restrict_repeat(&mut derived);
         }
@@ -59,21 +60,20 @@ impl Planner<'_> {
         Ok((derived, simulated))
     }
 
-    /// Prepares a loan for the case that the store was restored. Returns the `as_of` of the reports that
-    /// may raise flags, because they are not merely resent.
+    /// Prepares a loan for the case that the store was restored.
     fn screen_resent(
         &self,
         number: &str,
         loan: &mut MergedLoan,
         accepted: &[(usize, Merged)],
         history: &History<'_>,
-    ) -> Result<Vec<i64>, LedgerError> {
+    ) -> Result<ResentReports, LedgerError> {
         if self.undo.is_some() {
             loan.claim_returned(number, history)?;
-            return Ok(Vec::new());
+            return Ok(ResentReports::default());
         }
         if self.batch.signs_waiting {
-            return Ok(Vec::new());
+            return Ok(ResentReports::default());
         }
         let reports = accepted.iter().map(|(index, _)| &*self.reports[*index]);
         Ok(self.recovery.screen(loan, reports))
@@ -91,14 +91,14 @@ impl Planner<'_> {
     /// still add history flags, and copies of the current flag under further documents.
     fn restrict_repeat(&self, derived: &mut Derived) {
         let only_copies = !self.batch.signs_waiting
-            && derived.was_flagged
+            && derived.current.was_flagged
             && derived.statements.iter().all(is_flag);
         // Nobody can have flagged a trustee's loan since, but a flag may have arrived late.
         let may_sign = only_copies || self.reader.is_trustee();
 
         if !may_sign && !derived.statements.is_empty() {
             derived.statements.clear();
-            derived.caveat = derived.caveat.or(Some(LoanCaveat::ChangedSince));
+            derived.current.caveat = derived.current.caveat.or(Some(LoanCaveat::ChangedSince));
         }
     }
 
@@ -110,13 +110,14 @@ impl Planner<'_> {
         derived: &mut Derived,
     ) -> Result<(), LedgerError> {
         let erased = loan.follow_erasure(number, self.reader.ledger)?;
-        if erased.is_some() && derived.caveat == Some(LoanCaveat::NotCounted) {
-            derived.caveat = None;
+        if erased.is_some() && derived.current.caveat == Some(LoanCaveat::NotCounted) {
+            derived.current.caveat = None;
         }
 
         // A resent close is dated by its arrival, so it also covers the report that resumed the loan.
         let is_closed = self.recovery.is_pending() && loan.stays_closed();
-        derived.caveat = derived
+        derived.current.caveat = derived
+            .current
             .caveat
             .or(erased)
             .or(is_closed.then_some(LoanCaveat::NotCounted));
@@ -130,13 +131,14 @@ impl Planner<'_> {
             return None;
         }
         let unsigned = derived
-            .history_flags
+            .past
+            .flags
             .drain(..)
             .map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
-        derived.past_caveats.extend(unsigned);
+        derived.past.caveats.extend(unsigned);
 
         let flag = derived.statements.iter().position(is_flag)?;
-        derived.caveat = Some(LoanCaveat::Simulated);
+        derived.current.caveat = Some(LoanCaveat::Simulated);
         let flag = derived.statements.remove(flag);
         derived.statements.retain(|it| !is_flag(it));
         Some(flag)
@@ -150,8 +152,9 @@ impl Planner<'_> {
     ) -> Result<Admission, LoanCaveat> {
         // Only a renewal or an easing can wait. Not in an undo, which retries by itself and must not
         // finish before its flags are signed.
-        if derived.trend != FlagTrend::New && self.undo.is_none() {
-            self.budget.defer(derived, self.reserve_for(derived.trend));
+        if derived.current.trend != FlagTrend::New && self.undo.is_none() {
+            self.budget
+                .defer(derived, self.reserve_for(derived.current.trend));
         }
 
         let admission = self.budget.admit(&derived.statements, history);
@@ -162,11 +165,11 @@ impl Planner<'_> {
         let is_held = admission == Ok(Admission::Held);
         if is_held {
             // The record's sequence number is filled in when it is signed.
-            derived.caveat = Some(LoanCaveat::Held(0));
+            derived.current.caveat = Some(LoanCaveat::Held(0));
         }
 
         let is_flag_delayed = matches!(
-            derived.caveat,
+            derived.current.caveat,
             Some(LoanCaveat::Held(_) | LoanCaveat::FlagWaits(_))
         );
         if admission.is_err() || is_flag_delayed {
@@ -214,7 +217,7 @@ fn restrict_to_trustee(
     derived: &mut Derived,
 ) -> Result<(), LedgerError> {
     derived.statements = history.trustee_withdrawals(&derived.statements);
-    derived.history_flags.clear();
+    derived.past.flags.clear();
 
     // Similar cases get a more specific warning.
     if derived.statements.is_empty()

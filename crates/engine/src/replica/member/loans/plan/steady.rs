@@ -61,10 +61,10 @@ impl Planner<'_> {
             && outcome.result == LoanResult::Stored
             && outcome.caveat.is_none()
             && outcome.similar_cases.is_empty()
-            && derived.past_caveats.is_empty();
+            && derived.past.caveats.is_empty();
         let is_covered = match row.latest.status() {
-            LoanStatus::Current => !derived.is_flagged,
-            status => status.is_in_arrears() && derived.standing_flag.is_some(),
+            LoanStatus::Current => !derived.summary.is_flagged,
+            status => status.is_in_arrears() && derived.current.standing_flag.is_some(),
         };
         if !(is_plain_report && needs_nothing && is_covered) {
             return Ok(None);
@@ -72,7 +72,7 @@ impl Planner<'_> {
 
         // With these, a later date alone can change the plan.
         let is_disputed = history.has_disputes()
-            || !loan.disputes.lost.is_empty()
+            || !loan.findings.disputes.lost.is_empty()
             || derived.standing != LoanStanding::default();
         let has_later_statement = history
             .own_statements()
@@ -86,6 +86,7 @@ impl Planner<'_> {
         Ok(inputs.map(|inputs| SteadyRow {
             inputs,
             standing_flag: derived
+                .current
                 .standing_flag
                 .map(|id| id.0.to_vec())
                 .unwrap_or_default(),

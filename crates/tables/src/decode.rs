@@ -49,8 +49,8 @@ pub fn decode(bytes: &[u8], country: Country) -> Result<String, BadText> {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Guess {
     pub encoding: &'static Encoding,
-    /// Whether text beyond ASCII may name a loan or a borrower; see [`is_reliable`].
-    pub is_reliable: bool,
+    /// See [`is_reliable`].
+    is_reliable: bool,
 }
 
 impl Guess {
@@ -89,6 +89,16 @@ impl Guess {
             is_reliable: is_reliable(encoding, usual, &sample),
         })
     }
+
+    /// Whether a loan number or another key that is not ASCII can be trusted to be as it was written.
+    pub(crate) fn is_sure_of(self, key: &str) -> bool {
+        // Exports in two encodings may have been joined.
+        let is_joined = || {
+            let (bytes, encoding, _) = self.encoding.encode(key);
+            encoding != UTF_8 && str::from_utf8(&bytes).is_ok() && is_unlike(&bytes, encoding)
+        };
+        self.is_reliable && !is_joined()
+    }
 }
 
 /// Whether the same bytes would be read alike in the next list. A guess depends on the whole sample,
@@ -96,9 +106,7 @@ impl Guess {
 /// country's usual encoding are relied on, and only if the sample could not just as well be the other.
 fn is_reliable(guess: &'static Encoding, usual: &'static Encoding, sample: &[u8]) -> bool {
     if guess == UTF_8 {
-        // Many Chinese characters have the two bytes of an accented letter in UTF-8.
-        let has_three_bytes = sample.iter().any(|byte| *byte >= 0xe0);
-        return sample.is_empty() || usual.is_single_byte() || has_three_bytes;
+        return is_unlike(sample, usual);
     }
 
     // One cut character makes the detector rule out UTF-8.
@@ -109,6 +117,12 @@ fn is_reliable(guess: &'static Encoding, usual: &'static Encoding, sample: &[u8]
         cut += usize::from(!chunk.invalid().is_empty());
     }
     guess == usual && cut > whole
+}
+
+/// Whether valid UTF-8 is unlikely to be text in another encoding. Many Chinese characters have the two
+/// bytes of an accented letter, but few words have the three bytes of other characters.
+fn is_unlike(utf_8: &[u8], other: &'static Encoding) -> bool {
+    other.is_single_byte() || utf_8.iter().any(|byte| *byte >= 0xe0)
 }
 
 #[cfg(test)]

@@ -108,7 +108,7 @@ impl Opener<'_, '_> {
             Err(no_header) => {
                 let mut refusal = self.no_header(None, no_header);
                 if let Some(note) = encoding_note(lines.guess.encoding.name()) {
-                    *refusal.error.cause = refusal.error.cause.clone().and(&note);
+                    refusal.error.cause = refusal.error.cause.and(&note);
                 }
                 return Err(refusal);
             }

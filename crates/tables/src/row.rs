@@ -80,7 +80,7 @@ impl<'a> Row<'a> {
     pub fn key_at(&self, place: usize) -> Result<Option<String>, Cause> {
         let text = self.text_at(place)?;
         if let (Some(key), Some(guess)) = (&text, self.guess)
-            && !(guess.is_reliable || key.is_ascii() || is_placeholder(key))
+            && !(key.is_ascii() || is_placeholder(key) || guess.is_sure_of(key))
         {
             let encoding = guess.encoding.name();
             return Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)));

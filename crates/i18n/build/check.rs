@@ -3,29 +3,55 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fluent_syntax::ast::{
-    Entry, Expression, InlineExpression, Message, Pattern, PatternElement, VariantKey,
+    Attribute, Entry, Expression, InlineExpression, Message, Pattern, PatternElement, VariantKey,
 };
 
-/// The arguments of a message, by name.
-pub(crate) type Signature<'a> = BTreeMap<&'a str, Usage<'a>>;
+use crate::kind::Kind;
+
 /// The signatures of all messages, by key.
 pub(crate) type Signatures<'a> = BTreeMap<&'a str, Signature<'a>>;
+
+/// What all translations of a message have in common.
+#[derive(Debug, Default)]
+pub(crate) struct Signature<'a> {
+    pub arguments: Arguments<'a>,
+    attributes: BTreeSet<&'a str>,
+}
+
+/// The arguments of a message and of its attributes, by name.
+type Arguments<'a> = BTreeMap<&'a str, Usage<'a>>;
 
 /// How a message uses an argument.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Usage<'a> {
     pub kind: Kind,
+    /// Whether it is tested with `KNOWN`.
+    pub is_optional: bool,
     /// The API names, such as `LOCK`, that have their own wording.
     codes: BTreeSet<&'a str>,
 }
 
-/// The type of an argument, named as in `src/argument.rs`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Kind {
-    #[default]
-    Text,
-    Count,
-    Optional,
+/// A code of `diagnostic.proto`, and the key of its entry.
+pub(crate) struct Code {
+    pub number: i32,
+    pub key: String,
+}
+
+/// Finds the codes in `diagnostic.proto`, and checks that each has an entry.
+pub(crate) fn codes(proto: &str, signatures: &Signatures<'_>) -> Result<Vec<Code>, String> {
+    let values = proto.lines().filter_map(|line| {
+        let (name, number) = line.trim().strip_suffix(';')?.split_once(" = ")?;
+        Some((name.strip_prefix("DIAGNOSTIC_CODE_")?, number.parse().ok()?))
+    });
+    let mut codes = Vec::new();
+    for (name, number) in values.filter(|(_, number)| *number != 0) {
+        let key = format!("diagnostic_{}", name.to_lowercase());
+        if !signatures.contains_key(key.as_str()) {
+            return Err(format!("the code {name} lacks the entry {key}"));
+        }
+        codes.push(Code { number, key });
+    }
+    Ok(codes)
 }
 
 /// Checks catalogues, given as (file name, content). The error is a build diagnostic.
@@ -49,11 +75,15 @@ pub(crate) fn signatures(catalogues: &[(String, String)]) -> Result<Signatures<'
 }
 
 fn merge<'a>(signature: &mut Signature<'a>, mut other: Signature<'a>) -> Result<(), String> {
-    for (name, usage) in signature {
+    if signature.attributes != other.attributes {
+        return Err("their attributes differ".to_owned());
+    }
+    for (name, usage) in &mut signature.arguments {
         let other = other
+            .arguments
             .remove(name)
             .ok_or_else(|| format!("only one uses ${name}"))?;
-        if (usage.kind == Kind::Optional) != (other.kind == Kind::Optional) {
+        if usage.is_optional != other.is_optional {
             return Err(format!("only one tests KNOWN(${name})"));
         }
         // A language may do without plural forms, and may show all API names untranslated.
@@ -67,6 +97,7 @@ fn merge<'a>(signature: &mut Signature<'a>, mut other: Signature<'a>) -> Result<
         }
     }
     other
+        .arguments
         .keys()
         .next()
         .map_or(Ok(()), |name| Err(format!("only one uses ${name}")))
@@ -83,17 +114,28 @@ fn parse(source: &str) -> Result<Signatures<'_>, String> {
     })?;
     let mut signatures = Signatures::new();
     for entry in resource.body {
-        let (key, pattern) = match entry {
+        let (key, pattern, attributes) = match entry {
             Entry::Message(Message {
                 id,
                 value: Some(pattern),
                 attributes,
                 ..
-            }) if attributes.is_empty() => (id.name, pattern),
-            other => return Err(format!("terms and attributes are not supported: {other:?}")),
+            }) => (id.name, pattern, attributes),
+            other => return Err(format!("expected a message with a value, got {other:?}")),
         };
-        let mut signature = Signature::new();
-        collect(&pattern, &mut signature).map_err(|error| format!("{key}: {error}"))?;
+        let mut signature = Signature::default();
+        let mut patterns = vec![pattern];
+        for Attribute { id, value } in attributes {
+            if !matches!(id.name, "advice" | "staff") {
+                return Err(format!("{key}: expected .advice or .staff"));
+            }
+            signature.attributes.insert(id.name);
+            patterns.push(value);
+        }
+        for pattern in &patterns {
+            collect(pattern, &mut signature.arguments)
+                .map_err(|error| format!("{key}: {error}"))?;
+        }
         if signatures.insert(key, signature).is_some() {
             return Err(format!("{key} is defined twice"));
         }
@@ -102,20 +144,28 @@ fn parse(source: &str) -> Result<Signatures<'_>, String> {
 }
 
 /// Adds a pattern's arguments. Accepts only expressions that cannot fail at run time.
-fn collect<'a>(pattern: &Pattern<&'a str>, signature: &mut Signature<'a>) -> Result<(), String> {
+fn collect<'a>(pattern: &Pattern<&'a str>, usages: &mut Arguments<'a>) -> Result<(), String> {
     for element in &pattern.elements {
         let PatternElement::Placeable { expression } = element else {
             continue;
         };
         match expression {
             Expression::Inline(InlineExpression::StringLiteral { .. }) => {}
+            Expression::Inline(InlineExpression::FunctionReference { id, arguments })
+                if arguments.positional.len() == 1 =>
+            {
+                let function = Kind::FUNCTIONS.iter().find(|(name, _)| *name == id.name);
+                let (_, kind) = function.ok_or_else(|| format!("unknown function {}", id.name))?;
+                let name = variable(&arguments.positional[0])?;
+                usages.entry(name).or_default().kind = *kind;
+            }
             Expression::Inline(inline) => {
-                signature.entry(variable(inline)?).or_default();
+                usages.entry(variable(inline)?).or_default();
             }
             Expression::Select { selector, variants } => {
                 for variant in variants {
-                    collect_variant(selector, &variant.key, signature)?;
-                    collect(&variant.value, signature)?;
+                    collect_variant(selector, &variant.key, usages)?;
+                    collect(&variant.value, usages)?;
                 }
             }
         }
@@ -126,7 +176,7 @@ fn collect<'a>(pattern: &Pattern<&'a str>, signature: &mut Signature<'a>) -> Res
 fn collect_variant<'a>(
     selector: &InlineExpression<&'a str>,
     key: &VariantKey<&'a str>,
-    signature: &mut Signature<'a>,
+    usages: &mut Arguments<'a>,
 ) -> Result<(), String> {
     let (VariantKey::Identifier { name: key } | VariantKey::NumberLiteral { value: key }) = *key;
     if let InlineExpression::FunctionReference { id, arguments } = selector
@@ -135,13 +185,13 @@ fn collect_variant<'a>(
         if !matches!(key, "yes" | "no") {
             return Err(format!("expected [yes] or [no], got [{key}]"));
         }
-        signature.entry(variable(argument)?).or_default().kind = Kind::Optional;
+        usages.entry(variable(argument)?).or_default().is_optional = true;
         return Ok(());
     }
-    let usage = signature.entry(variable(selector)?).or_default();
+    let usage = usages.entry(variable(selector)?).or_default();
     match key {
         "other" => {}
-        "zero" | "one" | "two" | "few" | "many" => usage.kind = usage.kind.max(Kind::Count),
+        "0" | "zero" | "one" | "two" | "few" | "many" => usage.kind = usage.kind.max(Kind::Count),
         code if code.starts_with(|first: char| first.is_ascii_uppercase()) => {
             usage.codes.insert(code);
         }

@@ -1,15 +1,25 @@
-//! Checks the catalogues and generates one struct per message, with one field per argument.
+//! Checks the catalogues. Generates one struct per message, with one field per argument, and the table of
+//! diagnostic codes.
 
+mod causes;
 mod check;
+#[path = "../src/kind.rs"]
+mod kind;
 
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt::Write as _;
 use std::path::PathBuf;
-use std::{env, fs};
+use std::{env, fmt, fs};
+
+use check::{Code, Signatures};
+use kind::Kind;
+
+const PROTO: &str = "../../proto/interlock/v1/diagnostic.proto";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=catalogue");
+    println!("cargo::rerun-if-changed={PROTO}");
     let out = PathBuf::from(env::var("OUT_DIR")?);
     // A language's files are `LANGUAGE.ftl` and `TOPIC.LANGUAGE.ftl`, also in `console/`.
     let mut languages = BTreeMap::<String, String>::new();
@@ -34,12 +44,26 @@ fn main() -> Result<(), Box<dyn Error>> {
         fs::write(out.join(file), text)?;
     }
 
+    let signatures = check::signatures(&catalogues)?;
+    let codes = check::codes(&fs::read_to_string(PROTO)?, &signatures)?;
+    let keys = structs(&signatures)? + &causes::kinds(&signatures)?;
+    fs::write(out.join("keys.rs"), keys)?;
+    fs::write(out.join("codes.rs"), table(&codes, &signatures)?)?;
+    Ok(())
+}
+
+fn structs(signatures: &Signatures<'_>) -> Result<String, fmt::Error> {
     let mut code = String::new();
-    for (key, arguments) in check::signatures(&catalogues)? {
+    for (key, signature) in signatures {
         let mut fields = String::new();
         let mut values = String::new();
-        for (name, usage) in arguments {
-            write!(fields, "pub {name}: crate::argument::{:?},", usage.kind)?;
+        for (name, usage) in &signature.arguments {
+            let argument = match usage.kind {
+                _ if usage.is_optional => "Optional",
+                Kind::Count => "Count",
+                _ => "Text",
+            };
+            write!(fields, "pub {name}: crate::argument::{argument},")?;
             write!(values, "({name:?}, self.{name}.0),")?;
         }
         writeln!(code, "pub struct {key} {{ {fields} }}")?;
@@ -49,5 +73,25 @@ fn main() -> Result<(), Box<dyn Error>> {
             "impl {key} {{ pub fn message(self) -> Message {{ {body} }} }}"
         )?;
     }
-    Ok(fs::write(out.join("keys.rs"), code)?)
+    Ok(code)
+}
+
+/// A slice of the `Entry` of `src/diagnostic.rs`.
+fn table(codes: &[Code], signatures: &Signatures<'_>) -> Result<String, fmt::Error> {
+    let mut entries = String::new();
+    for Code { number, key } in codes {
+        let mut parameters = String::new();
+        for (name, usage) in &signatures[key.as_str()].arguments {
+            write!(
+                parameters,
+                "Parameter {{ name: {name:?}, kind: Kind::{:?}, is_optional: {} }},",
+                usage.kind, usage.is_optional
+            )?;
+        }
+        writeln!(
+            entries,
+            "Entry {{ code: {number}, key: {key:?}, parameters: &[{parameters}] }},"
+        )?;
+    }
+    Ok(format!("&[{entries}]"))
 }

@@ -18,7 +18,7 @@ pub struct Count(pub(crate) Value);
 #[derive(Debug)]
 pub struct Optional(pub(crate) Value);
 
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Value {
     Absent,
     Number(u32),
@@ -26,11 +26,11 @@ pub(crate) enum Value {
 }
 
 impl Value {
-    pub(crate) fn resolve(&self, language: Language) -> FluentValue<'static> {
+    pub(crate) fn resolve(&self, language: Language, remedy: Option<&str>) -> FluentValue<'static> {
         match self {
             Self::Absent => FluentValue::None,
             Self::Number(number) => number.into(),
-            Self::Text(message) => message.text(language).into(),
+            Self::Text(message) => message.render(language, remedy).into(),
         }
     }
 }

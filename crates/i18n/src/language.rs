@@ -6,6 +6,8 @@ use std::sync::LazyLock;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentResource, FluentValue};
 
+use crate::kind::Kind;
+
 type Bundle = FluentBundle<FluentResource>;
 
 /// A language that has a catalogue.
@@ -66,6 +68,12 @@ impl Language {
                 .into()
             })
             .expect("the bundle is empty");
+        // These functions only declare the kind of an argument, which arrives formatted.
+        for (name, _) in Kind::FUNCTIONS {
+            bundle
+                .add_function(name, |values, _| values[0].clone())
+                .expect("the names are distinct");
+        }
         let resource = FluentResource::try_new(source.to_owned());
         let resource = resource.expect("the build script checked the syntax");
         bundle

@@ -18,11 +18,21 @@
 //! Add it in every language to the [Fluent](https://projectfluent.org) files in `catalogue/`. The build fails if the
 //! languages differ in keys, variables or variants, or if a caller's arguments do not match. The
 //! way a message uses a variable determines its [type](argument).
+//!
+//! An entry may have two attributes. `.advice` names options, commands, API fields or settings, and only
+//! [`Message::text_with_advice`] shows it. `.staff` is a remedy in the console, and only [`Message::sentence`] shows it.
+//!
+//! Each code of `diagnostic.proto` needs an entry `diagnostic_<code>`, which [`diagnostic()`] fills in.
+//! Each entry `cause_<kind>` is a [`CauseKind`] of the imports.
 
 pub mod argument;
+mod diagnostic;
+mod kind;
 mod language;
 mod message;
 
+pub use diagnostic::diagnostic;
+pub use keys::CauseKind;
 pub use language::{Language, UnknownLanguage};
 pub use message::Message;
 

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::diagnostic::ENTRIES;
 use crate::{Language, Message, UnknownLanguage, check, msg};
 
 fn catalogues(english: &str, chinese: &str) -> [(String, String); 2] {
@@ -53,7 +54,7 @@ fn nested_messages_follow_the_language() {
 #[test]
 fn the_build_rejects_inconsistent_catalogues() {
     let select = |on: &str, key: &str| format!("a = {{ {on} ->\n *[{key}] x\n}}");
-    let cases: [(&str, &str, &str); 13] = [
+    let cases: [(&str, &str, &str); 15] = [
         ("a = x\nb = x", "a = x", "zh lacks b"),
         ("a = x", "a = x\nb = x", "en lacks b"),
         ("a = x", "a = { $n }", "only one uses $n"),
@@ -61,7 +62,9 @@ fn the_build_rejects_inconsistent_catalogues() {
         ("a = x\na = y", "a = x", "en: a is defined twice"),
         ("a = x", "a = x\nb = }", "zh: line 2"),
         ("a = { n }", "a = x", "expected a $variable"),
-        ("a = x\n .b = y", "a = x", "not supported"),
+        ("a = x\n .b = y", "a = x", "expected .advice or .staff"),
+        ("a = x\n .advice = y", "a = x", "attributes differ"),
+        ("a = { DATE($n) }", "a = { $n }", "unknown function DATE"),
         (
             &select("NUMBER($n)", "one"),
             "a = x",
@@ -84,6 +87,25 @@ fn the_build_rejects_inconsistent_catalogues() {
         let error = check::signatures(&catalogues(english, chinese)).expect_err(expected);
         assert!(error.contains(expected), "{expected}: {error}");
     }
+}
+
+#[test]
+fn the_build_rejects_a_code_without_an_entry() {
+    let files = catalogues("diagnostic_held = x", "diagnostic_held = x");
+    let signatures = check::signatures(&files).expect("consistent catalogues");
+    let proto = "DIAGNOSTIC_CODE_UNSPECIFIED = 0;\n  DIAGNOSTIC_CODE_HELD = 7;\n";
+    let codes = check::codes(proto, &signatures).expect("every code has an entry");
+    let codes: Vec<_> = codes
+        .iter()
+        .map(|it| (it.number, it.key.as_str()))
+        .collect();
+    assert_eq!(codes, [(7, "diagnostic_held")]);
+
+    let error = check::codes("DIAGNOSTIC_CODE_NEW = 8;", &signatures).err();
+    assert_eq!(
+        error.as_deref(),
+        Some("the code NEW lacks the entry diagnostic_new")
+    );
 }
 
 /// The workspace's Rust files and templates, without tests and comment lines.
@@ -130,7 +152,20 @@ fn every_key_is_used() {
     let keys = check::signatures(&files)
         .expect("the build script accepted them")
         .into_keys();
-    let unused: Vec<&str> = keys.filter(|key| !used.contains(key)).collect();
+    let causes = sources
+        .iter()
+        .flat_map(|(_, code)| code.split("cause!(").skip(1));
+    let kinds: BTreeSet<String> = causes
+        .filter_map(|call| Some(call.split([',', ')']).next()?.to_lowercase()))
+        .collect();
+    let is_cause = |key: &str| {
+        let kind = key.strip_prefix("cause_");
+        kind.is_some_and(|it| kinds.contains(&it.replace('_', "")))
+    };
+    let has_code = |key: &str| ENTRIES.iter().any(|entry| entry.key == key);
+    let unused: Vec<&str> = keys
+        .filter(|key| !used.contains(key) && !has_code(key) && !is_cause(key))
+        .collect();
     assert!(unused.is_empty(), "remove from the catalogue: {unused:?}");
 }
 

@@ -16,6 +16,7 @@ pub mod peers;
 pub mod protection;
 pub mod readiness;
 pub mod runtime;
+mod sentences;
 mod services;
 pub mod storage;
 pub mod system;

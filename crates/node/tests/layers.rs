@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 /// A submodule is in its parent's layer, unless it is listed.
 const LAYERS: &[&[&str]] = &[
     &["system"],
+    &["sentences"],
     &["transport"],
     &["charter_watch"],
     &["custody"],

@@ -24,9 +24,6 @@ const ENTRA_HOSTS: [&str; 6] = [
 ];
 const ENTRA_BACKDATING_SECS: u32 = 5 * 60;
 
-/// How the node's refusal tells the console that the groups were [withheld](Identity::is_withheld).
-pub const TOO_MANY_GROUPS: &str = "has too many groups";
-
 /// How far this issuer is known to date its tokens back.
 pub fn known_backdating_secs(issuer: &str) -> u32 {
     let is_entra = secure_url(issuer).is_ok_and(|url| {

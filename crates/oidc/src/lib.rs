@@ -11,6 +11,6 @@ mod provider;
 
 pub use error::Error;
 pub use flow::{Attempt, Grant, RelyingParty};
-pub use id_token::{IdToken, Identity, TOO_MANY_GROUPS, known_backdating_secs};
+pub use id_token::{IdToken, Identity, known_backdating_secs};
 pub use keys::KeySet;
 pub use provider::{Provider, secure_url};

@@ -41,20 +41,13 @@ impl PartialEq for OfferedDraft {
 impl Eq for OfferedDraft {}
 
 /// Something that a review does not cover.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReviewCaveat {
     /// No customers are registered.
-    #[error("no customers are registered, so only the figures for all borrowers show the effect")]
     NoCustomers,
     /// The activity rules could not be applied to this many applicants.
-    #[error(
-        "applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: {0}"
-    )]
     UnjudgedApplicants(u64),
     /// Recent checks would have had other results.
-    #[error(
-        "in your application checks of the last 30 days, the activity rules would have been stricter for {stricter} and milder for {milder}"
-    )]
     ChangedChecks {
         /// How many would have had a more severe measure.
         stricter: u64,
@@ -62,28 +55,13 @@ pub enum ReviewCaveat {
         milder: u64,
     },
     /// The node is in simulated mode.
-    #[error(
-        "this node applies nothing in simulated mode, so only the figures for all borrowers show the effect"
-    )]
     Simulated,
     /// The draft has a new pepper.
-    #[error(
-        "flags under the new pepper will reach only the customers that you import after installing it"
-    )]
     NewPepper,
     /// Activity goes to a counter.
-    #[error(
-        "with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check"
-    )]
     Counter,
     /// The draft names a counter, which this member does not use yet.
-    #[error(
-        "once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back. Counts are partial until every member has moved its earlier activity"
-    )]
     NewCounter,
     /// The draft resolves a conflict, or ends a feed at a record that this node lacks.
-    #[error(
-        "the draft may make records count that this node has not accepted yet, and the figures leave those out"
-    )]
     RecordsMissing,
 }

@@ -1,7 +1,5 @@
 //! The size of a proof, and what recomputing a ledger can find.
 
-use std::fmt;
-
 use interlock_record::{FeedId, SubjectTag};
 
 /// The largest file, in bytes: only charters can take up so much.
@@ -48,42 +46,6 @@ impl Difference {
         match self {
             Self::Decision { subject, .. } | Self::Evidence { subject } => Some(*subject),
             Self::Record { .. } | Self::Head { .. } => None,
-        }
-    }
-}
-
-impl fmt::Display for Difference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Record { arrival, why } => {
-                write!(f, "record with arrival number {arrival}: {why}")
-            }
-            Self::Head {
-                feed,
-                kept,
-                recomputed,
-            } => {
-                write!(
-                    f,
-                    "feed {feed}: #{kept} is kept as its head, the log leads to #{recomputed}"
-                )
-            }
-            Self::Evidence { subject } => {
-                write!(
-                    f,
-                    "subject {subject}: other statements are kept than the log has"
-                )
-            }
-            Self::Decision {
-                subject,
-                kept,
-                recomputed,
-            } => {
-                write!(
-                    f,
-                    "subject {subject}: kept is {kept}; the log makes {recomputed}"
-                )
-            }
         }
     }
 }

@@ -14,22 +14,23 @@ use crate::v1::{Diagnostic, DiagnosticCode as Code};
 
 const CODE_PREFIX: &str = "DIAGNOSTIC_CODE_";
 
-/// The response header that says why a call did not cover all of a person's tags.
+/// The response header with the sentences of the warnings about a whole call.
 pub const WARNING_HEADER: &str = "interlock-warning";
-/// The response header with the name of that warning's diagnostic code.
+/// The response header with the name of the first warning's diagnostic code.
 pub const WARNING_CODE_HEADER: &str = "interlock-warning-code";
+/// The response header with the names of all of those codes, separated by commas.
+pub const WARNING_CODES_HEADER: &str = "interlock-warning-codes";
 
-/// A value that the API reports both as a sentence, its [`Display`] form, and as a code.
-pub trait Diagnose: Display {
+/// A value that the API reports as a code. The catalogue of `interlock-i18n` has the sentence.
+pub trait Diagnose {
     /// The code and its arguments, which must not contain a borrower's identifier.
     fn diagnostic(&self) -> Diagnostic;
 }
 
-/// The values of a sentence field and of its `_diagnostic` field. Both are empty for `None`.
-pub fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
-    value.map_or_else(Default::default, |value| {
-        (value.to_string(), Some(value.diagnostic()))
-    })
+impl Diagnose for Diagnostic {
+    fn diagnostic(&self) -> Diagnostic {
+        self.clone()
+    }
 }
 
 impl Code {
@@ -64,6 +65,15 @@ impl Diagnostic {
     pub fn with(mut self, name: &str, value: impl Display) -> Self {
         self.args.insert(name.to_owned(), value.to_string());
         self
+    }
+
+    /// Adds an argument if it has a value.
+    #[must_use]
+    pub fn with_optional(self, name: &str, value: Option<impl Display>) -> Self {
+        match value {
+            Some(value) => self.with(name, value),
+            None => self,
+        }
     }
 
     /// The value of an argument.
@@ -113,13 +123,9 @@ impl Diagnose for NotSigning {
                 head,
                 shown_by,
                 ledger_ends,
-            }) => {
-                let missing = record(Code::OwnRecordsMissing, head).with("stored", ledger_ends);
-                match shown_by {
-                    Some(peer) => missing.with("peer", peer),
-                    None => missing,
-                }
-            }
+            }) => record(Code::OwnRecordsMissing, head)
+                .with("stored", ledger_ends)
+                .with_optional("peer", *shown_by),
             Self::OwnRecordsClaimed {
                 peer,
                 sequence,
@@ -193,10 +199,9 @@ impl Diagnose for IdentifierError {
                     NumberFault::Character(at) => Code::IdentifierCharacter.with("position", at),
                     NumberFault::CheckDigit => Code::IdentifierCheckDigit.into(),
                     NumberFault::Date => Code::IdentifierDate.into(),
-                    NumberFault::Impossible | NumberFault::Prefix => {
-                        Code::IdentifierImpossible.into()
-                    }
-                    NumberFault::Ambiguous => Code::IdentifierCountry.into(),
+                    NumberFault::Impossible => Code::IdentifierImpossible.into(),
+                    NumberFault::Prefix => Code::IdentifierImpossible.with("fault", "PREFIX"),
+                    NumberFault::Ambiguous => Code::IdentifierCountry.with("fault", "AMBIGUOUS"),
                 };
                 (diagnostic.with("country", country), id_type)
             }
@@ -210,7 +215,9 @@ impl Diagnose for IdentifierError {
                 )
             }
         };
-        diagnostic.with("id_type", id_type)
+        diagnostic
+            .with("id_type", id_type)
+            .with("description", self)
     }
 }
 
@@ -228,10 +235,13 @@ impl Diagnose for Difference {
                 .with("feed", feed)
                 .with("stored", kept)
                 .with("recomputed", recomputed),
-            Self::Evidence { .. } => Code::EvidenceDiffers.into(),
+            Self::Evidence { subject } => Code::EvidenceDiffers.with("subject", subject),
             Self::Decision {
-                kept, recomputed, ..
+                subject,
+                kept,
+                recomputed,
             } => Code::DecisionDiffers
+                .with("subject", subject)
                 .with("stored", kept)
                 .with("recomputed", recomputed),
         }

@@ -16,17 +16,4 @@ impl EffectWarning {
             None => warnings.push(self),
         }
     }
-
-    /// Replaces the case numbers, which warnings put in quotes, with an ellipsis.
-    pub fn remove_cases(&mut self) {
-        let args = self
-            .why_diagnostic
-            .iter_mut()
-            .flat_map(|it| it.args.values_mut());
-        for text in args.chain([&mut self.why]) {
-            if let Some((first, last)) = text.find('"').zip(text.rfind('"')) {
-                text.replace_range(first..=last, "…");
-            }
-        }
-    }
 }

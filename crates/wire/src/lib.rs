@@ -40,7 +40,7 @@ pub mod imports;
 pub mod methods;
 pub mod signer;
 
-pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_HEADER, sentence_and_code};
+pub use diagnostic::{Diagnose, WARNING_CODE_HEADER, WARNING_CODES_HEADER, WARNING_HEADER};
 pub use error_reason::ErrorReason;
 pub use generated::cluster::v1 as sibling;
 pub use generated::{BATCH_FIELDS, DESCRIPTORS, peer, v1};
@@ -50,8 +50,8 @@ pub use peer_frames::{
 };
 pub use refusal::{
     CODE_KEY, DOMAIN, ERROR_REASON_TRAILER, MAX_STATUS_BYTES, Violations, approval_id,
-    first_violation, peer_refusal, refusal, refusal_for_approval, refusal_for_now, retry_delay,
-    with_reason_trailer,
+    are_groups_withheld, first_violation, peer_refusal, refusal, refusal_for_approval,
+    refusal_for_now, refusal_for_withheld_groups, retry_delay, with_reason_trailer,
 };
 pub use terms::{Unspecified, Vocabulary};
 pub use time::{BadTimestamp, time, timestamp};

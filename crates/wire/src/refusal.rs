@@ -9,8 +9,8 @@ use std::time::Duration;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, FieldViolation, StatusExt as _};
 
+use crate::ErrorReason;
 use crate::v1::{Diagnostic, DiagnosticCode};
-use crate::{Diagnose, ErrorReason};
 
 /// The domain of every reason.
 pub const DOMAIN: &str = "interlock";
@@ -27,6 +27,9 @@ pub const CODE_KEY: &str = "code";
 
 /// The key in `ErrorInfo.metadata` for the id of a request for approval.
 const APPROVAL_KEY: &str = "approval";
+
+/// The key in `ErrorInfo.metadata` that says that an ID token lacks the user's groups.
+const GROUPS_WITHHELD_KEY: &str = "groups_withheld";
 
 /// The longest time that a library should hold a call back.
 const MAX_PUSHBACK: Duration = Duration::from_secs(30);
@@ -75,6 +78,24 @@ pub fn approval_id(status: &Status) -> Option<u64> {
         .get(APPROVAL_KEY)?
         .parse()
         .ok()
+}
+
+/// A status for a user who has no role, because the identity provider left their groups out of the ID token.
+pub fn refusal_for_withheld_groups(message: impl Display) -> Status {
+    let metadata = HashMap::from([(GROUPS_WITHHELD_KEY.to_owned(), true.to_string())]);
+    status(
+        ErrorReason::MissingRole,
+        metadata,
+        message,
+        ErrorDetails::new(),
+    )
+}
+
+/// Whether a status is from [`refusal_for_withheld_groups`].
+pub fn are_groups_withheld(status: &Status) -> bool {
+    status
+        .get_details_error_info()
+        .is_some_and(|info| info.metadata.contains_key(GROUPS_WITHHELD_KEY))
 }
 
 /// A status with a stable reason that tells the caller to send the same request again after `delay`.
@@ -164,13 +185,21 @@ impl Violations {
         }
     }
 
-    /// Like [`Self::add`], for a problem with a specific code. Its arguments must be short: they
-    /// count towards [`MAX_STATUS_BYTES`] and are not truncated.
-    pub fn add_coded(&mut self, field: impl Into<String>, problem: &impl Diagnose) {
+    /// Like [`Self::add`], for a problem with a specific code. The arguments `description` and `cases` are dropped,
+    /// because `what` has them. The others must be short: they count towards [`MAX_STATUS_BYTES`] and are not
+    /// truncated.
+    pub fn add_diagnostic(
+        &mut self,
+        field: impl Into<String>,
+        mut diagnostic: Diagnostic,
+        what: impl Display,
+    ) {
         if self.count == 0 {
-            self.diagnostic = Some(problem.diagnostic());
+            diagnostic.args.remove("description");
+            diagnostic.args.remove("cases");
+            self.diagnostic = Some(diagnostic);
         }
-        self.add(field, problem);
+        self.add(field, what);
     }
 
     /// The value, or a note that `field` is wrong.

@@ -83,11 +83,9 @@ fn arguments_are_as_documented() {
         let entry = entry.expect("every code is defined");
         let mut documented: Vec<_> = entry.split('`').skip(1).step_by(2).collect();
         documented.sort_unstable();
-        assert_eq!(
-            diagnostic.args.keys().collect::<Vec<_>>(),
-            documented,
-            "{problem}"
-        );
+        // `Diagnostic.args` documents this one for all codes.
+        let sent = diagnostic.args.keys().filter(|name| *name != "description");
+        assert_eq!(sent.collect::<Vec<_>>(), documented, "{diagnostic:?}");
     }
 }
 
@@ -102,7 +100,7 @@ fn a_status_has_the_code_of_its_first_violation() {
     };
 
     let mut violations = Violations::default();
-    violations.add_coded("subject", &problem);
+    violations.add_diagnostic("subject", problem.diagnostic(), problem);
     violations.add("limit", "too large");
     let expected = problem
         .diagnostic()
@@ -112,7 +110,7 @@ fn a_status_has_the_code_of_its_first_violation() {
 
     let mut violations = Violations::default();
     violations.add("limit", "too large");
-    violations.add_coded("subject", &problem);
+    violations.add_diagnostic("subject", problem.diagnostic(), problem);
     let expected = DiagnosticCode::InvalidField.with("field", "limit");
     assert_eq!(
         first(violations),

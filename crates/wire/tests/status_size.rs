@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use interlock_record::{IdType, IdentifierError};
+use interlock_wire::Diagnose as _;
 use interlock_wire::v1::stepping_client::SteppingClient;
 use interlock_wire::v1::stepping_server::{Stepping, SteppingServer};
 use interlock_wire::v1::{StepRequest, StepResponse};
@@ -163,7 +164,9 @@ fn a_code_and_its_arguments_fit_in_a_full_status() {
     };
     for length in 1..64 {
         let mut violations = Violations::default();
-        (0..100).for_each(|_| violations.add_coded("f".repeat(length), &problem));
+        for _ in 0..100 {
+            violations.add_diagnostic("f".repeat(length), problem.diagnostic(), problem);
+        }
         let (_, taken) = call.refused_with(violations.finish::<()>(None).expect_err("invalid"));
         assert!(taken <= MAX_STATUS_BYTES, "{taken} bytes");
     }

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use interlock_engine::local::Actor;
-use interlock_oidc::{IdToken, Identity, TOO_MANY_GROUPS};
+use interlock_oidc::{IdToken, Identity};
 use interlock_record::Time;
-use interlock_wire::{ErrorReason, refusal, v1};
+use interlock_wire::{ErrorReason, refusal, refusal_for_withheld_groups, v1};
 use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
@@ -87,13 +87,13 @@ impl Sso {
             .filter_map(|group| groups.get(group));
         let roles: BTreeSet<i32> = roles.flatten().map(|role| role.0.into()).collect();
         if roles.is_empty() {
-            let why = if identity.is_withheld(groups_claim) {
-                format!(
-                    "{name} {TOO_MANY_GROUPS}: the provider left the claim {groups_claim:?} out"
-                )
-            } else {
-                format!("{name} has no role: the claim {groups_claim:?} names none of sso.groups")
-            };
+            if identity.is_withheld(groups_claim) {
+                return Err(refusal_for_withheld_groups(format!(
+                    "{name} has too many groups: the provider left the claim {groups_claim:?} out"
+                )));
+            }
+            let why =
+                format!("{name} has no role: the claim {groups_claim:?} names none of sso.groups");
             return Err(refusal(ErrorReason::MissingRole, why));
         }
 

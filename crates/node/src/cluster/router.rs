@@ -11,7 +11,8 @@ use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
 use interlock_engine::replica::is_replaying;
 use interlock_wire::methods::{Method, Placement};
-use interlock_wire::{ErrorReason, REASON_HEADER, WARNING_HEADER};
+use interlock_wire::v1::DiagnosticCode;
+use interlock_wire::{ErrorReason, REASON_HEADER};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
 use tonic::Status;
@@ -24,6 +25,7 @@ use tower::ServiceExt as _;
 use super::{Cluster, Leader, no_leader};
 use crate::access::{Caller, SystemUser};
 use crate::readiness::cluster::ClusterNode as _;
+use crate::services::warning;
 use crate::transport::DialError;
 
 /// How long a call waits for an election.
@@ -40,10 +42,6 @@ const MAX_FALLBACK_WAIT: Duration = Duration::from_millis(700);
 const MAX_REQUEST_BYTES: usize = 4 * 1_024 * 1_024 + 5;
 /// The header with which a node says that it does not lead and has not run a forwarded call.
 const NOT_RUN: &str = "interlock-not-run";
-
-/// The warning of an answer that has no other way to say that it is degraded.
-const MAY_BE_STALE: &str =
-    "this node cannot confirm that it has the latest writes, so the answer may be out of date";
 
 /// A request that can be sent more than once.
 struct Buffered {
@@ -159,20 +157,9 @@ async fn read_or_warn(
         }
         return run_here(cluster, local, request).await;
     }
-    let mut response = run_here(cluster, local, request).await?;
-    warn_of_staleness(response.headers_mut());
+    let response = run_here(cluster, local, request).await?;
+    warning::note_incomplete(DiagnosticCode::AnswerMayBeStale);
     Ok(response)
-}
-
-/// Clients read only one warning header, so an existing one is extended.
-fn warn_of_staleness(headers: &mut HeaderMap) {
-    let both = headers.get(WARNING_HEADER).and_then(|first| {
-        HeaderValue::from_bytes(&[first.as_bytes(), b"; ", MAY_BE_STALE.as_bytes()].concat()).ok()
-    });
-    headers.insert(
-        WARNING_HEADER,
-        both.unwrap_or(HeaderValue::from_static(MAY_BE_STALE)),
-    );
 }
 
 async fn run_here(
@@ -325,23 +312,4 @@ pub(crate) fn own_request<T>(message: T) -> tonic::Request<T> {
     Caller::Owner.forward(None, &mut headers);
     let metadata = tonic::metadata::MetadataMap::from_headers(headers);
     tonic::Request::from_parts(metadata, tonic::Extensions::default(), message)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_warning_of_staleness_keeps_an_earlier_one() {
-        let mut headers = HeaderMap::new();
-        headers.insert(
-            WARNING_HEADER,
-            HeaderValue::from_static("a pepper is missing"),
-        );
-        warn_of_staleness(&mut headers);
-        assert_eq!(
-            headers[WARNING_HEADER],
-            format!("a pepper is missing; {MAY_BE_STALE}")
-        );
-    }
 }

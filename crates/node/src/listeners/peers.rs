@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use interlock_wire::Diagnose as _;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
@@ -21,6 +22,7 @@ use crate::peers::admission::MAX_CONNECTIONS_A_MEMBER;
 use crate::peers::link_error::NotListening;
 use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
+use crate::sentences::sentence;
 use crate::system::open_files::OpenFiles;
 use crate::transport::{
     Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
@@ -308,7 +310,7 @@ impl<N: Network> PeerListeners<N> {
             return;
         }
         if let Some(why) = &why {
-            tracing::error!("{why}");
+            tracing::error!("{}", sentence(&why.diagnostic()));
         } else {
             tracing::info!(address, "listens where the charter says that this node is");
         }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use interlock_engine::replica::Input;
 use interlock_record::{FeedId, MemberId};
+use interlock_wire::Diagnose as _;
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use prost::Message as _;
@@ -24,6 +25,7 @@ use super::push::LinkKind;
 use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, PeerContext};
+use crate::sentences::sentence;
 use crate::transport::Dialled;
 
 /// The first back-off before a peer is dialled again; it doubles with each failure.
@@ -108,7 +110,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
         }
 
         close_stream(&context, member, LinkKind::Direct).await;
-        tracing::debug!(peer = %member, why = why.to_string(), "no stream to a peer");
+        tracing::debug!(peer = %member, why = sentence(&why.diagnostic()), "no stream to a peer");
         context.links.set_error(member, why.clone());
         tokio::select! {
             biased;
@@ -165,7 +167,7 @@ pub(super) async fn keep_callback(
             () = closed.cancelled() => wait,
             () = links.wait_until(|| links.has_better(node, kind)) => CALLBACK_AFTER,
             StreamEnd { was_open, why } = Box::pin(push(wait)) => {
-                tracing::debug!(peer = %node, why = why.to_string(), "no callback from a peer");
+                tracing::debug!(peer = %node, why = sentence(&why.diagnostic()), "no callback from a peer");
                 if was_open { CALLBACK_AFTER } else { (wait * 2).min(MAX_BACK_OFF) }
             }
         };

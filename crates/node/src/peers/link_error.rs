@@ -7,25 +7,16 @@ use super::verify_frames::FrameRefused;
 use crate::transport::DialError;
 
 /// Why there is no stream to a peer.
-#[derive(Debug, Clone, thiserror::Error)]
+#[derive(Debug, Clone)]
 pub(crate) enum LinkError {
-    #[error("{reason}: {error}")]
     Unreachable { reason: &'static str, error: String },
-    #[error("{reason}: {error}")]
     Failed { reason: String, error: String },
-    #[error("the charter has ended its feeds")]
     Left,
-    #[error("FEED_ENDED: the charter has ended the peer's feed")]
     FeedRetired,
-    #[error("the peer answers at its new address")]
     Moved,
-    #[error("the peer closed the stream")]
     Closed,
-    #[error("the peer answered without a hello")]
     NoHello,
-    #[error("the peer did not answer the hello in time")]
     Timeout,
-    #[error("the node is shutting down")]
     ShuttingDown,
 }
 
@@ -75,11 +66,7 @@ impl Diagnose for LinkError {
 }
 
 /// The node cannot listen on its address in the charter.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "the charter says that this node is at {address}, and it cannot listen there: {error}. Set \
-     `listen` in its configuration if that address leads to it, and restart it"
-)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NotListening {
     pub address: String,
     pub error: String,

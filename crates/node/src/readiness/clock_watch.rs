@@ -1,8 +1,10 @@
 //! Follows the verdict on the node's clock: the log tells once when the clock is found wrong.
 
 use interlock_engine::replica::{ClockState, ClockStatus};
+use interlock_wire::Diagnose as _;
 use tokio_util::sync::CancellationToken;
 
+use crate::sentences::sentence;
 use crate::writer::WriterHandle;
 
 /// Follows the verdict until the node shuts down.
@@ -38,7 +40,7 @@ fn log_once(clock: &ClockStatus, logged: &mut Alarm) {
     };
     let problem = clock
         .problem()
-        .map(|problem| problem.to_string())
+        .map(|problem| sentence(&problem.diagnostic()))
         .unwrap_or_default();
     match alarm {
         Alarm::None if *logged > alarm => tracing::info!("this node's clock is good again"),

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use interlock_engine::replica::ClockState;
 use interlock_record::{FeedId, Span};
+use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, DegradedReason};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
@@ -29,6 +30,7 @@ use crate::charter_watch::CharterWatch;
 use crate::custody::peppers::Peppers;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
+use crate::sentences::sentence;
 use crate::system::clock::Clock;
 use crate::transport::Credentials;
 use crate::writer::{Freshness, WriterHandle, WriterSide};
@@ -282,5 +284,6 @@ pub(crate) fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), 
     if !suspects_old_charter(&writer.freshness(), links) {
         return Ok(());
     }
-    Err(refusal(ErrorReason::NotSigning, SigningProblem::OldCharter))
+    let why = sentence(&SigningProblem::OldCharter.diagnostic());
+    Err(refusal(ErrorReason::NotSigning, why))
 }

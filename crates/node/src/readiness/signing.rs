@@ -10,16 +10,10 @@ use crate::peers::Links;
 use crate::writer::{Freshness, Report};
 
 /// Why the node cannot sign.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 pub(crate) enum SigningProblem {
-    #[error("cannot use the external signer: {0}")]
     Signer(String),
-    #[error(transparent)]
     Replica(NotSigning),
-    #[error(
-        "the store is empty, and feeds that the charter file does not name are connecting: install \
-         a peer's `interlock charter export` and restart, or use --force-sign if the consortium is new"
-    )]
     OldCharter,
 }
 

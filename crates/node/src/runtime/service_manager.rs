@@ -11,6 +11,7 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_wire::Diagnose as _;
 use sd_notify::NotifyState;
 use tokio::time::Instant;
 
@@ -21,6 +22,7 @@ use crate::readiness::SigningProblem;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::runtime::handles::NodeHandles;
+use crate::sentences::sentence;
 use crate::system::service_manager::SOCKET;
 use crate::system::threads::run_blocking;
 use crate::writer::{Report, WriterHandle};
@@ -135,7 +137,7 @@ async fn report_on(
 fn status_of(report: &Report, problem: Option<SigningProblem>, disk: DiskState) -> String {
     let mut parts = vec![match problem {
         None => "signs".to_owned(),
-        Some(why) => format!("does not sign: {why}"),
+        Some(why) => format!("does not sign: {}", sentence(&why.diagnostic())),
     }];
     if disk == DiskState::Full {
         parts.insert(0, "the disk is full: takes no new flags".to_owned());

@@ -24,8 +24,8 @@ use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::counter::{
-    CountedPerson, ask_if_running, counted_disputes, counted_loans, describe_entry, entries_with,
-    opened_disputes, undone_entries,
+    CountedPerson, ask_if_running, counted_disputes, describe_entry, entries_with, opened_disputes,
+    undone_entries,
 };
 use self::drafts::{optional_kind, statements};
 pub(super) use self::feeds::disputes_in_feeds;

@@ -161,6 +161,7 @@ impl ApprovalsService {
         let write = Write::Action {
             action: Action::Approve(approval.id),
             token: None,
+            entries: Vec::new(),
         };
         let preview = self.write.preview(write, WriteMode::Preview).await?;
         approval.effect = preview
@@ -195,6 +196,7 @@ impl ApprovalsService {
         let write = Write::Action {
             action: action(request.id),
             token: origin.token_name(),
+            entries: Vec::new(),
         };
         let key = std::mem::take(&mut request.idempotency_key);
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);

@@ -14,11 +14,11 @@ use interlock_engine::local::{Actor, RegistrationKind};
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged, Write};
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
-use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
 
 use self::preview::CustomersPreview;
-pub(super) use self::warnings::Described;
+pub(super) use self::warnings::diagnostic;
 use self::warnings::warning;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
 use super::common::diagnostics::InvalidItem;
@@ -26,6 +26,7 @@ use super::common::requests::{page_limit, reference_format};
 use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
+use crate::sentences::sentence_and_code;
 use crate::system::threads::run_batch;
 
 /// The most customers of one request.

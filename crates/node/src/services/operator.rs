@@ -16,7 +16,7 @@ use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_types::claims::MissingHead;
 use interlock_types::loss::LossRow;
 use interlock_wire::v1::operator_server::Operator;
-use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
+use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
 use tokio::time::timeout;
 use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
@@ -35,6 +35,7 @@ use crate::peers::withholding::lag_seconds;
 use crate::readiness::absence::absence;
 use crate::readiness::disk_space::DiskSpace;
 use crate::readiness::disk_space::DiskWatch;
+use crate::sentences::{sentence, sentence_and_code};
 use crate::writer::Report;
 
 /// How long the leader has to report its status. It may itself wait a second for its writer.
@@ -254,7 +255,8 @@ impl Operator for OperatorService {
             .clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if is_outvoted && let Some(problem) = clock.problem() {
-            return Err(refusal(ErrorReason::ClockWrong, problem));
+            let why = sentence(&problem.diagnostic());
+            return Err(refusal(ErrorReason::ClockWrong, why));
         }
         let time = self.clock.now();
         let was_unconfirmed = clock.jump.is_some() || clock.state == ClockState::Unconfirmed;
@@ -378,9 +380,10 @@ impl OperatorService {
             .flatten();
         let cluster = Some(cluster.status());
         let Some(leaders) = leaders else {
-            let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
+            let no_leader = v1::DiagnosticCode::NoLeader.into();
             return v1::GetStatusResponse {
-                not_signing,
+                not_signing: sentence(&no_leader),
+                not_signing_diagnostic: Some(no_leader),
                 brake: None,
                 absence: None,
                 cluster,

@@ -23,7 +23,7 @@ use std::sync::OnceLock;
 use interlock_engine::replica::Repeated;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
-use interlock_wire::{Violations, sentence_and_code, time, v1};
+use interlock_wire::{Diagnose as _, Violations, time, v1};
 use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status, Streaming};
 
@@ -39,6 +39,7 @@ use super::common::requests::{Draft, FlagRules, FlagStatements};
 use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
+use crate::sentences;
 use crate::system::threads::run_batch;
 
 /// How many flags a listing has by default, and at most.
@@ -193,7 +194,8 @@ impl Platform for PlatformService {
             // The flag to cure may be under a tag that the cure did not reach.
             let outcomes = answer.get_mut().outcomes.iter_mut();
             for outcome in outcomes.filter(|it| it.effect() != v1::StatementEffect::Inert) {
-                (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&gap));
+                outcome.diagnostics.insert(0, gap.diagnostic());
+                (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
             }
         }
         Ok(answer)

@@ -10,7 +10,7 @@ use interlock_record::SubjectTag;
 use interlock_rules::charter::Charter;
 use interlock_types::proof::Difference;
 use interlock_wire::v1::proof_server::Proof;
-use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tokio::sync::Semaphore;
 use tokio_stream::Stream;
 use tokio_util::sync::CancellationToken;
@@ -23,6 +23,7 @@ use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, read_store, read_store_in, turn,
 };
 use crate::access::Caller;
+use crate::sentences::sentence_and_code;
 use crate::storage::audit::{ReplayError, replay_store};
 
 /// How much of a file goes into one message.

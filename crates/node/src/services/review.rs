@@ -30,6 +30,8 @@ use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context,
 use crate::services::write::Submission;
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
 
+use crate::services::warning;
+
 /// The `Review` service.
 #[derive(Clone)]
 pub(crate) struct ReviewService {
@@ -98,15 +100,10 @@ impl Review for ReviewService {
         call: Call<v1::ListDisputesRequest>,
     ) -> Reply<v1::ListDisputesResponse> {
         let is_current = self.write.refresh_disputes().await;
-        let mut response = Response::new(self.disputes(call.get_ref()).await?);
         if !is_current {
-            let warning = "the counter is unavailable, so new disputes of applications and loans may be missing";
-            response.metadata_mut().insert(
-                interlock_wire::WARNING_HEADER,
-                tonic::metadata::MetadataValue::from_static(warning),
-            );
+            warning::note_incomplete(v1::DiagnosticCode::CounterDisputesMissing);
         }
-        Ok(response)
+        Ok(Response::new(self.disputes(call.get_ref()).await?))
     }
 
     async fn list_audit(&self, call: Call<v1::ListAuditRequest>) -> Reply<v1::ListAuditResponse> {

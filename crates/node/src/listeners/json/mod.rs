@@ -16,7 +16,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use hyper::{HeaderMap, Method, Request, Response};
-use interlock_wire::{WARNING_CODE_HEADER, WARNING_HEADER};
+use interlock_wire::{WARNING_CODE_HEADER, WARNING_CODES_HEADER, WARNING_HEADER};
 use tokio::time::timeout_at;
 use tonic::body::Body;
 use tonic::{Code, Status, Streaming};
@@ -58,7 +58,7 @@ impl JsonGateway {
         let mut warnings = HeaderMap::new();
         let answered = async {
             let Ok(response) = self.calls.call(request).await;
-            for name in [WARNING_HEADER, WARNING_CODE_HEADER] {
+            for name in [WARNING_HEADER, WARNING_CODE_HEADER, WARNING_CODES_HEADER] {
                 if let Some(value) = response.headers().get(name) {
                     warnings.insert(name, value.clone());
                 }

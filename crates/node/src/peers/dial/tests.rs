@@ -77,7 +77,7 @@ async fn a_peer_that_does_not_answer_the_hello_is_given_up() {
         let channel = connected(peer).await;
         let begun = Instant::now();
         let opened = open_stream(channel, peer::Hello::default(), 8, |frame| frame).await;
-        let why = opened.expect_err("it sends no hello").to_string();
+        let why = sentence(&opened.expect_err("it sends no hello").diagnostic());
         assert!(why.contains("did not answer"), "{why}");
         assert_eq!(begun.elapsed().as_secs(), HELLO_TIMEOUT.as_secs());
     }
@@ -86,11 +86,11 @@ async fn a_peer_that_does_not_answer_the_hello_is_given_up() {
 #[test]
 fn an_error_without_a_reason_begins_with_its_code() {
     assert_eq!(
-        describe(&Status::unavailable("starting")).to_string(),
+        sentence(&describe(&Status::unavailable("starting")).diagnostic()),
         "Unavailable: starting"
     );
     assert_eq!(
-        describe(&Status::deadline_exceeded("slow")).to_string(),
+        sentence(&describe(&Status::deadline_exceeded("slow")).diagnostic()),
         "DeadlineExceeded: slow"
     );
 }

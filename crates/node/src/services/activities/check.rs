@@ -7,7 +7,7 @@
 use interlock_engine::ledger::Ledger;
 use interlock_engine::local::{IdentifierTags, Mode, Profile};
 use interlock_record::{Activity, ActivityKind, Measure, SubjectTag, Time};
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
@@ -18,6 +18,7 @@ use super::super::common::responses::{Detail, measure_number};
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
 use super::keeping::{FeedFindings, feed_findings};
+use crate::sentences::sentence;
 
 /// A validated application or drawdown.
 pub(super) struct Application {
@@ -79,6 +80,7 @@ impl Application {
                 .first()
                 .and_then(|entry| entry.problem.as_ref())
         {
+            let problem = sentence(&problem.diagnostic());
             violations.add(
                 "applicant.identifiers",
                 format!("expected a real identifier: {problem}"),

@@ -10,6 +10,7 @@ use interlock_wire::{Violations, v1};
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::super::common::diagnostics::{ContainsIdentifier, InvalidItem};
 use super::super::common::requests::{Draft, Validated, event_time, non_empty};
+use crate::sentences::AddCoded as _;
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;

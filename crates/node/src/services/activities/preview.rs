@@ -8,13 +8,13 @@ use interlock_engine::replica::{
     ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
 };
 use interlock_record::{ActivityKind, Measure, Statement, SubjectTag, Time, WithdrawCause};
-use interlock_wire::{ErrorReason, Violations, refusal, sentence_and_code, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
-use super::super::common::diagnostics::InvalidItem;
+use super::super::common::diagnostics::{InvalidItem, PartialFailure};
 use super::super::common::requests::{Draft, Validated};
-use super::super::common::responses::measure_number;
+use super::super::common::responses::{act_refused, measure_number};
 use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
@@ -22,6 +22,7 @@ use super::feeds::NEEDS_COUNTER;
 use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
 use crate::access::Caller;
+use crate::sentences::sentence_and_code;
 
 /// A validated change, and the borrower whom it concerns.
 type Change = (Borrower, ActivityChange);
@@ -202,9 +203,11 @@ impl WriteContext {
         if !drafts.is_empty()
             && let Err(refusal) = result
         {
+            let status = act_refused(&refusal, self.now());
+            let (why, why_diagnostic) = sentence_and_code(Some(&PartialFailure::Write(&status)));
             effect.warnings.push(v1::EffectWarning {
-                why: refusal.to_string(),
-                why_diagnostic: None,
+                why,
+                why_diagnostic,
                 count: 1,
             });
         }

@@ -13,6 +13,7 @@ use super::super::common::responses::Detail;
 use super::identifier::Identifier;
 use super::resolver::check_shape;
 use super::{Borrower, Resolver, Timing, Usage, wipe_identifiers};
+use crate::sentences::AddCoded as _;
 
 /// A person to look up.
 #[derive(Default)]

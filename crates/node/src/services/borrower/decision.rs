@@ -10,7 +10,7 @@ use interlock_engine::local::{
     ActKind, ApplyInputs, IdentifierTags, LocalSettings, Profile, TagRows,
 };
 use interlock_record::{Measure, Span, SubjectTag, Time};
-use interlock_wire::{sentence_and_code, timestamp, v1};
+use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;
 use super::super::common::diagnostics::Gap;
@@ -18,6 +18,7 @@ use super::super::common::responses;
 use super::super::common::responses::{Detail, OwnView};
 use super::{Borrower, PersonEvidence, customer_gap};
 use crate::custody::peppers::RequiredPeppers;
+use crate::sentences::sentence_and_code;
 
 /// When an announced measure counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -18,6 +18,7 @@ use super::super::common::diagnostics::ContainsIdentifier;
 use super::super::common::person::Origin;
 use super::references::parts;
 use super::{Borrower, MAX_IDENTIFIERS, Resolver};
+use crate::sentences::AddCoded as _;
 
 /// Shorter numbers occur in unrelated texts by chance.
 const MIN_LENGTH: usize = 6;

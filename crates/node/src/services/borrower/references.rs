@@ -18,6 +18,7 @@ use zeroize::Zeroizing;
 use super::super::common::diagnostics::{ContainsIdentifier, Tolerated};
 use super::super::common::{requests, warning};
 use super::{Borrower, Resolver};
+use crate::sentences::AddCoded as _;
 
 /// Shorter numbers occur in unrelated references by chance.
 const MIN_NUMBER_LENGTH: usize = 8;

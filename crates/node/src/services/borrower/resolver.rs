@@ -19,6 +19,7 @@ use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
 use crate::custody::peppers::{FETCH_ADVICE, Peppers, RequiredPeppers};
+use crate::sentences::AddCoded as _;
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -445,7 +445,11 @@ async fn previewed_outcomes(
 impl ValidatedAction {
     const fn manual(action: Action, borrower: Option<Borrower>, token: Option<String>) -> Self {
         Self {
-            write: Write::Action { action, token },
+            write: Write::Action {
+                action,
+                token,
+                entries: Vec::new(),
+            },
             drafts: Vec::new(),
             borrower,
         }

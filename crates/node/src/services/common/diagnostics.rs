@@ -1,36 +1,29 @@
-//! Problems with statements and request fields, each with its sentence and its code.
+//! Problems with statements and request fields, and their codes.
 
 use interlock_engine::local::InvalidActor;
 use interlock_engine::replica::{FlagRefusal, NoEffect, StatementOutcome, WriteWarning};
-use interlock_record::{IdType, IdentifierError};
+use interlock_record::{IdType, IdentifierError, Time};
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Unspecified, first_violation};
 use tonic::Status;
 
+/// Decoding the 64 hexadecimal digits of a tag as base64 yields this many bytes.
+const HEX_AS_BASE64_BYTES: usize = 48;
+
 /// Why a valid statement does not count.
-#[derive(Debug, Clone, Copy, thiserror::Error)]
+#[derive(Debug, Clone, Copy)]
 pub(in crate::services) enum NotCounted {
-    #[error(
-        "over the quota: the breaker holds it until {} record {sequence} (interlock breaker accept)",
-        groups_accept(*.groups)
-    )]
-    Held { groups: u32, sequence: u64 },
-    #[error("the quota has no room for it")]
+    /// `sequence` is 0 in a preview, where the record has no number.
+    Held {
+        groups: u32,
+        sequence: u64,
+    },
     OverQuota,
-    #[error(transparent)]
     Refused(FlagRefusal),
-    #[error("this node has made more statements today (UTC) than the charter allows")]
     OverDailyLimit,
-    #[error("{}", reason_of(*.0))]
     NoEffect(NoEffect),
-    #[error("it is over already: it has expired, or was observed too long ago")]
     Expired,
-    #[error(
-        "it supports no measure: applied_measure is NONE, and no flag supports more than its \
-         member did itself"
-    )]
     NoAppliedMeasure,
-    #[error("it supports no measure: the policy gives flags like this one no weight")]
     NoWeight,
 }
 
@@ -57,7 +50,7 @@ impl Diagnose for NotCounted {
         match self {
             Self::Held { groups, sequence } => Code::OverQuotaHeld
                 .with("groups", groups)
-                .with("sequence", sequence),
+                .with_optional("sequence", (*sequence > 0).then_some(sequence)),
             Self::OverQuota => Code::OverQuotaRefused.into(),
             Self::Refused(FlagRefusal::NoAppliedMeasure) => Code::AppliedMeasureMissing.into(),
             Self::Refused(FlagRefusal::WouldLower) => Code::WouldLowerFlag.into(),
@@ -82,54 +75,6 @@ impl Diagnose for NotCounted {
 #[derive(Debug)]
 pub(in crate::services) struct NotAchieved(pub WriteWarning);
 
-impl std::fmt::Display for NotAchieved {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match &self.0 {
-            WriteWarning::NoCureRule => {
-                write!(
-                    f,
-                    "nothing was lifted: the policy gives this cure no effect"
-                )
-            }
-            WriteWarning::NothingMatched(cases) if cases.is_empty() => {
-                write!(
-                    f,
-                    "nothing matched: this member has no open case on this borrower"
-                )
-            }
-            WriteWarning::NothingMatched(cases) => {
-                let cases = open_cases(cases);
-                write!(
-                    f,
-                    "nothing matched this case number, so nothing was lifted; still open: {cases}"
-                )
-            }
-            WriteWarning::SharedIdentifier { .. } => write!(
-                f,
-                "flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone"
-            ),
-            WriteWarning::CuredOnShared(cases) => {
-                let cases = if cases.is_empty() {
-                    String::new()
-                } else {
-                    format!(" ({})", quoted(cases))
-                };
-                write!(
-                    f,
-                    "without a case number, this lowered flags on a phone, card or device that may be another person's{cases}: if so, withdraw the cure and name the case"
-                )
-            }
-            WriteWarning::MootDispute(deadline) => write!(
-                f,
-                "nothing that the dispute covers counts any more, even as history, but it stays open until {deadline} unless the issuer answers it"
-            ),
-            WriteWarning::StillFlagged(_) => {
-                write!(f, "withdrawn, but a later flag had replaced it")
-            }
-        }
-    }
-}
-
 impl Diagnose for NotAchieved {
     fn diagnostic(&self) -> Diagnostic {
         match &self.0 {
@@ -152,30 +97,13 @@ impl Diagnose for NotAchieved {
 #[derive(Debug)]
 pub(in crate::services) struct CaseRequired<'a>(pub &'a [String]);
 
-impl std::fmt::Display for CaseRequired<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let unnumbered = if self.0.iter().any(String::is_empty) {
-            " (to end only the flag without a number, withdraw it)"
-        } else {
-            ""
-        };
-        // The cases come last, because a long description is truncated.
-        let cases = open_cases(self.0);
-        write!(
-            f,
-            "several cases are open, so name one, or set all_cases{unnumbered}: {cases}"
-        )
-    }
-}
-
 impl Diagnose for CaseRequired<'_> {
     fn diagnostic(&self) -> Diagnostic {
-        Code::CaseRequired.into()
+        let has_unnumbered = self.0.iter().any(String::is_empty);
+        Code::CaseRequired
+            .with("cases", quoted(self.0))
+            .with_optional("unnumbered", has_unnumbered.then_some(true))
     }
-}
-
-fn open_cases(cases: &[String]) -> String {
-    quoted(cases).replace("\"\"", "a flag without a case number")
 }
 
 fn quoted(cases: &[String]) -> String {
@@ -186,66 +114,93 @@ fn quoted(cases: &[String]) -> String {
         .join(", ")
 }
 
-fn groups_accept(groups: u32) -> String {
-    match groups {
-        1 => "another group accepts".to_owned(),
-        _ => format!("{groups} other groups accept"),
+/// How a dispute or an answer did less, or more, than its caller asked.
+#[derive(Debug)]
+pub(in crate::services) enum DisputeWarning {
+    AlreadyOpen { deadline: Time },
+    OverLimit { limit: u64 },
+    NotOpened,
+    OtherCasesEnded { cases: Vec<String> },
+    Unverified,
+    NothingCorrected,
+    Moot { deadline: Time },
+}
+
+impl Diagnose for DisputeWarning {
+    fn diagnostic(&self) -> Diagnostic {
+        match self {
+            Self::AlreadyOpen { deadline } => Code::DisputeAlreadyOpen.with("deadline", deadline),
+            Self::OverLimit { limit } => Code::DisputeOverLimit.with("limit", limit),
+            Self::NotOpened => Code::DisputeNotOpened.into(),
+            Self::OtherCasesEnded { cases } => {
+                Code::OtherCasesEnded.with("cases", cases.join(", "))
+            }
+            Self::Unverified => Code::BorrowerUnverified.into(),
+            Self::NothingCorrected => Code::NothingCorrected.into(),
+            Self::Moot { deadline } => Code::DisputeMoot.with("deadline", deadline),
+        }
     }
 }
 
-fn reason_of(why: NoEffect) -> &'static str {
-    match why {
-        NoEffect::Repeated => "a later one of this request is about the same",
-        NoEffect::Expired => "it is over already, and would end the flag that stands",
-        NoEffect::Repaid => {
-            "its case was repaid after its ground was observed: say that it is new if it is"
-        }
-        NoEffect::Upheld => "an objection was upheld after its ground was observed",
-        NoEffect::Recorded => {
-            "it was recorded before, with the same case number or, without one, for the same day"
-        }
-        NoEffect::Erased => {
-            "not counted: the loan was erased at the counter, for withdrawn consent or on another \
-             ground. If you may share it again, report it as a correction with record_activity and \
-             a current as_of"
-        }
-        NoEffect::Replaced => "a later flag has replaced it: withdraw that one",
-        NoEffect::TakenBack => "it was taken back before",
-        NoEffect::Older => "the flag that stands was observed later: say that it is new if it is",
+/// An error that a call reports as a warning, because the rest of its answer is useful.
+#[derive(Debug)]
+pub(in crate::services) enum PartialFailure<'a> {
+    /// The previewed write would be refused.
+    Write(&'a Status),
+    /// The counter did not return the last application check for a notice.
+    NoticeCheck(&'a Status),
+    /// The counter did not return the disputes for a notice.
+    NoticeDisputes(&'a Status),
+}
+
+impl Diagnose for PartialFailure<'_> {
+    fn diagnostic(&self) -> Diagnostic {
+        let notice_without = |part: &str| Code::NoticeIncomplete.with("omitted", part);
+        let (diagnostic, error) = match self {
+            Self::Write(error) => (Code::WriteRefused.into(), error),
+            Self::NoticeCheck(error) => (notice_without("CHECK"), error),
+            Self::NoticeDisputes(error) => (notice_without("DISPUTES"), error),
+        };
+        diagnostic.with("error", error.message())
     }
 }
 
 /// Why a subject in a request identifies no borrower.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 pub(in crate::services) enum SubjectError {
-    #[error("expected identifier or tag, got neither")]
     Missing,
-    #[error("expected a tag of 32 bytes, got {length}{}", encoding_hint(*.length))]
     Tag { length: usize },
-    #[error(transparent)]
-    IdType(#[from] Unspecified),
-    #[error(transparent)]
-    Identifier(#[from] IdentifierError),
-    #[error("there is no pepper to make a tag")]
+    IdTypeMissing,
+    Identifier(IdentifierError),
     NoPepper,
-    #[error("no customer is registered with this reference")]
     UnknownCustomer,
-    #[error(
-        "the types of this customer's identifiers are unknown: register the customer again, with raw identifiers"
-    )]
     UntypedCustomer,
-    #[error(
-        "the flag is on another identifier, not this borrower's: check the flag id and the borrower"
-    )]
     Mismatch,
+}
+
+impl From<Unspecified> for SubjectError {
+    fn from(Unspecified: Unspecified) -> Self {
+        Self::IdTypeMissing
+    }
+}
+
+impl From<IdentifierError> for SubjectError {
+    fn from(error: IdentifierError) -> Self {
+        Self::Identifier(error)
+    }
 }
 
 impl Diagnose for SubjectError {
     fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::Missing => Code::SubjectMissing.into(),
-            Self::Tag { length } => Code::TagLength.with("length", length),
-            Self::IdType(_) => Code::IdTypeMissing.into(),
+            Self::Tag { length } => {
+                let encoding = (*length == HEX_AS_BASE64_BYTES).then_some("HEX");
+                Code::TagLength
+                    .with("length", length)
+                    .with_optional("encoding", encoding)
+            }
+            Self::IdTypeMissing => Code::IdTypeMissing.into(),
             Self::Identifier(error) => error.diagnostic(),
             Self::NoPepper => Code::PepperMissing.into(),
             Self::UnknownCustomer => Code::CustomerUnknown.into(),
@@ -256,13 +211,11 @@ impl Diagnose for SubjectError {
 }
 
 /// Why some of a person's tags are unknown.
-#[derive(Debug, Clone, Copy, thiserror::Error)]
+#[derive(Debug, Clone, Copy)]
 pub(in crate::services) enum Gap {
-    #[error("this node lacks the pepper of epoch {0}, so flags under that pepper are not covered")]
+    /// The node lacks the pepper of this epoch.
     OldPepper(u32),
-    #[error(
-        "the customer was registered without a pepper that is in use, so some flags are not covered: register the customer again"
-    )]
+    /// The customer was registered without a pepper that is in use.
     OutdatedCustomer,
 }
 
@@ -275,18 +228,8 @@ impl Diagnose for Gap {
     }
 }
 
-/// Decoding 64 hexadecimal digits as base64 yields 48 bytes.
-const fn encoding_hint(length: usize) -> &'static str {
-    if length == 48 {
-        ": JSON has bytes in base64, not in hexadecimal digits"
-    } else {
-        ""
-    }
-}
-
 /// Free text contains a borrower's identifier of this type.
-#[derive(Debug, thiserror::Error)]
-#[error("expected no identifier of a borrower, but a part of it is a valid {0}")]
+#[derive(Debug)]
 pub(in crate::services) struct ContainsIdentifier(pub IdType);
 
 impl Diagnose for ContainsIdentifier {
@@ -296,38 +239,32 @@ impl Diagnose for ContainsIdentifier {
 }
 
 /// Input that is accepted, but that is probably wrong.
-#[derive(Debug, Clone, Copy, thiserror::Error)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::services) enum Tolerated {
-    #[error(
-        "a reference or key contains the borrower's {0}, and may be stored as clear text: use one that identifies nobody"
-    )]
+    /// A reference or key contains the borrower's identifier of this type.
     Identifier(IdType),
-    #[error(
-        "an identity number that starts with PAN or BVN is read as another country's (PAN is Panama): write IND before an Indian PAN, and NGA BVN before a BVN"
-    )]
+    /// An identity number starts with a label, such as PAN, that is read as a country.
     MisreadLabel,
-    #[error(
-        "a device id is a default value or the hash of one, so its other users are not counted: leave out the device if its id is unknown"
-    )]
+    /// A device id is a default value or the hash of one.
     HashedPlaceholder,
 }
 
 impl Diagnose for Tolerated {
     fn diagnostic(&self) -> Diagnostic {
         match self {
-            Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
+            Self::Identifier(id_type) => ContainsIdentifier(*id_type)
+                .diagnostic()
+                .with("accepted", true),
             Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
-            Self::MisreadLabel => IdentifierError::Country {
-                id_type: IdType::IdNumber,
-            }
-            .diagnostic(),
+            Self::MisreadLabel => Code::IdentifierCountry
+                .with("id_type", IdType::IdNumber)
+                .with("fault", "LABEL"),
         }
     }
 }
 
 /// An invalid `by` or `why` of a manual action.
-#[derive(Debug, thiserror::Error)]
-#[error("{error}{note}")]
+#[derive(Debug)]
 pub(in crate::services) struct InvalidPerson {
     pub error: InvalidActor,
     pub note: &'static str,
@@ -335,20 +272,24 @@ pub(in crate::services) struct InvalidPerson {
 
 impl Diagnose for InvalidPerson {
     fn diagnostic(&self) -> Diagnostic {
-        match self.error {
+        let diagnostic = match self.error {
             InvalidActor::Identifier(id_type) => ContainsIdentifier(id_type).diagnostic(),
             InvalidActor::Length { .. } | InvalidActor::Control => Code::InvalidField.into(),
-        }
+        };
+        diagnostic.with("description", format_args!("{}{}", self.error, self.note))
     }
 }
 
 /// An invalid item of a partial write: the error that the item would cause on its own.
-#[derive(Debug, thiserror::Error)]
-#[error("{}", .0.message())]
+#[derive(Debug)]
 pub(in crate::services) struct InvalidItem(pub Status);
 
 impl Diagnose for InvalidItem {
     fn diagnostic(&self) -> Diagnostic {
-        first_violation(&self.0).unwrap_or_else(|| Code::InvalidField.into())
+        first_violation(&self.0)
+            .unwrap_or_else(|| Code::InvalidField.with("description", self.0.message()))
     }
 }
+
+#[cfg(test)]
+mod tests;

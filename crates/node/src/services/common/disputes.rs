@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
 use interlock_engine::replica::{
-    DisputeRole, SubjectEvidence, WriteWarning, own_case_number, subject_evidence, subject_of,
+    DisputeRole, SubjectEvidence, own_case_number, subject_evidence, subject_of,
 };
 use interlock_record::{
     CureKind, Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time,
@@ -16,58 +16,17 @@ use interlock_rules::timeline::{
     DisputeScope, Disputes, EvaluationContext, FlagDispute, FlagStatus, dispute_of, explain,
     scored_arrears,
 };
-use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
-use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
+use interlock_wire::{Diagnose, Violations, timestamp, v1};
 use tonic::{Response, Status};
 
-use super::diagnostics::{NotAchieved, SubjectError};
+use super::diagnostics::{DisputeWarning, SubjectError};
+use crate::sentences::{self, AddCoded as _};
 use crate::services::activities::describe_entry;
 use crate::services::borrower::{Borrower, PersonEvidence};
 use crate::services::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
 const MICROS_PER_SECOND: i64 = 1_000_000;
-
-/// How a dispute or an answer did less, or more, than its caller asked.
-#[derive(Debug, thiserror::Error)]
-enum Caveat {
-    #[error("nothing changed: a dispute that covers it is already open, until {deadline}")]
-    AlreadyOpen { deadline: Time },
-    #[error(
-        "no dispute was opened: this member's daily limit of {limit} is used up; dispute again after midnight UTC"
-    )]
-    OverLimit { limit: u64 },
-    #[error("no dispute was opened: another dispute or an answer came first")]
-    NotOpened,
-    #[error(
-        "the dispute covered all cases, so the answer also ended {cases}; flag again those that are still true"
-    )]
-    OtherCasesEnded { cases: String },
-    #[error(
-        "the dispute is open, but what it disputes is on none of the identifiers given: check that it is this borrower's"
-    )]
-    Unverified,
-    #[error(
-        "the dispute is closed, but nothing was corrected, so the flag counts again as it was, if only as history: withdraw or replace it if it is wrong"
-    )]
-    NothingCorrected,
-    #[error("{}", NotAchieved(WriteWarning::MootDispute(*.deadline)))]
-    Moot { deadline: Time },
-}
-
-impl Diagnose for Caveat {
-    fn diagnostic(&self) -> Diagnostic {
-        match self {
-            Self::AlreadyOpen { deadline } => Code::DisputeAlreadyOpen.with("deadline", deadline),
-            Self::OverLimit { limit } => Code::DisputeOverLimit.with("limit", limit),
-            Self::NotOpened => Code::DisputeNotOpened.into(),
-            Self::OtherCasesEnded { cases } => Code::OtherCasesEnded.with("cases", cases),
-            Self::Unverified => Code::BorrowerUnverified.into(),
-            Self::NothingCorrected => Code::NothingCorrected.into(),
-            Self::Moot { deadline } => Code::DisputeMoot.with("deadline", deadline),
-        }
-    }
-}
 
 /// Reads a request's optional `ground`.
 pub(in crate::services) fn ground(
@@ -158,41 +117,43 @@ impl ReadContext {
                 ..
             } = response.get_mut();
             for (id, outcome) in statements.iter().zip(outcomes) {
-                let caveat = match &statement {
-                    Statement::Dispute(dispute) if dispute.flag.is_of_counter() => {
-                        outcome.ground = ground_number(dispute.ground);
-                        None
-                    }
+                let warnings = match &statement {
                     Statement::Dispute(dispute) => {
-                        let caveat = why_not_opened(&this, dispute, id)?;
                         outcome.ground = ground_number(dispute.ground);
-                        outcome.not_opened = caveat.is_some();
-
-                        let subject = subject_of(&this.store, dispute.flag)?;
-                        let is_unverified =
-                            !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
-                        let moot = subject.map(|it| moot_caveat(&this, it, dispute.flag));
-                        let moot = moot.transpose()?.flatten();
-                        caveat
-                            .or(is_unverified.then_some(Caveat::Unverified))
-                            .or(moot)
+                        if dispute.flag.is_of_counter() {
+                            continue;
+                        }
+                        let why = why_not_opened(&this, dispute, id)?;
+                        outcome.not_opened = why.is_some();
+                        let is_open =
+                            matches!(why, None | Some(DisputeWarning::AlreadyOpen { .. }));
+                        let mut warnings = Vec::from_iter(why);
+                        if is_open {
+                            warnings.extend(doubts(&this, dispute.flag, &named)?);
+                        }
+                        warnings
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
                         outcome.other_cases = also_ended(&this, answer.flag, id)?;
-                        let cases: Vec<String> =
-                            outcome.other_cases.iter().map(case_name).collect();
-                        (!cases.is_empty()).then(|| Caveat::OtherCasesEnded {
-                            cases: cases.join(", "),
-                        })
+                        if outcome.other_cases.is_empty() {
+                            continue;
+                        }
+                        let cases = outcome.other_cases.iter().map(case_name).collect();
+                        vec![DisputeWarning::OtherCasesEnded { cases }]
                     }
-                    Statement::Resolve(answer) if answer.outcome == Outcome::Corrected => {
-                        is_uncorrected(&this, answer.flag, id)?.then_some(Caveat::NothingCorrected)
+                    Statement::Resolve(answer)
+                        if answer.outcome == Outcome::Corrected
+                            && is_uncorrected(&this, answer.flag, id)? =>
+                    {
+                        vec![DisputeWarning::NothingCorrected]
                     }
-                    _ => None,
+                    _ => continue,
                 };
 
-                if outcome.why.is_empty() {
-                    (outcome.why, outcome.why_diagnostic) = sentence_and_code(caveat.as_ref());
+                // A statement that does not count has had no effect on the dispute.
+                if outcome.diagnostics.is_empty() {
+                    outcome.diagnostics = warnings.iter().map(Diagnose::diagnostic).collect();
+                    (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
                 }
             }
             Ok(response)
@@ -354,13 +315,12 @@ fn why_not_opened(
     context: &ReadContext,
     dispute: &Dispute,
     id: &[u8],
-) -> Result<Option<Caveat>, LedgerError> {
+) -> Result<Option<DisputeWarning>, LedgerError> {
     let known = context.evidence_with(dispute.flag)?;
     let charters = context.charters.now();
     let Some(position) = position_of(&known, id) else {
-        return Ok(Some(Caveat::OverLimit {
-            limit: charters.limits_at(context.now()).disputes_a_day,
-        }));
+        let limit = charters.limits_at(context.now()).disputes_a_day;
+        return Ok(Some(DisputeWarning::OverLimit { limit }));
     };
 
     if let Some(index) = known
@@ -372,7 +332,7 @@ fn why_not_opened(
         let first = dispute_of(charters.policies(), &known.evidence.activities[index]);
         return Ok(first
             .is_none_or(|first| first.since != position.time)
-            .then_some(Caveat::NotOpened));
+            .then_some(DisputeWarning::NotOpened));
     }
 
     let disputes = Disputes::new(charters.policies(), &known.evidence);
@@ -382,30 +342,40 @@ fn why_not_opened(
             .find(|it| it.statements().any(|it| it.position == position))
         {
             Some(found) if found.opened_by.position == position => None,
-            Some(found) => Some(Caveat::AlreadyOpen {
+            Some(found) => Some(DisputeWarning::AlreadyOpen {
                 deadline: found.deadline,
             }),
-            None => Some(Caveat::NotOpened),
+            None => Some(DisputeWarning::NotOpened),
         },
     )
 }
 
-/// The caveat for the open dispute of a flag, if nothing in its scope counts.
-fn moot_caveat(
+/// The warnings about an open dispute. `named` has the tags of the borrower, if the request named one.
+fn doubts(
     context: &ReadContext,
-    subject: SubjectTag,
     flag: StatementId,
-) -> Result<Option<Caveat>, LedgerError> {
+    named: &[SubjectTag],
+) -> Result<Vec<DisputeWarning>, LedgerError> {
+    let mut warnings = Vec::new();
+    let Some(subject) = subject_of(&context.store, flag)? else {
+        return Ok(warnings);
+    };
+    if !named.is_empty() && !named.contains(&subject) {
+        warnings.push(DisputeWarning::Unverified);
+    }
+
     let Some(row) = context.dispute_row_of(flag, context.now())? else {
-        return Ok(None);
+        return Ok(warnings);
     };
     let role = context
         .evidence_reader(&context.charters.now())
         .open_dispute_role(subject, flag)?;
-    if !role.is_moot {
-        return Ok(None);
+    if role.is_moot
+        && let Some(deadline) = Time::from_micros(row.deadline)
+    {
+        warnings.push(DisputeWarning::Moot { deadline });
     }
-    Ok(Time::from_micros(row.deadline).map(|deadline| Caveat::Moot { deadline }))
+    Ok(warnings)
 }
 
 /// Whether the answer `id` found the disputed flag counting as it was, if only as history. A renewal

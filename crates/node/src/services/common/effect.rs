@@ -1,11 +1,13 @@
 //! Converts the engine's effect summary for the API, and back.
 
-use interlock_engine::replica::{EffectSummary, EffectWarning, LoanCaveat, StatementOutcome};
+use interlock_engine::replica::{EffectSummary, EffectWarning};
 use interlock_types::effects::{EffectRow, MeasureChangeRow};
-use interlock_wire::{sentence_and_code, v1};
+use interlock_wire::Diagnose as _;
+use interlock_wire::v1::{self, Diagnostic, DiagnosticCode as Code};
 use prost::Message as _;
 
 use super::diagnostics::{NotAchieved, NotCounted};
+use crate::sentences::sentence;
 use crate::services::{ReadContext, customers, loans};
 
 impl ReadContext {
@@ -26,7 +28,7 @@ impl ReadContext {
         if !effect.warnings.is_empty() {
             summary.warnings = warnings(&effect.warnings, self.charters.now().newest().release_k);
         }
-        let interrupted = Some(v1::DiagnosticCode::MeasureInterrupted.into());
+        let interrupted = Some(Code::MeasureInterrupted.into());
         summary
             .warnings
             .retain(|it| !measures_hidden || it.why_diagnostic != interrupted);
@@ -37,14 +39,17 @@ impl ReadContext {
 fn warnings(all: &[EffectWarning], groups: u32) -> Vec<v1::EffectWarning> {
     let mut warnings = Vec::new();
     for equal in all.chunk_by(PartialEq::eq) {
-        let (why, why_diagnostic) = describe(&equal[0], groups);
-        let count = u32::try_from(equal.len()).unwrap_or(u32::MAX);
-        v1::EffectWarning {
-            why,
-            why_diagnostic,
-            count,
-        }
-        .add_to(&mut warnings);
+        let warning = v1::EffectWarning {
+            why: String::new(),
+            why_diagnostic: diagnostic(&equal[0], groups),
+            count: u32::try_from(equal.len()).unwrap_or(u32::MAX),
+        };
+        warning.add_to(&mut warnings);
+    }
+    // Only the first warning of each code is left to be rendered.
+    for warning in &mut warnings {
+        let why = warning.why_diagnostic.as_ref().map(sentence);
+        warning.why = why.unwrap_or_default();
     }
     warnings
 }
@@ -58,7 +63,12 @@ pub(in crate::services) fn encode_warnings(all: &[EffectWarning], groups: u32) -
 
 /// The audit log is permanent, so it must not keep case numbers.
 pub(in crate::services) fn encode_warning(mut warning: v1::EffectWarning) -> Vec<u8> {
-    warning.remove_cases();
+    if let Some(diagnostic) = &mut warning.why_diagnostic
+        && diagnostic.arg("cases").is_some_and(|it| !it.is_empty())
+    {
+        diagnostic.args.insert("cases".to_owned(), "…".to_owned());
+        warning.why = sentence(diagnostic);
+    }
     warning.encode_to_vec()
 }
 
@@ -93,31 +103,37 @@ pub(in crate::services) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
     }
 }
 
-fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnostic>) {
-    match warning {
+fn diagnostic(warning: &EffectWarning, groups: u32) -> Option<Diagnostic> {
+    Some(match warning {
         // The summary is made before the record has a number.
-        EffectWarning::Statement(StatementOutcome::Held) => {
-            loans::describe(LoanCaveat::Held(0), groups)
+        EffectWarning::Statement(outcome) => NotCounted::of(*outcome, groups, 0)?.diagnostic(),
+        EffectWarning::Shortfall(it) => NotAchieved(it.clone()).diagnostic(),
+        EffectWarning::Interrupted => Code::MeasureInterrupted.into(),
+        EffectWarning::NotRestored => Code::FlagNotRestored.into(),
+        EffectWarning::Loan(caveat) => loans::diagnostic(*caveat, groups),
+        EffectWarning::Registration(it) => customers::diagnostic(*it),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use interlock_engine::replica::WriteWarning;
+
+    use super::*;
+
+    #[test]
+    fn stored_warnings_have_no_case_numbers() {
+        let cases = vec!["L-76".to_owned(), String::new()];
+        for warning in [
+            WriteWarning::NothingMatched(cases.clone()),
+            WriteWarning::CuredOnShared(cases),
+        ] {
+            let all = [EffectWarning::Shortfall(warning)];
+            assert!(warnings(&all, 1)[0].why.contains("L-76"));
+
+            let stored = encode_warnings(&all, 1).concat();
+            let stored = String::from_utf8_lossy(&stored);
+            assert!(stored.contains('…') && !stored.contains("L-76"), "{stored}");
         }
-        EffectWarning::Statement(outcome) => {
-            sentence_and_code(NotCounted::of(*outcome, groups, 0).as_ref())
-        }
-        EffectWarning::Shortfall(it) => sentence_and_code(Some(&NotAchieved(it.clone()))),
-        EffectWarning::Interrupted => {
-            let why = "a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again";
-            (
-                why.to_owned(),
-                Some(v1::DiagnosticCode::MeasureInterrupted.into()),
-            )
-        }
-        EffectWarning::NotRestored => {
-            let why = "an earlier flag is not restored, because it has ended or a newer flag has superseded it";
-            (
-                why.to_owned(),
-                Some(v1::DiagnosticCode::FlagNotRestored.into()),
-            )
-        }
-        EffectWarning::Loan(caveat) => loans::describe(*caveat, groups),
-        EffectWarning::Registration(it) => sentence_and_code(Some(&customers::Described(*it))),
     }
 }

@@ -7,13 +7,14 @@ use interlock_engine::ledger::{Changes, Column, LedgerError, row};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
 use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
 use interlock_rules::charter::Charters;
-use interlock_wire::{sentence_and_code, timestamp, v1};
+use interlock_wire::{Diagnose as _, timestamp, v1};
 use tonic::Status;
 
 use super::cached::{Cached, Source, cache_miss};
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
 use super::responses;
+use crate::sentences;
 use crate::services::{ReadContext, decode_row};
 
 /// What became of each statement of a write.
@@ -52,11 +53,12 @@ pub(in crate::services) async fn draft_outcomes(
 
                 let mut told =
                     outcome_of(*outcome, changed, &draft.statement, &published, &charters);
-                if told.why.is_empty()
+                if told.diagnostics.is_empty()
                     && let Some(shortfall) = shortfall
                 {
                     add_shortfall(&mut told, shortfall);
                 }
+                (told.why, told.why_diagnostic) = sentences::why(&told.diagnostics);
                 Ok(told)
             });
         outcomes.collect()
@@ -119,7 +121,9 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
         WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
         WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
-    (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&NotAchieved(shortfall)));
+    outcome
+        .diagnostics
+        .push(NotAchieved(shortfall).diagnostic());
 }
 
 /// How a write has changed the announced measure on a subject.
@@ -201,11 +205,9 @@ fn outcome_of(
     };
 
     let why = NotCounted::of(outcome, charters.newest().release_k, published.sequence);
-    let (why, why_diagnostic) = sentence_and_code(why.as_ref());
     let mut told = v1::StatementOutcome {
         effect: effect.into(),
-        why,
-        why_diagnostic,
+        diagnostics: why.iter().map(NotCounted::diagnostic).collect(),
         before: responses::measure_number(before),
         after: responses::measure_number(after),
         in_force_at: in_force_at.map(timestamp),
@@ -232,19 +234,20 @@ fn outcome_of(
             supported(flag, charters, published.time)
         };
         told.supports = responses::measure_number(supports);
-        if is_over && told.why.is_empty() {
+        if is_over && outcome == StatementOutcome::InEffect {
             told.effect = v1::StatementEffect::Inert.into();
-            explain(&mut told, NotCounted::Expired);
         }
-        if supports == Measure::None && told.why.is_empty() {
-            explain(&mut told, in_vain(flag, charters, published.time));
+        let may_count = matches!(outcome, StatementOutcome::InEffect | StatementOutcome::Held);
+        if may_count && supports == Measure::None {
+            let why = if is_over {
+                NotCounted::Expired
+            } else {
+                in_vain(flag, charters, published.time)
+            };
+            told.diagnostics.push(why.diagnostic());
         }
     }
     told
-}
-
-fn explain(outcome: &mut v1::StatementOutcome, why: NotCounted) {
-    (outcome.why, outcome.why_diagnostic) = sentence_and_code(Some(&why));
 }
 
 /// Whether a flag has expired, or outlived the policy's `max_life`, when it is raised.

@@ -15,6 +15,7 @@ use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
 use crate::access::{Caller, SystemUser};
+use crate::sentences::AddCoded as _;
 use crate::services::write::AuditEntry;
 
 /// The method of a call, and where the call came from.

@@ -8,7 +8,7 @@ use interlock_engine::replica::{
     EffectSummary, IdempotencyKey, Published, Repeated, SaltedDraft, StatementOutcome, Write,
 };
 use interlock_record::{Statement, StatementId};
-use interlock_wire::{sentence_and_code, timestamp, v1};
+use interlock_wire::{Diagnose as _, timestamp, v1};
 use prost::Message;
 use tonic::{Response, Status};
 
@@ -18,6 +18,7 @@ use super::person::Origin;
 use super::requests::Draft;
 use super::{requests, responses};
 use crate::access::Caller;
+use crate::sentences;
 use crate::services::write::Submission;
 use crate::services::{ReadContext, Reply, WriteContext, random_seed, shutting_down};
 
@@ -237,12 +238,14 @@ pub(in crate::services) fn with_malformed(
     malformed: Vec<(usize, InvalidItem)>,
 ) -> v1::PublishResponse {
     for (index, item) in malformed {
-        let (why, why_diagnostic) = sentence_and_code(Some(&item));
+        let diagnostics = vec![item.diagnostic()];
+        let (why, why_diagnostic) = sentences::why(&diagnostics);
         let effect = v1::StatementEffect::Refused.into();
         let refused = v1::StatementOutcome {
             effect,
             why,
             why_diagnostic,
+            diagnostics,
             ..Default::default()
         };
         answer.outcomes.insert(index, refused);

@@ -17,12 +17,13 @@ use interlock_rules::charter::{Charters, UnreadableCharter};
 use interlock_rules::policy::{Policy, Schedule};
 use interlock_rules::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
 use interlock_wire::{
-    Diagnose, ErrorReason, Violations, refusal, refusal_for_approval, refusal_for_now,
-    sentence_and_code, timestamp, v1,
+    Diagnose, ErrorReason, Violations, refusal, refusal_for_approval, refusal_for_now, timestamp,
+    v1,
 };
 use tonic::Status;
 
 use super::diagnostics::{CaseRequired, NotCounted, SubjectError};
+use crate::sentences::{AddCoded as _, sentence, sentence_and_code};
 use crate::services::borrower::Timing;
 use crate::writer::Freshness;
 
@@ -484,6 +485,10 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
                 Duration::from_micros(micros),
             );
         }
+        PublishRefused::NotSigning(why) => {
+            let message = format!("{refused}: {}", sentence(&why.diagnostic()));
+            return refusal(ErrorReason::NotSigning, message);
+        }
         PublishRefused::SeveralCases(cases) => return invalid("case_ref", &CaseRequired(cases)),
         PublishRefused::Flags(why) => return invalid("flags", &NotCounted::Refused(*why)),
         PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
@@ -497,7 +502,7 @@ pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) 
         PublishRefused::Activity => ErrorReason::NoCounter,
         PublishRefused::SimulatedApart { .. } => ErrorReason::SimulatedApart,
         PublishRefused::KeyReused => ErrorReason::IdempotencyKeyReused,
-        PublishRefused::NotSigning(_) => ErrorReason::NotSigning,
+        PublishRefused::NotReady(_) => ErrorReason::NotSigning,
         PublishRefused::SignerFailed(_) => ErrorReason::SignerFailed,
         PublishRefused::Seal(_) => ErrorReason::CannotSeal,
     };

@@ -9,11 +9,12 @@ use interlock_engine::replica::{AnnouncedComparison, AnnouncedMeasure, Announced
 use interlock_record::Time;
 use interlock_rules::policy::Policy;
 use interlock_types::drafts::ReviewCaveat;
-use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
+use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use crate::access::Caller;
+use crate::sentences::sentence_and_code;
 use crate::services::common::journal_stream::{MAX_WAITING, MessageSender, stream};
 use crate::services::common::responses;
 use crate::services::{ReadContext, read_for_stream};
@@ -152,9 +153,12 @@ pub(super) fn examples_for_caller(most: usize) -> Result<usize, Status> {
 pub(super) fn caveat_messages<'a>(
     caveats: impl Iterator<Item = &'a ReviewCaveat>,
 ) -> Vec<v1::ReviewCaveat> {
-    let messages = caveats.map(|it| v1::ReviewCaveat {
-        message: it.to_string(),
-        message_diagnostic: Some(it.diagnostic()),
+    let messages = caveats.map(|caveat| {
+        let (message, message_diagnostic) = sentence_and_code(Some(caveat));
+        v1::ReviewCaveat {
+            message,
+            message_diagnostic,
+        }
     });
     messages.collect()
 }

@@ -70,6 +70,7 @@ impl ReviewService {
         let write = Write::Action {
             action,
             token: origin.token_name(),
+            entries: Vec::new(),
         };
         self.write
             .take_action(

@@ -5,7 +5,7 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::EffectLimit;
 use interlock_engine::local::{ActionError, Actor};
 use interlock_engine::replica::{
-    CustomersChange, EffectCountMode, EffectSummary, IdempotencyKey, Oversight, Preview,
+    Action, CustomersChange, EffectCountMode, EffectSummary, IdempotencyKey, Oversight, Preview,
     UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse,
 };
 use interlock_record::{Statement, WithdrawCause};
@@ -203,6 +203,15 @@ impl WriteContext {
     }
 
     async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse, Status> {
+        if let Write::Action {
+            action: Action::Approve(id),
+            entries,
+            ..
+        } = &mut request.write
+        {
+            *entries = Box::pin(self.pending_entries(*id)).await?;
+        }
+
         if let Some(parts) = LoanParts::take(&mut request) {
             return self
                 .handles

@@ -50,9 +50,11 @@ async fn messages_have_every_known_code_and_never_a_number() {
             code: case.number,
             ..Default::default()
         };
+        let diagnostic = diagnostic.with("days", 3);
         let outcome = v1::LoanOutcome {
             why: "the text".to_owned(),
-            why_diagnostic: Some(diagnostic.with("days", 3)),
+            why_diagnostic: Some(diagnostic.clone()),
+            diagnostics: vec![diagnostic; 2],
             ..Default::default()
         };
         let response = v1::ReportLoansResponse {
@@ -88,6 +90,10 @@ async fn messages_have_every_known_code_and_never_a_number() {
         assert_eq!(
             line["outcomes"][0]["whyDiagnostic"], expected,
             "code {number}"
+        );
+        assert_eq!(
+            line["outcomes"][0]["diagnostics"],
+            json!([expected, expected])
         );
         assert_eq!(line["outcomes"][0]["why"], "the text");
     }

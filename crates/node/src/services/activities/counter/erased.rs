@@ -5,15 +5,16 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{CounterWriteItem, ErasedLoan};
-use interlock_engine::replica::{LoanReport, NoEffect, activities_of_case, subject_evidence};
+use interlock_engine::replica::{NoEffect, activities_of_case, subject_evidence};
 use interlock_record::{Activity, ActivityKind, Statement, SubjectTag};
 use interlock_wire::counter::Entry;
-use interlock_wire::{sentence_and_code, v1};
+use interlock_wire::v1;
 use tonic::Status;
 
 use super::super::own::add_loan_identifiers;
 use super::CounterSharing;
 use crate::counter::{CounterKey, NamedLoan, UnsealedEntry};
+use crate::sentences::sentence_and_code;
 use crate::services::borrower::Borrower;
 use crate::services::common::diagnostics::NotCounted;
 use crate::services::common::requests::Draft;
@@ -84,22 +85,6 @@ impl CounterSharing<'_> {
             Ok(items)
         })
         .await
-    }
-}
-
-/// The number and the borrower's tags of each reported loan. Empty unless this member uses a counter.
-pub(in crate::services) fn counted_loans(
-    node: &ReadContext,
-    reports: &[LoanReport],
-) -> Vec<NamedLoan> {
-    let name = |report: &LoanReport| -> NamedLoan {
-        let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
-        (report.loan.clone(), tags.collect())
-    };
-    if node.uses_counter() {
-        reports.iter().map(name).collect()
-    } else {
-        Vec::new()
     }
 }
 

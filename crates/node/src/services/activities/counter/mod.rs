@@ -33,7 +33,6 @@ use self::entries::undo_at_counter;
 pub(in crate::services) use self::entries::{
     ask_if_running, describe_entry, entries_with, undone_entries,
 };
-pub(in crate::services) use self::erased::counted_loans;
 pub(in crate::services) use self::person::{CountedPerson, counted_disputes, opened_disputes};
 use super::check::Application;
 use super::feeds::WithoutCounter;

@@ -5,6 +5,7 @@ use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
 
 use super::super::diagnostics::ContainsIdentifier;
+use crate::sentences::AddCoded as _;
 
 /// How many entries a list has by default, and at most.
 pub(in crate::services) type PageSize = (u32, u32);

@@ -12,6 +12,7 @@ use super::fields::{
     event_time, free_text, measure, non_empty, optional_time, reference_format, statement_id,
 };
 use super::{Draft, Validated};
+use crate::sentences::AddCoded as _;
 use crate::services::borrower::{Resolver, Usage, wipe_identifiers};
 
 /// The most flags of one request.

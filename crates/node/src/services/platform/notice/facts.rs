@@ -6,14 +6,16 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_i18n::{Language, msg};
 use interlock_record::{Statement, Time};
-use interlock_wire::{timestamp, v1};
+use interlock_wire::{Diagnose as _, timestamp, v1};
 
 use super::arrears::reported_arrears;
 use super::text;
+use crate::sentences;
 use crate::services::ReadContext;
 use crate::services::activities::CountedPerson;
 use crate::services::approvals::pending_statements;
 use crate::services::borrower::{Borrower, PersonEvidence};
+use crate::services::common::diagnostics::PartialFailure;
 use crate::services::common::disputes::ground_number;
 use crate::services::platform::borrower_part::with_disputed_flag;
 
@@ -32,30 +34,30 @@ impl ReadContext {
         let mut borrower = explained.borrower.unwrap_or_default();
         add_notice_facts(self, &mut borrower, asked, past, at)?;
 
-        let v1::SubjectDecision {
-            mut warning,
-            warning_diagnostic,
-            ..
-        } = explained.decision.unwrap_or_default();
+        let gap = explained.decision.and_then(|it| it.warning_diagnostic);
+        let mut diagnostics = Vec::from_iter(gap);
         let mut text = text(&borrower, at, language, &self.time_zone);
         if let Some(error) = &counted.error {
-            let (note, omitted) = if borrower.last_check.is_some() {
+            let (note, failure) = if borrower.last_check.is_some() {
                 (
                     msg!(notice_disputes_unknown),
-                    "disputes of applications and loans",
+                    PartialFailure::NoticeDisputes(error),
                 )
             } else {
-                (msg!(notice_check_unknown), "the last application check")
+                (
+                    msg!(notice_check_unknown),
+                    PartialFailure::NoticeCheck(error),
+                )
             };
             text = format!("{text}\n{}", note.text(language));
-            if warning.is_empty() {
-                warning = format!("the notice omits {omitted}, because {}", error.message());
-            }
+            diagnostics.push(failure.diagnostic());
         }
 
+        let (warning, warning_diagnostic) = sentences::why(&diagnostics);
         Ok(v1::GetNoticeResponse {
             warning,
             warning_diagnostic,
+            diagnostics,
             readiness,
             text,
             time_zone: self.time_zone.iana_name().unwrap_or("UTC").to_owned(),

@@ -298,6 +298,9 @@ impl Work {
                 item::awaits_approval(&staff, &task, case.as_ref()).await?,
             ),
         };
+        let effect = pending
+            .as_ref()
+            .and_then(|it| RequestEffect::of(it, &staff.locale.zone));
         Ok(Self {
             staff,
             task,
@@ -306,9 +309,7 @@ impl Work {
             case,
             facts: if awaits_approval { None } else { facts },
             awaits_approval,
-            effect: pending
-                .as_ref()
-                .and_then(|it| RequestEffect::of(it, &staff.locale.zone)),
+            effect,
             assignable: pending.as_ref().map(Assignable::request),
             reinstatement,
             position: position.0,

@@ -25,6 +25,7 @@ pub struct BadText {
 ///
 /// # Errors
 /// When it has invalid bytes, or is neither UTF-8 nor reliably in another encoding.
+#[expect(clippy::missing_panics_doc, reason = "reading memory cannot fail")]
 pub fn decode(bytes: &[u8], country: Country) -> Result<String, BadText> {
     let guess = Guess::read(bytes, country).expect("memory can be read");
     let (text, encoding, has_errors) = guess.encoding.decode(bytes);

@@ -4,7 +4,7 @@ use interlock_record::Country;
 use interlock_tables::moment;
 
 use super::drafts::parsed;
-use super::{ID, form, options};
+use super::{ID, form, node, options, refused_lines};
 use crate::loans::{LoanList, Options, Sharing};
 use crate::{Draft, EntryId, Kind, Map, NodeContext, Setting, Source};
 
@@ -100,5 +100,23 @@ fn only_a_new_map_must_say_whether_running_loans_are_shared() {
     ] {
         let draft = Draft::read(&source("UTC", text), Kind::Loans, &parsed(map));
         assert!(draft.expect(text).is_settled(), "{text}");
+    }
+}
+
+#[test]
+fn a_loan_number_is_refused_if_the_guess_of_the_encoding_could_change_it() {
+    // "AÑO-1" in Windows-1252 and in UTF-8. A cut character makes UTF-8 look like Windows-1252.
+    let cases: [(&[u8], &[u8], &[u32]); 3] = [
+        (b"A\xd1O-1", b"L-2", &[]),
+        (b"A\xc3\x91O-1", b"L-2", &[]),
+        (b"A\xc3\x91O-1", b"L-\xc3", &[2, 3]),
+    ];
+    for (number, other, refused) in cases {
+        let rest = format!(",CHN {ID},0,\n");
+        let rest = rest.as_bytes();
+        let bytes = [b"a,b,c,d\n", number, rest, other, rest].concat();
+        let file = Source::bytes("f", bytes, node(Country::MEXICO));
+        let list = LoanList::read(file, &parsed(CONFIRMED), options(), &|_| ()).expect("a list");
+        assert_eq!(refused_lines(&list.input), refused);
     }
 }

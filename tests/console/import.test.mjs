@@ -311,7 +311,7 @@ test("with a counter, a new map says whether running loans are shared, and an im
   await acceptFields(page);
   await page.locator("#running_loans").selectOption("per_import");
   await planLoans(page);
-  assert.match(await examples(), /Nothing says whether other members may count/);
+  assert.match(await examples(), /Nothing says whether other lenders may count/);
   await checkAllWidths(page);
 
   await page.locator("#sharing").selectOption("private");
@@ -346,7 +346,7 @@ test("a past list is loaded as history, under the date that the person confirms"
   assert.match(await text(page), /This file needs no map[^]*The file says: “数据日期/);
   await page.getByLabel("This is a past list").check();
   await planLoans(page);
-  assert.match(await text(page), /The list gives itself another date/);
+  assert.match(await text(page), /is not the date given for this import/);
   await page.locator("summary", { hasText: "More options" }).click();
   await page.getByLabel("The date that I entered is right").check();
   await planLoans(page);
@@ -431,7 +431,7 @@ test("uploads are limited, and belong to one session", async (t) => {
   assert.equal((await upload(page, "LOANS", Buffer.alloc(33 << 20, "a"))).status(), 413);
   assert.match(await text(page), /larger than 32 MB/);
   await upload(page, "LOANS", Buffer.concat(Array(100).fill(gzipSync(Buffer.alloc(1 << 20, "a")))));
-  assert.match(await text(page), /too large once unpacked/);
+  assert.match(await text(page), /after unpacking/);
   await checkAllWidths(page);
 
   const list = `reference,id_number\nA-1,${idNumber(300)}\n`;

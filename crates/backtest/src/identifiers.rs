@@ -51,9 +51,7 @@ impl Identifiers {
         let mut read = given
             .iter()
             .map(|(id_type, it)| normalise(*id_type, it, NEWEST_RULES));
-        let first = read
-            .next()
-            .ok_or_else(|| cause!(NoIdentifier, "expected an identifier"))??;
+        let first = read.next().ok_or_else(|| cause!(NoIdentifier))??;
         let mut valid: Vec<_> = std::iter::once(first).chain(read.flatten()).collect();
         if valid.len() > 1 && !valid.iter().all(|it| self.placeholders.contains(it)) {
             valid.retain(|it| !self.placeholders.contains(it));

@@ -215,7 +215,7 @@ pub fn played_events(bytes: &[u8]) {
                         (1..=last + 1).contains(&line),
                         "line {line} of {last}: {error}"
                     );
-                    assert!(error.file == "it" && !error.cause.is_empty());
+                    assert!(error.file == "it" && !error.cause.is_none());
                 }
                 continue;
             }

@@ -66,19 +66,13 @@ pub(crate) fn identifiers(
     for cell in cells {
         if are_others_optional && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
-            let cause = cause!(
-                LeftOut,
-                "this cell is left out, because it is not one valid identifier"
-            );
+            let cause = cause!(LeftOut);
             warnings.push(cause.under(title.as_str()));
             continue;
         }
         if cell.id_type == IdType::IdNumber && may_be_misplaced(row, cell.place) {
-            let cause = cause!(
-                MisplacedNumber,
-                "ID_NUMBER: this looks like an amount or a mobile number. Check it, because nearly any digits are somebody's identity number"
-            );
-            warnings.push(cause.in_field("id_number"));
+            let cause = cause!(MisplacedNumber);
+            warnings.push(cause.under("ID_NUMBER"));
         }
         let identifier = (cell.id_type, cell.value?);
         if !identifiers.contains(&identifier) {
@@ -101,10 +95,7 @@ pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Opti
     if !ends_in_zeros(&number) {
         return Ok(None);
     }
-    let cause = cause!(
-        Rounded,
-        "a spreadsheet has rounded numbers in this column after 15 digits, probably this one too: format the column as text, and take the numbers from their source again"
-    ).under_field("id_number");
+    let cause = cause!(ProbablyRounded).under("id_number");
     if usage == IdentifierUse::Relief && !is_rounded_id(&number, row.country) {
         Ok(Some(cause))
     } else {
@@ -115,7 +106,6 @@ pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Opti
 /// Many foreign mobile numbers are also valid in the node's country, where they are somebody else's. Such a phone is refused
 /// beside an identity number of its other country. Otherwise it gets a warning if it is read as a Chinese landline.
 fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
-    const ADVICE: &str = "set `country` on the node, or write + and the calling code";
     let read_in = |country| normalise_in(country, IdType::Phone, phone, NEWEST_RULES);
     let Ok(read) = read_in(row.country) else {
         return Ok(None);
@@ -141,23 +131,12 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
         };
 
         if row.spare_cells().any(is_id_number) {
-            return Err(cause!(
-                ForeignPhone,
-                "PHONE: expected a number in {}, but the row seems to be from {country}: {ADVICE}",
-                row.country
-            )
-            .in_field("phone"));
+            return Err(cause!(ForeignRow, home = row.country, country).under("PHONE"));
         }
     }
 
     let may_be_foreign = row.country == Country::CHINA && may_be_foreign_mobile(phone);
-    Ok(may_be_foreign.then(|| {
-        cause!(
-            ForeignPhone,
-            "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
-        )
-        .in_field("phone")
-    }))
+    Ok(may_be_foreign.then(|| cause!(ForeignPhone).under("PHONE")))
 }
 
 /// Whether an identity number that only its length validates looks like another column's value.

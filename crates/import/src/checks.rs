@@ -3,6 +3,7 @@
 //! This module has the checks that loans and activity share: the person's role, and whether the
 //! loan has ended.
 
+use interlock_i18n::msg;
 use interlock_record::Time;
 use interlock_tables::{Cause, cause};
 
@@ -18,22 +19,16 @@ impl<'a> Fields<'a> {
         self.get(Field::Role)?;
 
         let is_borrower = |it: &Cell<'_>| it.reading.role == Some(Role::Borrower);
-        let skipped = |cell: &Cell<'_>| {
-            let cause = cause!(OtherRole, "{cell}: the row is not about the borrower");
-            Unusable::Skipped(cause.quoting(cell.title()))
-        };
+        let skipped = |cell: &Cell<'_>| Unusable::Skipped(cell.blame(cause!(OtherRole)));
 
         for cell in self.all(Field::Role) {
             let cause = match cell.reading.role {
                 Some(Role::Borrower | Role::Unstated) => continue,
                 Some(Role::Other) => return Err(skipped(cell)),
-                Some(Role::Company) => cause!(NotAPerson, "{cell}: the borrower is not a person"),
-                None => cause!(
-                    BadRole,
-                    "{cell}: expected a role such as 借款人 (borrower) or 保证人 (guarantor), or its meaning under [codes] in a map"
-                ),
+                Some(Role::Company) => cause!(NotAPerson),
+                None => cause!(BadRole),
             };
-            return Err(cause.quoting(cell.title()).into());
+            return Err(cell.blame(cause).into());
         }
 
         match self.all(Field::OthersList).next() {
@@ -70,13 +65,7 @@ impl<'a> Fields<'a> {
                 match has_happened {
                     Some(true) => status = Some(after(status, event, cell)?),
                     Some(false) => check_denial(status.as_ref(), event, cell)?,
-                    None => {
-                        let cause = cause!(
-                            BadMark,
-                            "{cell}: expected yes or no (是 or 否): correct it, or ignore the column in a map"
-                        );
-                        return Err(cause.quoting(cell.title()));
-                    }
+                    None => return Err(cell.blame(cause!(BadMark))),
                 }
             }
         }
@@ -99,11 +88,7 @@ impl<'a> Fields<'a> {
             .all(Field::Sold)
             .find(|it| it.amount().is_none() && it.reading.mark == Some(false))
         {
-            Some(denial) => Err(contradiction(
-                denial,
-                buyer,
-                "they disagree on whether the loan has been sold",
-            )),
+            Some(denial) => Err(contradiction(denial, buyer, msg!(contradiction_sold))),
             None => Ok(true),
         }
     }
@@ -116,7 +101,7 @@ impl<'a> Fields<'a> {
                 Some(Status::Skip | Status::ReportedInError | Status::Settled)
             )
         {
-            return Err(contradiction(basis, cell, "the loan was not paid out"));
+            return Err(contradiction(basis, cell, msg!(contradiction_not_granted)));
         }
 
         let is_settled = status == Some(Status::Settled);
@@ -139,11 +124,7 @@ impl<'a> Fields<'a> {
             });
 
         denial.or(other).map_or(Ok(()), |cell| {
-            Err(contradiction(
-                basis,
-                cell,
-                "they disagree on whether the loan has been repaid",
-            ))
+            Err(contradiction(basis, cell, msg!(contradiction_repaid)))
         })
     }
 }
@@ -157,11 +138,11 @@ fn after<'a>(
     use Status::{Current, Settled, Sold, WrittenOff};
     let why = match (status.as_ref().map(|it| it.0), event) {
         (Some(Settled), Sold | WrittenOff) | (Some(Sold | WrittenOff), Settled) => {
-            "a sale or write-off is not a repayment"
+            msg!(contradiction_disposed)
         }
-        (Some(Current), WrittenOff) => "a current loan is not written off",
+        (Some(Current), WrittenOff) => msg!(contradiction_current_write_off),
         (Some(before), Settled) if before != Settled && before != Current => {
-            "they disagree on whether the loan has been repaid"
+            msg!(contradiction_repaid)
         }
         (Some(Sold), _) => return Ok(status.unwrap_or((event, *cell))),
         _ => return Ok((event, *cell)),
@@ -183,11 +164,7 @@ fn check_denial(
         Some((claimed, basis))
             if *claimed == event && cell.amount().is_none() && cell.reading.mark.is_some() =>
         {
-            Err(contradiction(
-                basis,
-                cell,
-                "they disagree on how the loan has ended",
-            ))
+            Err(contradiction(basis, cell, msg!(contradiction_ending)))
         }
         _ => Ok(()),
     }

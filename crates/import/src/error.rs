@@ -3,7 +3,7 @@
 use std::io;
 
 use interlock_client::view::ChangeView;
-use interlock_tables::{Cause, CauseKind, FileErrors, TableError};
+use interlock_tables::{Cause, CauseKind, FileErrors, TableError, cause};
 
 use crate::Guesses;
 
@@ -90,18 +90,22 @@ impl Error {
 
     /// A mistake in a map file.
     pub(crate) fn in_map(file: &str, line: u64, message: impl Into<String>) -> Self {
-        Self::at(file, line, Cause::new(CauseKind::Other, message.into()))
+        let text: String = message.into();
+        Self::at(file, line, cause!(Other, text))
     }
 
     /// Whether confirming a map, or confirming it again, may make the file readable.
     pub fn asks_for_map(&self) -> bool {
-        use CauseKind::{DuplicateColumn, MissingColumn, Misspelt, NoHeader, WhichSheet};
         let kinds = [
-            WhichSheet,
-            NoHeader,
-            DuplicateColumn,
-            Misspelt,
-            MissingColumn,
+            CauseKind::AbsentTitle,
+            CauseKind::DuplicateColumn,
+            CauseKind::MissingColumn,
+            CauseKind::MissingTitle,
+            CauseKind::Misspelt,
+            CauseKind::NoHeader,
+            CauseKind::NoMappedHeader,
+            CauseKind::NoSuchSheet,
+            CauseKind::WhichSheet,
         ];
         match self {
             Self::MapRequired { .. } | Self::MapOutdated(_) => true,

@@ -1,8 +1,8 @@
 //! A few rows of a file and what they would do, by which a person judges a map.
 
-use std::fmt;
-
+use interlock_i18n::Language;
 use interlock_tables::{Cause, CauseKind, mask_identifiers};
+use jiff::tz::TimeZone;
 
 use crate::items::{ItemId, Items};
 use crate::{RowOutcome, Rows};
@@ -43,7 +43,7 @@ pub(crate) fn pick<T>(
         line: rows.line(row).unwrap_or_default(),
         key: None,
         fate: rows.fate(row),
-        cause: rows.typed_cause(row),
+        cause: rows.cause(row).cloned(),
         state: None,
         days_overdue: 0,
         overdue_amount: None,
@@ -52,21 +52,16 @@ pub(crate) fn pick<T>(
     let coded = &rows.with_new_code[..rows.with_new_code.len().min(MAX_CODES)];
     let mut examples = Vec::new();
 
-    let mut reasons = Vec::new();
+    let mut classes = Vec::new();
     for row in (0..u32::MAX).take_while(|it| rows.line(*it).is_some()) {
-        // The rest of a cause quotes the row's cells.
-        let cause = rows.cause(row).unwrap_or_default();
-        let reason = cause
-            .rsplit(": ")
-            .next()
-            .and_then(|it| it.split(", got").next());
         let is_shown = match rows.fate(row) {
-            RowOutcome::Refused => reasons.len() < MAX_REFUSALS,
+            RowOutcome::Refused => classes.len() < MAX_REFUSALS,
             RowOutcome::Skipped => rows.is(row, CauseKind::OtherRole),
             _ => continue,
         };
-        if coded.contains(&row) || (is_shown && !reasons.contains(&reason)) {
-            reasons.push(reason);
+        let class = || rows.cause(row).map(Cause::class);
+        if coded.contains(&row) || (is_shown && !classes.contains(&class())) {
+            classes.push(class());
             examples.push(of_row(row));
         }
     }
@@ -106,39 +101,38 @@ pub(crate) fn pick<T>(
     examples
 }
 
-impl fmt::Display for Example {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            line,
-            days_overdue: days,
-            ..
-        } = self;
+impl Example {
+    /// An English sentence for the command line, with its times in `zone`.
+    pub fn text(&self, zone: &TimeZone) -> String {
+        let line = self.line;
+        let days = self.days_overdue;
         let key = self.key.as_deref().unwrap_or_default();
-        let cause = self.cause.as_deref().unwrap_or_default();
+        let cause = self
+            .cause
+            .as_ref()
+            .map(|it| it.text(Language::English, zone))
+            .unwrap_or_default();
 
-        match (self.fate, self.state.unwrap_or_default()) {
-            (RowOutcome::Refused, _) => return write!(f, "Line {line} is refused: {cause}."),
-            (RowOutcome::Skipped, _) => return write!(f, "Line {line} is skipped: {cause}."),
-            (_, "CUSTOMER") => write!(f, "Customer {key} is registered"),
-            (_, "APPLIED") => write!(f, "Application {key} counts"),
-            (_, "OVERDUE") if *days == 1 => write!(f, "Loan {key} is 1 day overdue"),
-            (_, "OVERDUE") => write!(f, "Loan {key} is {days} days overdue"),
-            (_, "SETTLED") => write!(f, "Loan {key} is repaid"),
-            (_, state) => write!(
-                f,
-                "Loan {key} is {}",
-                state.to_lowercase().replace('_', " ")
-            ),
-        }?;
+        let state = match (self.fate, self.state.unwrap_or_default()) {
+            (RowOutcome::Refused, _) => return format!("Line {line} is refused: {cause}."),
+            (RowOutcome::Skipped, _) => return format!("Line {line} is skipped: {cause}."),
+            (_, "CUSTOMER") => format!("Customer {key} is registered"),
+            (_, "APPLIED") => format!("Application {key} counts"),
+            (_, "OVERDUE") if days == 1 => format!("Loan {key} is 1 day overdue"),
+            (_, "OVERDUE") => format!("Loan {key} is {days} days overdue"),
+            (_, "SETTLED") => format!("Loan {key} is repaid"),
+            (_, state) => format!("Loan {key} is {}", state.to_lowercase().replace('_', " ")),
+        };
 
-        if self.state == Some("CURRENT") || (*days > 0 && self.state != Some("OVERDUE")) {
-            write!(f, " (days overdue: {days})")?;
+        let mut parts = vec![state];
+        if self.state == Some("CURRENT") || (days > 0 && self.state != Some("OVERDUE")) {
+            parts.push(format!("(days overdue: {days})"));
         }
         if let Some(amount) = &self.overdue_amount {
-            write!(f, " with {amount} in arrears")?;
+            parts.push(format!("with {amount} in arrears"));
         }
 
-        f.write_str(match self.effect {
+        let effect = match self.effect {
             Some("FLAGGED") => ", and its borrower is flagged.",
             Some("RENEWED") => ", and its flag is renewed.",
             Some("FLAG_ENDS") => ", and its flag ends.",
@@ -150,6 +144,7 @@ impl fmt::Display for Example {
             Some(_) => ", and no flag changes.",
             None if self.fate == RowOutcome::Unchanged => ", as the node already knows.",
             None => ".",
-        })
+        };
+        parts.join(" ") + effect
     }
 }

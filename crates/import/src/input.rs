@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use interlock_i18n::{Message, msg};
 use interlock_tables::{
     Cause, Entry, Layout, Mistakes, Outcome, Row, Skip, Summary, Table, Zone, cause, undated,
 };
@@ -135,7 +136,7 @@ impl Input {
         input.check_map()?;
         input.check_columns()?;
         input.warnings.extend(input.mapping.warnings());
-        input.finish(R::ROWS)?;
+        input.finish()?;
         if let Some(date) = reader.date() {
             input.warn_of_dates(date);
         }
@@ -262,16 +263,21 @@ impl Input {
     }
 
     fn check_map(&self) -> Result<(), Error> {
-        self.mapping.check(self.name(), self.header_line())
+        self.mapping
+            .check(self.name(), self.header_line(), self.layout.encoding_note())
     }
 
     /// Checks that no needed column is missing.
     fn check_columns(&self) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
         for names in self.kind.missing(|name| self.reads(name)) {
-            let names = names.join(" or ");
-            let cause = cause!(MissingColumn, "expected a column for {names}");
-            mistakes.push(self.header_line(), cause);
+            let names = names.iter().copied().map(Message::verbatim);
+            let Some(names) = Message::list(names, msg!(separator_or)) else {
+                continue;
+            };
+            let cause = cause!(MissingColumn, names);
+            let note = self.layout.encoding_note().unwrap_or(Cause::NONE);
+            mistakes.push(self.header_line(), cause.and(&note));
         }
         Ok(mistakes.or(())?)
     }
@@ -295,10 +301,7 @@ impl Input {
             .setting(Setting::CaptionDate)
             .and_then(|it| it.parse().ok());
         if expected > Some(self.mapping.captions.dates.len()) && !self.is_refused_rows() {
-            self.warnings.push(cause!(
-                NoCaptionDate,
-                "the map expects the list's date above the header, but there is none to check"
-            ));
+            self.warnings.push(cause!(NoCaptionDate));
         }
     }
 
@@ -323,21 +326,14 @@ impl Input {
             .extend(parts.take(room).map(|part| hash(part.trim())));
     }
 
-    fn finish(&mut self, rows: &str) -> Result<(), Error> {
+    fn finish(&mut self) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
         for error in &self.summary.rounded {
-            mistakes.push(error.line.into(), Cause::clone(&error.cause));
+            mistakes.push(error.line.into(), error.cause.clone());
         }
         self.gaps.clone_from(&self.summary.gaps);
         if self.summary.data + self.summary.refused == 0 {
-            let gaps = self
-                .gaps
-                .iter()
-                .fold(String::new(), |text, gap| text + "; " + gap);
-            mistakes.push(
-                1,
-                cause!(NoRows, "expected {rows} below the header, got none{gaps}"),
-            );
+            mistakes.push(1, self.gaps.iter().fold(cause!(NoRows), Cause::and));
         }
 
         // A map that names last month's sheet would otherwise read it unnoticed.
@@ -352,23 +348,19 @@ impl Input {
         if let Some(other) =
             names(false).find(|other| names(true).any(|it| undated(it) == undated(other)))
         {
-            self.warnings.push(cause!(SimilarSheet, "sheet {other:?} is not read, and may be the same list for another date: check the choice of sheets"));
+            self.warnings
+                .push(cause!(SimilarSheet, name = format!("{other:?}")));
         }
 
         let passed = self.layout.sheets.iter().filter(|it| it.is_passed_over);
-        self.warnings
-            .extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
-                cause!(
-                    OtherSheet,
-                    "sheet {name:?} is not in the map, and may hold rows of the table"
-                )
-            }));
+        self.warnings.extend(
+            passed
+                .filter_map(|it| it.name.as_ref())
+                .map(|name| cause!(UnmappedSheet, name = format!("{name:?}"))),
+        );
 
         if self.is_refused_rows() {
-            self.gaps.push(cause!(
-                OnlyRefused,
-                "it has only the refused rows of another file"
-            ));
+            self.gaps.push(cause!(OnlyRefused));
         }
 
         Ok(mistakes.or(())?)

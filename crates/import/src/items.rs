@@ -110,7 +110,7 @@ impl<T> Items<T> {
         }
         let last = self.chunks.len() - 1;
         let start = u32::try_from(last * CHUNK_BYTES + self.chunks[last].len())
-            .map_err(|_| cause!(TooLarge, "the file has more than 4 GiB of values: split it"))?;
+            .map_err(|_| cause!(TooManyValues))?;
         self.chunks[last].extend(bytes);
 
         self.all.push(Item {
@@ -252,7 +252,7 @@ fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), Cause> {
         .ok()
         .filter(|length| usize::from(*length) <= MAX_FIELD_BYTES);
     let length =
-        length.ok_or_else(|| cause!(TooLong, "a cell of {} bytes is too long", field.len()))?;
+        length.ok_or_else(|| cause!(TooLong, most = MAX_FIELD_BYTES, length = field.len()))?;
     bytes.extend(length.to_le_bytes());
     bytes.extend(field);
     Ok(())

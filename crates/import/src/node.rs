@@ -1,10 +1,10 @@
 //! What all imports need of a node: its settings, batch sizes, and refusals in the file's terms.
 
-use interlock_client::view::DiagnosticView;
-use interlock_client::{Client, Error};
+use interlock_client::{Client, Error, Remark, Remarks};
 use interlock_record::Country;
-use interlock_tables::{Cause, Zone};
-use interlock_wire::v1::{Diagnostic, DiagnosticCode, GetCallerRequest};
+use interlock_tables::{Cause, Place, Zone, cause};
+use interlock_wire::v1::{DiagnosticCode, GetCallerRequest};
+use jiff::tz::TimeZone;
 
 /// The most items of one call.
 pub(crate) const MAX_BATCH: usize = 1_000;
@@ -57,121 +57,63 @@ pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {
     )))
 }
 
-/// A node's remark on a row.
-pub(crate) fn node_cause(why: impl Into<String>, diagnostic: Option<&Diagnostic>) -> Cause {
-    Cause::of_node(why.into(), diagnostic.map_or(0, |it| it.code))
+/// All that a node remarks on a row: its diagnostics, or its sentence if they do not say everything.
+pub(crate) fn node_cause(remarks: &Remarks<'_>) -> Cause {
+    node_cause_without(remarks, DiagnosticCode::Unspecified)
 }
 
-/// An invalid field of a request.
-struct Violation<'a> {
-    field: &'a str,
-    what: &'a str,
-    /// Whether the field's value identifies a borrower, and so must not be printed.
-    is_sensitive: bool,
-}
-
-impl<'a> Violation<'a> {
-    fn from_code(diagnostic: &'a DiagnosticView) -> Option<Self> {
-        Some(Self {
-            field: diagnostic.arg("field")?,
-            what: diagnostic.arg("description")?,
-            is_sensitive: diagnostic.code == DiagnosticCode::ContainsIdentifier,
-        })
+/// As [`node_cause`], without the diagnostic for which the import has a cause of its own.
+pub(crate) fn node_cause_without(remarks: &Remarks<'_>, replaced: DiagnosticCode) -> Cause {
+    if remarks.translated(&TimeZone::UTC).is_some() {
+        let kept = remarks
+            .diagnostics()
+            .iter()
+            .filter(|it| it.code != replaced);
+        kept.fold(Cause::NONE, |all, remark| all.and(&of_remark(*remark)))
+    } else if remarks.why().is_empty() {
+        Cause::NONE
+    } else {
+        cause!(Node, sentence = remarks.why())
     }
 }
 
-/// The node's reason with the column and what stands there, in place of the API's field: people do not know that one.
+/// A node's refusal of a row. If it is about a field, it names what stands in that column.
 /// `cell` gives the value of a column, unless it is an identifier.
-pub(crate) fn refused_cell(
-    why: &str,
-    diagnostic: Option<&DiagnosticView>,
-    cell: impl Fn(&str) -> Option<String>,
-) -> Cause {
-    let cause = |text| Cause::of_node(text, diagnostic.map_or(0, |it| it.code.into()));
-    let Some(Violation {
-        field,
-        what,
-        is_sensitive,
-    }) = diagnostic.and_then(Violation::from_code)
-    else {
-        return cause(why.to_owned());
+pub(crate) fn refused_cell(remarks: &Remarks<'_>, cell: impl Fn(&str) -> Option<String>) -> Cause {
+    let [remark] = *remarks.diagnostics() else {
+        return node_cause(remarks);
     };
-    let Some((_, below)) = field.split_once("].") else {
-        return cause(what.to_owned());
+    let Some((field, description)) = remark.field_in_item().zip(remark.arg("description")) else {
+        return node_cause(remarks);
     };
-    cause(match cell(below) {
-        Some(value) if !is_sensitive => format!("{below}: {what}, got {value:?}"),
-        // Of an identifier the reason says which kind it is.
-        _ if below.contains(['.', '[']) => what.to_owned(),
-        _ => format!("{below}: {what}"),
-    })
+
+    // The description says all that the node's sentence does, except for the row's place in a request.
+    let cause = match remark.message(&TimeZone::UTC) {
+        Some(_) => of_remark(remark),
+        None => cause!(Node, sentence = description).at(place(remark)),
+    };
+    match cell(field) {
+        Some(value) if remark.code != DiagnosticCode::ContainsIdentifier => {
+            cause.got(format!("{value:?}"))
+        }
+        _ => cause,
+    }
+}
+
+fn of_remark(remark: Remark<'_>) -> Cause {
+    let mut args = remark.args.clone();
+    // People know the column, not the API's field, whose index would also keep rows from sharing the cause.
+    args.remove("field");
+    Cause::of_diagnostic(remark.code.into(), args).at(place(remark))
+}
+
+fn place(remark: Remark<'_>) -> Place {
+    match (remark.field_in_item(), remark.arg("id_type")) {
+        (Some(field), _) if !field.contains(['.', '[']) => Place::Column(field.into()),
+        (Some(_), Some(id_type)) => Place::Identifier(id_type.into()),
+        _ => Place::Whole,
+    }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_code_decides_whatever_the_sentence_says() {
-        for (code, expected) in [
-            (
-                DiagnosticCode::InvalidField,
-                "group: invalid, got \"value\"",
-            ),
-            (DiagnosticCode::ContainsIdentifier, "group: invalid"),
-        ] {
-            let sent = code
-                .with("field", "customers[3].group")
-                .with("description", "invalid");
-            let diagnostic = DiagnosticView::from_wire(Some(sent));
-            let cell = |_: &str| Some("value".to_owned());
-            assert_eq!(
-                &*refused_cell("reworded", diagnostic.as_ref(), cell),
-                expected
-            );
-        }
-    }
-
-    #[test]
-    fn column_and_value_are_named_but_no_identifier() {
-        let cell = |column: &str| {
-            ["group", "reference"]
-                .contains(&column)
-                .then(|| "王小明".to_owned())
-        };
-        let invalid = DiagnosticCode::InvalidField;
-        for (code, field, description, expected) in [
-            (
-                invalid,
-                "customers[3].group",
-                "expected digits",
-                "group: expected digits, got \"王小明\"",
-            ),
-            (
-                invalid,
-                "activities[0].observed_at",
-                "expected a time",
-                "observed_at: expected a time",
-            ),
-            (
-                DiagnosticCode::ContainsIdentifier,
-                "customers[3].reference",
-                "expected no identifier of a borrower",
-                "reference: expected no identifier of a borrower",
-            ),
-            (
-                invalid,
-                "customers[3].identifiers[0].identifier.value",
-                "PHONE: expected 11",
-                "PHONE: expected 11",
-            ),
-        ] {
-            let sent = code.with("field", field).with("description", description);
-            let diagnostic = DiagnosticView::from_wire(Some(sent));
-            assert_eq!(&*refused_cell("", diagnostic.as_ref(), cell), expected);
-        }
-
-        let why = "over the quota: try later";
-        assert_eq!(&*refused_cell(why, None, cell), why);
-    }
-}
+mod tests;

@@ -11,8 +11,6 @@ use crate::{Error, Kind};
 pub(crate) trait Reader {
     /// What a row says besides its [`Text`].
     type Data;
-    /// What the rows are, in the plural.
-    const ROWS: &'static str;
     const KIND: Kind;
 
     /// The customer reference or loan number, even of a row that is otherwise unusable.
@@ -45,7 +43,7 @@ pub(crate) enum Unusable {
 
 impl Unusable {
     pub(crate) fn not_a_loan() -> Self {
-        Self::Skipped(cause!(NotALoan, "its status says that it is not a loan"))
+        Self::Skipped(cause!(NotALoan))
     }
 }
 

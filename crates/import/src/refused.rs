@@ -1,6 +1,7 @@
 //! Writes the refused rows as a file that can be corrected in a spreadsheet and imported again.
 
 use std::borrow::Cow;
+use std::collections::HashMap;
 use std::io::{self, Write};
 
 use csv::{Terminator, WriterBuilder};
@@ -13,24 +14,19 @@ use crate::{Error, Input, RowOutcome};
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// Spreadsheets show longer numbers with an exponent.
 const MAX_PLAIN_DIGITS: usize = 10;
+/// How many causes keep their text for later rows. Each row may have a cause of its own.
+const MAX_KEPT_TEXTS: usize = 10_000;
 
 impl Input {
-    /// Writes the refused rows as CSV, each with its line and cause. The result contains raw identifiers.
+    /// Writes the refused rows as CSV, each with its line and with its cause as `word` gives it. The
+    /// result contains raw identifiers.
     ///
     /// # Errors
     /// [`Error::Write`], or [`Error::File`] if the source has changed since it was read.
-    pub fn write_refused(&self, out: impl Write) -> Result<(), Error> {
-        self.write_refused_with(out, Cause::to_string)
-    }
-
-    /// As [`Self::write_refused`], with each cause reworded.
-    ///
-    /// # Errors
-    /// As [`Self::write_refused`].
-    pub fn write_refused_with(
+    pub fn write_refused(
         &self,
         mut out: impl Write,
-        reword: impl Fn(&Cause) -> String,
+        word: impl Fn(&Cause) -> String,
     ) -> Result<(), Error> {
         out.write_all(BYTE_ORDER_MARK.as_bytes())?;
         let mut csv = WriterBuilder::new()
@@ -70,15 +66,10 @@ impl Input {
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
         let mut table = self.source.open(&columns, self.kind.checks(), self.map())?;
+        let mut texts = HashMap::new();
         let mut id = 0;
         while left > 0 {
-            let changed = || {
-                Error::at(
-                    self.name(),
-                    1,
-                    cause!(FileChanged, "the file changed during the import"),
-                )
-            };
+            let changed = || Error::at(self.name(), 1, cause!(FileChanged));
             let entry = table.next_entry()?.ok_or_else(changed)?;
             if entry.outcome == Outcome::Skipped(Skip::Header) {
                 continue;
@@ -99,8 +90,13 @@ impl Input {
                 let line = row.sheet.map_or_else(String::new, |it| format!("{it}!"))
                     + &row.line.to_string();
                 let mut cells = vec![""; titles.len()];
-                let cause = reword(&self.rows.typed_cause(id).unwrap_or(Cause::NONE));
-                cells.extend([line.as_str(), cause.as_str()]);
+                if texts.len() == MAX_KEPT_TEXTS {
+                    texts.clear();
+                }
+                let text = texts
+                    .entry(self.rows.cause(id))
+                    .or_insert_with_key(|cause| cause.map(&word).unwrap_or_default());
+                cells.extend([line.as_str(), text.as_str()]);
                 for (index, cell) in row.cells().enumerate() {
                     match places.get(index) {
                         Some(Some(place)) => cells[*place] = cell,

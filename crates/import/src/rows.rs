@@ -1,12 +1,10 @@
 //! The fate of every row of a file, with its line and cause.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
-use interlock_tables::{Cause, CauseClass, CauseKind};
-use serde::Serialize;
-
-/// How many different causes are looked up before they are stored, so that rows can share them.
-const MAX_SHARED_CAUSES: usize = 10_000;
+use interlock_i18n::{Message, msg};
+use interlock_tables::{Cause, CauseKind, Causes};
+use serde::{Serialize, Serializer};
 
 /// What happens to a row. In a plan, this is what would happen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -38,11 +36,9 @@ pub struct Counts {
 pub struct Remark<'a> {
     /// What happens to them.
     pub fate: RowOutcome,
-    /// Why.
-    pub cause: &'a str,
-    /// The type of the cause.
-    #[serde(skip)]
-    pub class: &'a CauseClass,
+    /// Why. JSON has it in English and UTC.
+    #[serde(serialize_with = "as_text")]
+    pub cause: &'a Cause,
     /// The sheet; `None` in a text file.
     pub sheet: Option<&'a str>,
     /// Their lines, in order.
@@ -59,13 +55,7 @@ pub struct Rows {
     sheets: Vec<(RowId, Option<String>)>,
     /// What has been noted about rows. It is shown unless they are left out.
     warnings: Vec<(RowId, u32)>,
-    /// The sentences of all causes, one after the other.
-    sentences: String,
-    /// For each cause, the end of its sentence and its position in `classes`.
-    causes: Vec<(usize, usize)>,
-    /// Each row may have a sentence of its own, but there are few classes.
-    classes: Vec<CauseClass>,
-    shared: HashMap<Box<str>, u32>,
+    causes: Causes,
 }
 
 /// The position of a row among all rows.
@@ -74,7 +64,7 @@ pub(crate) type RowId = u32;
 #[derive(Debug, Clone, Copy)]
 struct Entry {
     line: u32,
-    /// A position in `causes`, from 1; 0 if there is none.
+    /// Its number in `causes`.
     cause: u32,
     fate: RowOutcome,
 }
@@ -113,7 +103,7 @@ impl Rows {
             }
 
             for number in own.map(|it| it.1).chain([cause]) {
-                let Some((cause, class)) = self.stored(number) else {
+                let Some(cause) = self.causes.get(number) else {
                     continue;
                 };
                 let sheet = self.sheet(row);
@@ -121,7 +111,6 @@ impl Rows {
                     remarks.push(Remark {
                         fate,
                         cause,
-                        class,
                         sheet,
                         lines: Vec::new(),
                     });
@@ -152,9 +141,9 @@ impl Rows {
         row
     }
 
-    /// Sets a row's fate. An empty cause is none.
+    /// Sets a row's fate. The cause may be [`Cause::NONE`].
     pub(crate) fn set(&mut self, row: RowId, fate: RowOutcome, cause: &Cause) {
-        let cause = self.number(cause);
+        let cause = self.causes.add(cause);
         let entry = &mut self.entries[row as usize];
         entry.fate = fate;
         entry.cause = cause;
@@ -162,36 +151,8 @@ impl Rows {
 
     /// Adds a warning about a row.
     pub(crate) fn warn(&mut self, row: RowId, warning: &Cause) {
-        let number = self.number(warning);
+        let number = self.causes.add(warning);
         self.warnings.push((row, number));
-    }
-
-    /// Stores a cause, and returns its number.
-    fn number(&mut self, cause: &Cause) -> u32 {
-        match self.shared.get(&**cause) {
-            _ if cause.is_empty() => 0,
-            Some(known) => *known,
-            None => {
-                let class = self.classes.iter().position(|it| *it == cause.class);
-                let class = class.unwrap_or_else(|| {
-                    self.classes.push(cause.class.clone());
-                    self.classes.len() - 1
-                });
-                self.sentences.push_str(cause);
-                self.causes.push((self.sentences.len(), class));
-                let number = u32::try_from(self.causes.len()).expect("a few causes per row");
-                if self.shared.len() < MAX_SHARED_CAUSES {
-                    self.shared.insert(Box::from(&**cause), number);
-                }
-                number
-            }
-        }
-    }
-
-    fn stored(&self, number: u32) -> Option<(&str, &CauseClass)> {
-        let (&(end, class), earlier) = self.causes[..number as usize].split_last()?;
-        let start = earlier.last().map_or(0, |it| it.0);
-        Some((&self.sentences[start..end], &self.classes[class]))
     }
 
     /// Changes a row's fate, unless it has that fate already: then its cause stays.
@@ -205,24 +166,12 @@ impl Rows {
         self.entries[row as usize].fate
     }
 
-    pub(crate) fn cause(&self, row: RowId) -> Option<&str> {
-        Some(self.stored(self.entries[row as usize].cause)?.0)
-    }
-
-    pub(crate) fn class(&self, row: RowId) -> Option<&CauseClass> {
-        Some(self.stored(self.entries[row as usize].cause)?.1)
+    pub(crate) fn cause(&self, row: RowId) -> Option<&Cause> {
+        self.causes.get(self.entries[row as usize].cause)
     }
 
     pub(crate) fn is(&self, row: RowId, kind: CauseKind) -> bool {
-        self.class(row).is_some_and(|it| it.kind == kind)
-    }
-
-    pub(crate) fn typed_cause(&self, row: RowId) -> Option<Cause> {
-        let (sentence, class) = self.stored(self.entries[row as usize].cause)?;
-        Some(Cause {
-            sentence: sentence.to_owned().into(),
-            class: class.clone(),
-        })
+        self.cause(row).is_some_and(|it| it.is(kind))
     }
 
     pub(crate) fn line(&self, row: RowId) -> Option<u64> {
@@ -232,7 +181,7 @@ impl Rows {
     }
 
     /// Names rows for a message, such as `lines 2, 3`.
-    pub(crate) fn name(&self, rows: impl ExactSizeIterator<Item = RowId>) -> String {
+    pub(crate) fn name(&self, rows: impl ExactSizeIterator<Item = RowId>) -> Message {
         const MAX_NAMED: usize = 5;
         let count = rows.len();
         let lines = rows.take(MAX_NAMED).map(|row| {
@@ -244,9 +193,9 @@ impl Rows {
         });
         let lines = lines.collect::<Vec<_>>().join(", ");
         match count {
-            1 => format!("line {lines}"),
-            2..=MAX_NAMED => format!("lines {lines}"),
-            _ => format!("lines {lines} and {} more", count - MAX_NAMED),
+            1 => msg!(named_line, lines),
+            2..=MAX_NAMED => msg!(named_lines, lines),
+            _ => msg!(named_lines_and_more, lines, more = count - MAX_NAMED),
         }
     }
 
@@ -254,4 +203,8 @@ impl Rows {
         let following = self.sheets.partition_point(|(first, _)| *first <= row);
         self.sheets[following - 1].1.as_deref()
     }
+}
+
+fn as_text<S: Serializer>(cause: &Cause, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(cause)
 }

@@ -1,10 +1,11 @@
 //! Registers an import with the node, and sends its calls under that id.
 
+use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, Read};
 
 use interlock_client::view::ImportView;
 use interlock_client::{Client, Rpc};
-use interlock_tables::mask_identifiers;
+use interlock_tables::{Cause, mask_identifiers};
 use interlock_types::identifiers::identifier_in;
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::send_import_batch_request::Batch;
@@ -149,10 +150,10 @@ impl Input {
     }
 
     /// Adds a warning of the importer's own for the approver.
-    pub(crate) fn warn_approver(&mut self, code: v1::DiagnosticCode, why: &str, count: u32) {
+    pub(crate) fn warn_approver(&mut self, code: v1::DiagnosticCode, count: u32) {
         if count > 0 {
             v1::EffectWarning {
-                why: why.to_owned(),
+                why: Cause::of_diagnostic(code.into(), BTreeMap::new()).to_string(),
                 why_diagnostic: Some(code.into()),
                 count,
             }

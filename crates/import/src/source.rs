@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
+use interlock_i18n::msg;
 use interlock_tables::{Checks, Column, Limits, Options, Outline, Remedy, Table, Zone, cause};
 
 use crate::{Error, Map, NodeContext};
@@ -87,8 +88,7 @@ impl Source {
         );
         opened.map_err(|mut problem| {
             if problem.remedy == Some(Remedy::ChooseSheet) {
-                let advice = "; a map file chooses sheets with sheets = [\"NAME\"]";
-                problem.error.cause.append(advice);
+                problem.error.cause = problem.error.cause.advise(msg!(advice_map_sheets));
             }
             if map.is_confirmed() && problem.remedy.is_some() {
                 return Error::MapOutdated(problem.into());
@@ -134,7 +134,7 @@ impl Source {
     }
 
     pub(crate) fn unreadable(&self, error: &std::io::Error) -> Error {
-        Error::at(&self.name, 1, cause!(Unreadable, "{error}"))
+        Error::at(&self.name, 1, cause!(Unreadable, error))
     }
 }
 

@@ -1,7 +1,8 @@
 //! What a row says about the state of its loan: the status column and the repayment date.
 
+use interlock_i18n::msg;
 use interlock_record::{Span, Time};
-use interlock_tables::{Cause, cause};
+use interlock_tables::{Cause, Detail, Place, cause};
 
 use crate::Status;
 use crate::field::Field;
@@ -28,12 +29,10 @@ impl<'a> Fields<'a> {
             return Ok(None);
         };
         let unknown = || {
-            cause!(
-                BadStatus,
-                "status: {} is unknown: give its meaning under [status] in a map file",
-                quoted(cell.text)
-            )
-            .in_field("status")
+            let shown = format!("status {}", quoted(cell.text));
+            cause!(BadStatus)
+                .at(Place::Cell("status".into()))
+                .with(Detail::Cell(shown.into()))
         };
         Ok(Some((cell.reading.status.ok_or_else(unknown)?, cell)))
     }
@@ -62,19 +61,15 @@ impl<'a> Ending<'a> {
             return Err(contradiction(
                 closed,
                 granted,
-                "the repayment date is before the loan date",
+                msg!(contradiction_repaid_before_loan),
             ));
         }
         let (cell, why) = match (&self.status, *closed_at <= until) {
             (None, true) => return Ok(Some((Status::Settled, *closed))),
-            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => (
-                cell,
-                "the status says that the loan runs, but it has a repayment date",
-            ),
-            (Some((Status::Settled, cell)), false) => (
-                cell,
-                "the status says that the loan is repaid, but its repayment date has not been reached",
-            ),
+            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => {
+                (cell, msg!(contradiction_running_but_closed))
+            }
+            (Some((Status::Settled, cell)), false) => (cell, msg!(contradiction_repaid_but_open)),
             (status, _) => return Ok(*status),
         };
         Err(contradiction(cell, closed, why))

@@ -1,188 +1,189 @@
-//! Why a file or a row is not accepted, or gets a warning: an English sentence and its type.
+//! Why a file or a row is not accepted, or gets a warning: a kind with arguments.
+//!
+//! The sentences are in the catalogue (`causes.en.ftl`), and are made only when somebody reads them.
 
-mod kind;
+mod foreign;
+mod store;
+mod wording;
 
-use std::borrow::Cow;
-use std::ops::Deref;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_record::IdentifierError;
+use interlock_i18n::{CauseKind, Message};
 
-pub use self::kind::CauseKind;
+pub use self::store::Causes;
+pub use self::wording::CauseClass;
 
-/// Builds a [`Cause`] from a variant of [`CauseKind`] and the arguments of `format!`.
+/// Builds a [`Cause`] from a [`CauseKind`] and the arguments of its entry, which are written as in `msg!`.
 #[macro_export]
 macro_rules! cause {
-    ($kind:ident, $($sentence:tt)+) => {
-        $crate::Cause::formatted($crate::CauseKind::$kind, format_args!($($sentence)+))
+    ($kind:ident $($arguments:tt)*) => {
+        $crate::Cause::new($crate::CauseKind::$kind, $crate::msg!($kind $($arguments)*))
     };
 }
 
-/// A refusal or a warning. It prints and dereferences as its sentence.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{sentence}")]
+/// A refusal or a warning. It prints in English and UTC; [`Cause::text`] words it for a reader.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Cause {
-    /// The English text of the command line and of JSON.
-    pub sentence: Cow<'static, str>,
-    /// What programs decide by, and translate.
-    pub class: CauseClass,
+    /// What many rows may have in common. `None` only in [`Self::NONE`].
+    clauses: Option<Arc<[Clause]>>,
+    /// What the command line adds, from the inside out.
+    details: Vec<Detail>,
 }
 
-/// A cause without the values of one row.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CauseClass {
-    /// What is wrong.
-    pub kind: CauseKind,
-    /// Where it is wrong.
-    pub place: Place,
-    /// If the sentence quotes a node, its `DiagnosticCode`; 0 if it sent none.
-    pub node_code: Option<i32>,
-    /// Whether the row also waits for the quota.
-    pub is_waiting: bool,
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+struct Clause {
+    kind: CauseKind,
+    content: Content,
+    place: Place,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+enum Content {
+    Entry(Message),
+    /// A node's code and arguments. They become a message when the reader's time zone is known.
+    Diagnostic(i32, BTreeMap<String, String>),
 }
 
 /// The part of a file that a cause is about.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Place {
     /// The whole row or file.
     Whole,
-    /// A field, by its standard name.
-    Field(Cow<'static, str>),
-    /// A column, by its title, which may be the standard name of a field.
+    /// A column, by its title or by the standard name of its field.
     Column(Arc<str>),
-    /// A title or caption that is always shown as it is written.
-    Quoted(Arc<str>),
-    /// The titles of two cells that disagree.
+    /// An identifier, by the name of its type. The description of its fault names the type too.
+    Identifier(Arc<str>),
+    /// A cell, by its column's title. A [`Detail::Cell`] names it on the command line.
+    Cell(Arc<str>),
+    /// Two cells that disagree, by their titles. A [`Detail::Cells`] names them on the command line.
     Pair(Arc<str>, Arc<str>),
-    /// Rows, such as `lines 2, 3`.
-    Lines(Arc<str>),
+    /// Some rows.
+    Lines(Box<Message>),
+}
+
+/// What the command line shows around a cause. Pages omit it, because it quotes the file or names options.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub enum Detail {
+    /// A cell's title and quoted value.
+    Cell(Box<str>),
+    /// The same for two cells that contradict each other.
+    Cells(Box<str>, Box<str>),
+    /// A customer's reference.
+    Customer(Box<str>),
+    /// A sheet's quoted name.
+    Sheet(Box<str>),
+    /// What was found instead of the expected value.
+    Value(Box<str>),
+    /// A remedy that depends on the command or on the row.
+    Advice(Box<Message>),
 }
 
 impl Cause {
     /// The cause of a row about which there is nothing to say.
-    pub const NONE: Self = Self::fixed(CauseKind::Other, "");
+    pub const NONE: Self = Self {
+        clauses: None,
+        details: Vec::new(),
+    };
 
-    const fn build(kind: CauseKind, place: Place, sentence: Cow<'static, str>) -> Self {
-        Self {
-            sentence,
-            class: CauseClass {
-                kind,
-                place,
-                node_code: None,
-                is_waiting: false,
-            },
-        }
+    /// For [`cause!`], which makes sure that the entry is the kind's.
+    #[doc(hidden)]
+    pub fn new(kind: CauseKind, entry: Message) -> Self {
+        Self::of(kind, Content::Entry(entry))
     }
 
-    /// A cause about a whole row or file.
-    pub const fn new(kind: CauseKind, sentence: String) -> Self {
-        Self::build(kind, Place::Whole, Cow::Owned(sentence))
+    /// A node's diagnostic. It is shown only if [`interlock_i18n::diagnostic()`] can word it, so the
+    /// caller must use the node's sentence otherwise.
+    pub fn of_diagnostic(code: i32, args: BTreeMap<String, String>) -> Self {
+        Self::of(CauseKind::Node, Content::Diagnostic(code, args))
     }
 
-    /// A constant cause about a whole row or file.
-    pub const fn fixed(kind: CauseKind, sentence: &'static str) -> Self {
-        Self::build(kind, Place::Whole, Cow::Borrowed(sentence))
-    }
-
-    /// A constant cause about a field.
-    pub const fn of_field(kind: CauseKind, name: &'static str, sentence: &'static str) -> Self {
-        Self::build(
+    fn of(kind: CauseKind, content: Content) -> Self {
+        let clause = Clause {
             kind,
-            Place::Field(Cow::Borrowed(name)),
-            Cow::Borrowed(sentence),
-        )
-    }
-
-    /// A node's sentence and its code.
-    pub fn of_node(sentence: String, code: i32) -> Self {
-        let mut cause = Self::new(CauseKind::Node, sentence);
-        cause.class.node_code = Some(code);
-        cause
-    }
-
-    /// Allocates only if the sentence has arguments.
-    pub fn formatted(kind: CauseKind, sentence: std::fmt::Arguments<'_>) -> Self {
-        match sentence.as_str() {
-            Some(fixed) => Self::fixed(kind, fixed),
-            None => Self::new(kind, std::fmt::format(sentence)),
+            content,
+            place: Place::Whole,
+        };
+        Self {
+            clauses: Some(Arc::new([clause])),
+            details: Vec::new(),
         }
     }
 
-    /// What is wrong.
-    pub const fn kind(&self) -> CauseKind {
-        self.class.kind
+    /// Whether it is [`Self::NONE`].
+    pub const fn is_none(&self) -> bool {
+        self.clauses.is_none()
     }
 
-    /// Sets the place. The sentence stays.
+    /// What is wrong; if causes were joined with [`Self::and`], the first one's kind.
+    pub fn kind(&self) -> CauseKind {
+        self.clauses()
+            .first()
+            .map_or(CauseKind::Other, |it| it.kind)
+    }
+
+    /// Whether it has this kind, or is joined with a cause that has.
+    pub fn is(&self, kind: CauseKind) -> bool {
+        self.clauses().iter().any(|it| it.kind == kind)
+    }
+
+    /// The same cause without its details.
     #[must_use]
-    pub fn at(mut self, place: Place) -> Self {
-        self.class.place = place;
+    pub fn general(&self) -> Self {
+        Self {
+            clauses: self.clauses.clone(),
+            details: Vec::new(),
+        }
+    }
+
+    /// This cause, followed by another.
+    #[must_use]
+    pub fn and(mut self, other: &Self) -> Self {
+        if !other.is_none() {
+            self.clauses = Some([self.clauses(), other.clauses()].concat().into());
+            self.details.extend_from_slice(&other.details);
+        }
         self
     }
 
-    /// Sets a [`Place::Field`].
+    /// Sets the place.
     #[must_use]
-    pub fn in_field(self, name: impl Into<Cow<'static, str>>) -> Self {
-        self.at(Place::Field(name.into()))
+    pub fn at(mut self, place: Place) -> Self {
+        if let Some(clauses) = &mut self.clauses {
+            Arc::make_mut(clauses)[0].place = place;
+        }
+        self
     }
 
     /// Sets a [`Place::Column`].
     #[must_use]
-    pub fn in_column(self, title: impl Into<Arc<str>>) -> Self {
+    pub fn under(self, title: impl Into<Arc<str>>) -> Self {
         self.at(Place::Column(title.into()))
     }
 
-    /// Sets a [`Place::Quoted`].
+    /// Adds a detail.
     #[must_use]
-    pub fn quoting(self, text: impl Into<Arc<str>>) -> Self {
-        self.at(Place::Quoted(text.into()))
+    pub fn with(mut self, detail: Detail) -> Self {
+        self.details.push(detail);
+        self
     }
 
-    /// Sets a [`Place::Column`], and puts its title before the sentence.
+    /// Adds a [`Detail::Value`].
     #[must_use]
-    pub fn under(self, title: impl Into<Arc<str>>) -> Self {
-        let title: Arc<str> = title.into();
-        self.reworded([&*title, &*self].join(": ")).in_column(title)
+    pub fn got(self, value: impl Into<Box<str>>) -> Self {
+        self.with(Detail::Value(value.into()))
     }
 
-    /// Sets a [`Place::Field`], and puts its name before the sentence.
+    /// Adds a [`Detail::Advice`].
     #[must_use]
-    pub fn under_field(self, name: &'static str) -> Self {
-        self.reworded(format!("{name}: {self}")).in_field(name)
+    pub fn advise(self, remedy: Message) -> Self {
+        self.with(Detail::Advice(Box::new(remedy)))
     }
 
-    /// The same class with another sentence.
-    #[must_use]
-    pub fn reworded(&self, sentence: String) -> Self {
-        Self {
-            sentence: sentence.into(),
-            class: self.class.clone(),
-        }
-    }
-
-    /// Extends the sentence.
-    pub fn append(&mut self, advice: &str) {
-        self.sentence.to_mut().push_str(advice);
+    fn clauses(&self) -> &[Clause] {
+        self.clauses.as_deref().unwrap_or_default()
     }
 }
 
-impl Deref for Cause {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.sentence
-    }
-}
-
-impl From<Cause> for String {
-    fn from(cause: Cause) -> Self {
-        cause.sentence.into_owned()
-    }
-}
-
-impl From<IdentifierError> for Cause {
-    fn from(error: IdentifierError) -> Self {
-        Self::new(CauseKind::of_identifier(&error), error.to_string())
-            .in_field(error.id_type().name())
-    }
-}
+#[cfg(test)]
+mod tests;

@@ -142,29 +142,15 @@ pub(crate) fn damage(text: &str) -> Option<Cause> {
         "#CALC!",
     ];
     if text == NOT_CALCULATED {
-        return Some(cause!(
-            Formula,
-            "this formula has never been calculated: open the workbook in a spreadsheet, recalculate it and save it"
-        ));
+        return Some(cause!(NotCalculated));
     }
     if text.contains(char::REPLACEMENT_CHARACTER) {
-        return Some(cause!(
-            BrokenText,
-            "a character is cut off or in another encoding: correct this cell"
-        ));
+        return Some(cause!(BrokenText));
     }
     if ERRORS.contains(&text) || (text.len() > 2 && text.bytes().all(|byte| byte == b'#')) {
-        return Some(cause!(
-            Formula,
-            "a spreadsheet shows an error or a cell that is too narrow here, not a value"
-        ));
+        return Some(cause!(Formula));
     }
-    is_exponential(text).then(||
-        cause!(
-            Rounded,
-            "a spreadsheet has rounded this number, and the rest of it is lost: format the column as text, and take the numbers from their source again"
-        ),
-    )
+    is_exponential(text).then(|| cause!(Rounded))
 }
 
 /// Like 1.10101E+17.

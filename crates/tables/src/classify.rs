@@ -13,7 +13,7 @@ use crate::header::{Column, Header};
 use crate::matcher::{Matcher, is_titles};
 use crate::source::Record;
 use crate::title::{Title, folded};
-use crate::{Cause, CauseKind, cause};
+use crate::{Cause, cause};
 
 /// Labels of totals, in lower case without spaces.
 const TOTALS: [&str; 12] = [
@@ -97,28 +97,21 @@ impl Skip {
 
 impl From<Skip> for Cause {
     fn from(skip: Skip) -> Self {
-        let kind = match skip {
-            Skip::Hidden => CauseKind::Hidden,
-            Skip::OtherSheet => CauseKind::UnreadSheet,
-            Skip::AboveHeader | Skip::Header | Skip::Total | Skip::Note | Skip::Heading => {
-                CauseKind::NotData
-            }
-        };
-        Self::new(kind, skip.to_string())
+        match skip {
+            Skip::AboveHeader => cause!(SkippedAboveHeader),
+            Skip::Header => cause!(SkippedHeader),
+            Skip::Total => cause!(SkippedTotal),
+            Skip::Note => cause!(SkippedNote),
+            Skip::Heading => cause!(SkippedHeading),
+            Skip::Hidden => cause!(SkippedHidden),
+            Skip::OtherSheet => cause!(SkippedSheet),
+        }
     }
 }
 
 impl fmt::Display for Skip {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::AboveHeader => "above the header",
-            Self::Header => "the header",
-            Self::Total => "a total",
-            Self::Note => "a note",
-            Self::Heading => "a heading",
-            Self::Hidden => "hidden or filtered out",
-            Self::OtherSheet => "on a sheet that is not read",
-        })
+        Cause::from(*self).fmt(f)
     }
 }
 
@@ -135,10 +128,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
 
     if record.line < first {
         return if names_borrower() {
-            Outcome::Refused(cause!(
-                AboveHeader,
-                "this row holds an identifier, but is above the header on line {last}"
-            ))
+            Outcome::Refused(cause!(AboveHeader, line = last))
         } else {
             Outcome::Skipped(Skip::AboveHeader)
         };
@@ -146,7 +136,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     if record.line <= last {
         return Outcome::Skipped(Skip::Header);
     }
-    if let Some(fault) = record.fault {
+    if let Some(fault) = &record.fault {
         return Outcome::Refused(fault.clone());
     }
 
@@ -176,10 +166,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
             .any(|cell| names_several_pages(&clean(cell)))
     };
     if skip.is_some() && names_pages() {
-        return Outcome::Refused(cause!(
-            OnePage,
-            "this is one page of several, so rows may be missing"
-        ));
+        return Outcome::Refused(cause!(OnePage));
     }
     skip.map_or(Outcome::Data, Outcome::Skipped)
 }

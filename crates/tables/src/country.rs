@@ -53,13 +53,8 @@ impl Row<'_> {
         let Some(other) = nationality.filter(|it| !names_country(it, home)) else {
             return Ok(());
         };
-        let other = other
-            .parse()
-            .map_or("another country's code", Country::code);
-        Err(cause!(
-            Country,
-            "ID_NUMBER: it is not clear which country issued it: write {home} or {other} before the number, or ignore the column of countries if all numbers are from {home}"
-        ).in_field("id_number"))
+        let other = other.parse().ok().map(Country::code);
+        Err(cause!(Country, home, other).under("ID_NUMBER"))
     }
 }
 

@@ -37,17 +37,20 @@ mod title;
 mod workbook;
 mod zone;
 
-pub use cause::{Cause, CauseClass, CauseKind, Place};
+pub use cause::{Cause, CauseClass, Causes, Detail, Place};
 pub use cell::{clean, composed, is_placeholder, plain_number, starts_formula, whole_number};
 pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
 pub use dated::{WrittenDate, english_month, is_currency_sign, undated, wording, written_dates};
-pub use decode::{BadText, decode, decode_start};
+pub use decode::{BadText, decode};
 pub use header::{Column, ColumnUsage, FileColumn};
 pub use identifiers::{
     IdentifierCell, PASSPORT_COUNTRY_COLUMN, column_id_type, document_type, identifier_column,
     identifier_columns, is_masked,
 };
+pub use interlock_i18n::CauseKind;
+#[doc(hidden)]
+pub use interlock_i18n::msg;
 pub use layout::{
     Checks, Format, HiddenRows, Layout, OpenError, OpenObstacle, Options, Remedy, SheetLayout,
 };

@@ -148,27 +148,20 @@ pub fn read_list(
 /// Why a table cannot be used as a list. The first `unused` columns after its own must be absent.
 fn objection(header: &Header, unused: usize, options: &ListOptions) -> Option<Cause> {
     if let [(_, first), (_, second), ..] = header.identifiers[..] {
-        let [first, second] = [first, second].map(|place| header.name(place));
-        return Some(cause!(
-            DuplicateColumn,
-            "expected one column of these identifiers, got {first:?} and {second:?}"
-        ));
+        let [first, second] = [first, second].map(|place| format!("{:?}", header.name(place)));
+        return Some(cause!(SeveralIdentifierColumns, first, second));
     }
     if let Some(place) = (1..=unused).find_map(|column| header.place(column)) {
         return Some(cause!(
-            Other,
-            "column {:?} would not be used: what it says is taken from the options, for all lines alike. Remove it, or split the file",
-            header.name(place)
+            UnusedColumn,
+            title = format!("{:?}", header.name(place))
         ));
     }
     let (title, _) = options
         .only
         .iter()
         .find(|(title, _)| place_of(header, title).is_none())?;
-    Some(cause!(
-        NoHeader,
-        "expected a column {title:?} to select rows by, and there is none"
-    ))
+    Some(cause!(NoSelectingColumn, title = format!("{title:?}")))
 }
 
 fn place_of(header: &Header, title: &str) -> Option<usize> {
@@ -199,8 +192,9 @@ fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<Lis
         None => Ok(ListValue::Missing),
         Some((id_type, value)) if id_type == wanted => Ok(ListValue::Identifier(value)),
         Some((id_type, _)) => Err(cause!(
-            Other,
-            "expected {wanted}, but the document type is {id_type}"
+            OtherDocumentType,
+            expected = wanted,
+            found = id_type
         )),
     }
 }

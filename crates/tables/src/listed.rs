@@ -110,12 +110,13 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
             let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();
             cause!(
                 DuplicateColumn,
-                "expected one column {:?}, got {names:?}: keep one of them",
-                column.name
+                name = format!("{:?}", column.name),
+                titles = format!("{names:?}"),
+                letters = None::<&str>
             )
         }
         None if known > 0 => return Ok(best),
-        None => cause!(NoHeader, "expected a header with the titles of the map"),
+        None => cause!(NoMappedHeader),
     };
     Err(NoHeader {
         line,

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use interlock_record::IdType;
 
+use interlock_i18n::{Message, msg};
+
 use crate::cell::{clean, column_letters, identifier_type, is_blank};
 use crate::header::{Column, Found, Header, NoHeader};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
@@ -318,13 +320,14 @@ impl<'a> Matcher<'a> {
                     .iter()
                     .map(|place| titles[*place].text.as_str())
                     .collect();
-                let letters: Vec<String> =
-                    read.iter().map(|place| column_letters(*place)).collect();
+                let letters = read
+                    .iter()
+                    .map(|place| Message::verbatim(column_letters(*place)));
                 let message = cause!(
                     DuplicateColumn,
-                    "expected one column {:?}, got {texts:?} (columns {}): keep one of them",
-                    column.name,
-                    letters.join(" and ")
+                    name = format!("{:?}", column.name),
+                    titles = format!("{texts:?}"),
+                    letters = Message::list(letters, msg!(separator_and))
                 );
                 return Err(no(message, Some(OpenObstacle::RivalTitles(column.name))));
             }
@@ -336,10 +339,7 @@ impl<'a> Matcher<'a> {
 
         let is_there = |name: &str| !places_named(titles, name, Purpose::Read).is_empty();
         if let Some((title, name)) = self.options.titles.iter().find(|it| !is_there(&it.0)) {
-            let message = cause!(
-                NoHeader,
-                "expected a column {title:?} to read as {name}, and there is none"
-            );
+            let message = cause!(AbsentTitle, title = format!("{title:?}"), name);
             return Err(no(message, Some(OpenObstacle::AbsentTitle)));
         }
         if let Some(message) = self.missing(&places) {
@@ -348,7 +348,8 @@ impl<'a> Matcher<'a> {
         if let Some((title, name)) = self.misspelt(titles, &places) {
             let message = cause!(
                 Misspelt,
-                "column {title:?}: did you mean {name:?}? Rename it, or remove it"
+                title = format!("{title:?}"),
+                name = format!("{name:?}")
             );
             return Err(no(message, Some(OpenObstacle::MisspeltTitle(title))));
         }
@@ -386,17 +387,11 @@ impl<'a> Matcher<'a> {
         };
         if let Some((column, _)) = required().find(|(_, places)| places.is_empty()) {
             let names: Vec<&str> = required().map(|(column, _)| column.name).collect();
-            let names = match names.split_last() {
-                Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-                _ => names.concat(),
-            };
-            let also = chinese_title(column)
-                .map(|title| format!(" (or {title})"))
-                .unwrap_or_default();
             return Some(cause!(
-                NoHeader,
-                "expected a header with {names}; {:?} is missing{also}",
-                column.name
+                MissingTitle,
+                names = names.join(", "),
+                name = format!("{:?}", column.name),
+                synonym = chinese_title(column)
             ));
         }
 
@@ -410,11 +405,7 @@ impl<'a> Matcher<'a> {
                     Some(title) => format!("{} ({title})", column.name),
                     None => column.name.to_owned(),
                 });
-            cause!(
-                NoHeader,
-                "expected a header with titles such as {}",
-                examples.collect::<Vec<_>>().join(", ")
-            )
+            cause!(NoHeader, examples = examples.collect::<Vec<_>>().join(", "))
         })
     }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use interlock_text::FileError;
 
-use crate::{Cause, CauseKind};
+use crate::{Cause, cause};
 
 /// The most mistakes that are listed.
 const MAX_LISTED: usize = 20;
@@ -35,7 +35,7 @@ impl fmt::Display for FileErrors {
 
 impl From<FileError> for FileErrors {
     fn from(error: FileError) -> Self {
-        let cause = Cause::new(CauseKind::Other, error.message);
+        let cause = cause!(Other, text = error.message);
         TableError::new(&error.file, error.line.into(), cause).into()
     }
 }
@@ -70,7 +70,8 @@ impl Mistakes {
 
     /// Adds one that is only ever shown in English.
     pub fn add(&mut self, line: u64, message: impl Into<String>) {
-        self.push(line, Cause::new(CauseKind::Other, message.into()));
+        let text: String = message.into();
+        self.push(line, cause!(Other, text));
     }
 
     /// Adds one with its type.
@@ -106,7 +107,7 @@ pub struct TableError {
     /// The line, from 1.
     pub line: u32,
     /// What is wrong.
-    pub cause: Box<Cause>,
+    pub cause: Cause,
 }
 
 impl TableError {
@@ -116,7 +117,7 @@ impl TableError {
         Self {
             file: file.to_owned(),
             line,
-            cause: Box::new(cause),
+            cause,
         }
     }
 }

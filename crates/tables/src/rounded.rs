@@ -1,8 +1,10 @@
 //! Detects long numbers that a spreadsheet has cut after 15 digits and filled with zeros.
 
-use interlock_record::{Country, IdType, NEWEST_RULES, has_card_check_digit, normalise_in};
+use interlock_record::{
+    Country, IdType, IdentifierError, NEWEST_RULES, NumberFault, has_card_check_digit, normalise_in,
+};
 
-use crate::CauseKind;
+use crate::{Cause, cause};
 
 /// How many digits survive in a program that keeps numbers as doubles.
 pub(crate) const EXACT_DIGITS: usize = 15;
@@ -26,8 +28,14 @@ pub fn is_rounded_id(number: &str, country: Country) -> bool {
         number.trim_end_matches(".0"),
         NEWEST_RULES,
     );
-    let fault = read.err().as_ref().map(CauseKind::of_identifier);
-    matches!(fault, Some(CauseKind::CheckDigit | CauseKind::Impossible))
+    matches!(
+        read,
+        Err(IdentifierError::CheckDigit { .. }
+            | IdentifierError::Foreign {
+                fault: NumberFault::CheckDigit | NumberFault::Impossible,
+                ..
+            })
+    )
 }
 
 /// Judges the numbers of one column together. One genuine identity number in 1,100 ends in 000, and
@@ -63,12 +71,19 @@ impl RoundedNumbers {
         }
     }
 
-    /// The first line with such a number and a message, if there are too many for chance.
-    pub fn found(&self) -> Option<(u64, String)> {
+    /// The first line with such a number and the cause, if there are too many for chance.
+    pub fn found(&self) -> Option<(u64, Cause)> {
         (1..).zip(self.by_length).find_map(|(zeros, tally)| {
-            let Tally { all, ending_in_zeros: count, has_invalid, first_line } = tally;
+            let Tally {
+                all,
+                ending_in_zeros: count,
+                has_invalid,
+                first_line,
+            } = tally;
             let is_rounded = match zeros {
-                1 => has_invalid && ((count >= 2 && count == all) || (count >= 5 && count * 2 > all)),
+                1 => {
+                    has_invalid && ((count >= 2 && count == all) || (count >= 5 && count * 2 > all))
+                }
                 2 => count >= 3 && count * 5 > all,
                 3 => count >= 3 && count * 20 > all,
                 _ => count >= 2 && count * 20 > all,
@@ -78,10 +93,7 @@ impl RoundedNumbers {
             }
 
             let zeros = "0".repeat(zeros);
-            let message = format!(
-                "{count} of {all} numbers end in {zeros}: a spreadsheet has rounded them after 15 digits. Format the column as text, and take the numbers from their source again"
-            );
-            first_line.map(|line| (line, message))
+            Some((first_line?, cause!(RoundedColumn, count, all, zeros)))
         })
     }
 }

@@ -12,7 +12,7 @@ use crate::owner::Owner;
 use crate::rounded::RoundedNumbers;
 use crate::source::Record;
 use crate::title::{self, has_word};
-use crate::{Cause, CauseKind, TableError};
+use crate::{Cause, TableError};
 
 /// How many values of a column are checked for identifiers and dates.
 const SAMPLE: u64 = 1_000;
@@ -228,11 +228,8 @@ impl Survey {
         header: &'a Header,
     ) -> impl Iterator<Item = (u64, Cause)> + 'a {
         self.read.iter().filter_map(|(place, numbers)| {
-            let (line, message) = numbers.found()?;
-            Some((
-                line,
-                Cause::new(CauseKind::Rounded, message).under(header.name(*place)),
-            ))
+            let (line, cause) = numbers.found()?;
+            Some((line, cause.under(header.name(*place))))
         })
     }
 }

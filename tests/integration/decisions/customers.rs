@@ -286,7 +286,7 @@ async fn a_malformed_customer_costs_only_himself_and_is_named_by_line() {
     for expected in [
         "customers.csv:3: ",
         "customers.csv:4: ",
-        "placeholders only",
+        "expected an identity number",
     ] {
         assert!(done.stderr.contains(expected), "{}", done.stderr);
     }

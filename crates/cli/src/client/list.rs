@@ -5,6 +5,7 @@ use std::fmt;
 use std::path::Path;
 
 use clap::Args;
+use interlock_i18n::msg;
 use interlock_record::{Country, IdType, NEWEST_RULES, normalise};
 use interlock_sim::events::FLAG_COLUMNS;
 use interlock_tables::{
@@ -218,15 +219,13 @@ impl<'a> ListUse<'a> {
             mut error, remedy, ..
         }: OpenError,
     ) -> FileErrors {
-        if self.args().is_some() {
-            let advice = match remedy {
-                Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
-                Some(Remedy::MapColumn) => {
-                    ". --column TITLE chooses the column to read, and --ignore-column TITLE leaves one out"
-                }
-                None => "",
-            };
-            error.cause.append(advice);
+        if self.args().is_some()
+            && let Some(remedy) = remedy
+        {
+            error.cause = error.cause.advise(match remedy {
+                Remedy::ChooseSheet => msg!(advice_list_sheet),
+                Remedy::MapColumn => msg!(advice_list_column),
+            });
         }
         error.into()
     }

@@ -1,15 +1,14 @@
 //! Records and closes what a plan has selected.
 
-use interlock_client::Client;
 use interlock_client::term::wire;
-use interlock_client::view::DiagnosticView;
+use interlock_client::{Client, Remarks};
 use interlock_record::WithdrawCause;
 use interlock_tables::{Cause, cause};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, StatementEffect};
 use tonic::Code;
 
-use super::{Changes, NO_MATCH, Plan};
+use super::{Changes, Plan};
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, node_cause, one_each};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
@@ -160,7 +159,7 @@ impl Plan {
     ) -> Result<(), Error> {
         if answer.simulated {
             for id in batch {
-                let cause = cause!(Simulated, "a node in simulated mode records no activity");
+                let cause = cause!(Simulated);
                 self.set(*id, RowOutcome::Skipped, &cause);
             }
             return Ok(());
@@ -169,8 +168,7 @@ impl Plan {
         for (&id, outcome) in batch.iter().zip(one_each(answer.outcomes, batch.len())?) {
             match outcome.effect() {
                 StatementEffect::Refused => {
-                    let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic);
-                    self.refuse(id, &outcome.why, diagnostic.as_ref());
+                    self.refuse(id, &Remarks::from(&outcome));
                 }
                 StatementEffect::NoEffect => {
                     self.changes.known += 1;
@@ -180,7 +178,7 @@ impl Plan {
                 }
                 StatementEffect::Inert => {
                     self.changes.recorded += 1;
-                    let cause = node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
+                    let cause = node_cause(&Remarks::from(&outcome));
                     self.set(id, RowOutcome::Applied, &cause);
                 }
                 _ => {
@@ -212,7 +210,7 @@ impl Plan {
             .iter()
             .filter_map(|index| batch.get(*index as usize))
         {
-            let cause = cause!(NoMatch, "{NO_MATCH}, or was closed before");
+            let cause = cause!(NotClosed);
             self.set(*id, RowOutcome::Skipped, &cause);
         }
         Ok(())
@@ -232,7 +230,8 @@ impl Plan {
                 if refusal.code == Code::InvalidArgument =>
             {
                 if let [id] = batch {
-                    self.refuse(*id, &refusal.message, refusal.diagnostic.as_ref());
+                    let remarks = Remarks::single(&refusal.message, refusal.diagnostic.as_ref());
+                    self.refuse(*id, &remarks);
                 } else {
                     let (first, second) = batch.split_at(batch.len() / 2);
                     pending.extend([second, first]);

@@ -11,7 +11,7 @@ use interlock_client::term::wire;
 use interlock_client::{Borrower, Client};
 use interlock_record::{ActivityKind, Time, WithdrawCause};
 use interlock_rules::limits::activity_kept;
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
@@ -21,24 +21,6 @@ use crate::session::is_imported;
 use crate::{
     Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Status, examples,
 };
-
-const NO_DATE: Cause = Cause::fixed(
-    CauseKind::NoDate,
-    "expected the day of the loan or application (observed_at, 放款日期)",
-);
-const NO_COUNTER: Cause = Cause::fixed(
-    CauseKind::NoCounter,
-    "applications and loans are shared only through a counter, and this node uses none: see the guide \"Switch to a counter\"",
-);
-const IN_DOUBT: Cause = Cause::fixed(
-    CauseKind::InDoubt,
-    "not ended, because a row that was not read may be about the same loan",
-);
-const NO_MATCH: Cause = Cause::fixed(
-    CauseKind::NoMatch,
-    "it has ended, but matches no loan recorded for this borrower under this number",
-);
-const OTHER_BORROWER: &str = "its number also stands under another borrower or identifier";
 
 /// A loan book or a list of applications that has been read.
 #[derive(Debug)]
@@ -170,11 +152,8 @@ impl Plan {
                     .windows(2)
                     .any(|two| items.get(two[0]).data.end != items.get(two[1]).data.end)
                 {
-                    let rows = input.rows.name(items.rows(&same));
-                    let cause = cause!(
-                        Disagree,
-                        "{rows} disagree on whether this loan has ended: keep one row per loan"
-                    );
+                    let lines = input.rows.name(items.rows(&same));
+                    let cause = cause!(DisagreeOnEnd, lines);
                     items
                         .rows(&same)
                         .for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
@@ -194,16 +173,18 @@ impl Plan {
             match end {
                 _ if self.fate(id) != RowOutcome::Applied => {}
                 Some(_) if self.input.may_contradict(&self.items.text(id)) => {
-                    self.set(id, RowOutcome::Refused, &IN_DOUBT);
+                    self.set(id, RowOutcome::Refused, &cause!(EndInDoubt));
                 }
                 None if !self.input.source.node.has_counter => {
-                    self.set(id, RowOutcome::Refused, &NO_COUNTER);
+                    self.set(id, RowOutcome::Refused, &cause!(NoCounter));
                 }
                 // Counted from today, an old loan would speak against its borrower.
-                None if observed_at == Time::MIN => self.set(id, RowOutcome::Refused, &NO_DATE),
+                None if observed_at == Time::MIN => {
+                    self.set(id, RowOutcome::Refused, &cause!(NoDate))
+                }
                 None if observed_at.plus(activity_kept(kind)) <= now => {
                     self.changes.too_old += 1;
-                    self.set(id, RowOutcome::Skipped, &cause!(TooOld, "too old to count"));
+                    self.set(id, RowOutcome::Skipped, &cause!(TooOld));
                 }
                 _ => {}
             }
@@ -231,12 +212,12 @@ impl Plan {
                     let kind = item.data.kind.number();
                     if !seen.insert((kind, items.text(id).borrower())) {
                         self.repeats += u64::from(item.data.end.is_none());
-                        let cause = cause!(Repeated, "it repeats an earlier row");
+                        let cause = cause!(Repeated);
                         rows.set(item.row, RowOutcome::Skipped, &cause);
                         continue;
                     }
                     if seen.iter().filter(|it| it.0 == kind).nth(1).is_some() {
-                        let cause = cause!(OtherBorrower, "{OTHER_BORROWER} in this file");
+                        let cause = cause!(OtherBorrower);
                         rows.set(item.row, RowOutcome::Applied, &cause);
                     }
                 }
@@ -254,7 +235,7 @@ impl Plan {
             selected,
             ..
         } = self;
-        let cause = cause!(OtherBorrower, "{OTHER_BORROWER} in this file");
+        let cause = cause!(OtherBorrower);
         for group in items.groups().filter(|group| group.len() > 1) {
             for kind in ActivityKind::ALL {
                 let chosen = group.iter().filter(|id| selected.binary_search(id).is_ok());

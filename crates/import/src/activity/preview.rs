@@ -1,24 +1,18 @@
 //! Compares a book with what the node has recorded.
 
-use interlock_client::Client;
 use interlock_client::term::wire;
-use interlock_client::view::DiagnosticView;
+use interlock_client::{Client, Remarks};
+use interlock_i18n::msg;
 use interlock_record::{WithdrawCause, hex};
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::v1::{self, ActivityState, subject::By};
 
-use super::{NO_MATCH, OTHER_BORROWER, Plan};
+use super::Plan;
 use crate::items::ItemId;
 use crate::node::{MAX_BATCH, node_cause, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
-
-pub(super) const STAYS_ENDED: Cause = Cause::fixed(
-    CauseKind::StaysEnded,
-    "it was repaid or successfully disputed before, and stays ended. If a repaid loan runs again, \
-    use `interlock loan report` with --status CURRENT, a current --as-of and --record-activity",
-);
 
 impl Plan {
     /// Gives each selected row its fate, and counts the changes.
@@ -112,17 +106,17 @@ impl Plan {
             measures.add_all(&effect.measures);
         }
         for (id, preview) in batch.iter().zip(previews) {
-            self.note(*id, preview);
+            self.note(*id, &preview);
         }
     }
 
-    fn note(&mut self, id: ItemId, preview: v1::ActivityPreview) {
+    fn note(&mut self, id: ItemId, preview: &v1::ActivityPreview) {
         let state = preview.state();
+        let remarks = Remarks::single(&preview.why, preview.why_diagnostic.as_ref());
         self.items.data_mut(id).is_unknown = state == ActivityState::Unknown;
         match (self.end(id), state) {
             (_, ActivityState::Unspecified) => {
-                let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
-                self.refuse(id, &preview.why, diagnostic.as_ref());
+                self.refuse(id, &remarks);
             }
             (None, ActivityState::Unknown | ActivityState::Withdrawn) => self.changes.recorded += 1,
             (None, ActivityState::Open) => {
@@ -131,24 +125,26 @@ impl Plan {
             }
             (None, ActivityState::Ended) => {
                 self.changes.known += 1;
-                let why = if preview.why.is_empty() {
-                    STAYS_ENDED
+                let why = if remarks.is_empty() {
+                    cause!(StaysEnded)
                 } else {
-                    node_cause(&preview.why, preview.why_diagnostic.as_ref())
+                    node_cause(&remarks)
                 };
                 self.set(id, RowOutcome::Skipped, &why);
             }
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
             (Some(WithdrawCause::Error), _) if preview.history => self.changes.closed += 1,
-            (Some(_), ActivityState::Unknown) => self.set(id, RowOutcome::Skipped, &NO_MATCH),
+            (Some(_), ActivityState::Unknown) => {
+                self.set(id, RowOutcome::Skipped, &cause!(UnmatchedEnd))
+            }
             (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
                 self.set(id, RowOutcome::Unchanged, &Cause::NONE);
             }
         }
     }
 
-    pub(super) fn refuse(&mut self, id: ItemId, why: &str, diagnostic: Option<&DiagnosticView>) {
-        let cause = refused_cell(why, diagnostic, |column| match column {
+    pub(super) fn refuse(&mut self, id: ItemId, remarks: &Remarks<'_>) {
+        let cause = refused_cell(remarks, |column| match column {
             "case_ref" => Some(self.items.key(id).to_owned()),
             "observed_at" => Some(self.items.get(id).data.observed_at.to_string()),
             _ => None,
@@ -194,11 +190,12 @@ impl Plan {
                         }) = &case.subject
                     {
                         let tag = hex(tag);
-                        let number = &case.case_ref;
-                        let cause = cause!(
-                            OtherBorrower,
-                            "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
-                        );
+                        let number = format!("{:?}", case.case_ref);
+                        let cause = cause!(CountsElsewhere).advise(msg!(
+                            advice_close_activity,
+                            tag,
+                            number
+                        ));
                         self.set(*id, RowOutcome::Refused, &cause);
                     }
                 }

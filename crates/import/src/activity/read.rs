@@ -31,7 +31,6 @@ pub(super) struct ActivityReader {
 
 impl Reader for ActivityReader {
     type Data = Activity;
-    const ROWS: &'static str = "loans or applications";
     const KIND: Kind = Kind::Activity;
 
     fn key(&self, row: &Fields<'_>) -> Option<String> {
@@ -100,14 +99,7 @@ impl Reader for ActivityReader {
 impl ActivityReader {
     fn kind(&self, row: &Fields<'_>) -> Result<ActivityKind, Unusable> {
         if let Some(cell) = row.get(Field::Kind)? {
-            let unknown = || {
-                cause!(
-                    BadKind,
-                    "kind: expected APPLIED or GRANTED, got {}",
-                    quoted(cell.text)
-                )
-                .in_field("kind")
-            };
+            let unknown = || cause!(BadKind).under("kind").got(quoted(cell.text));
             return Ok(cell.reading.kind.ok_or_else(unknown)?);
         }
         if let Some(kind) = self.kind {
@@ -138,12 +130,9 @@ fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, Cause> {
     };
     match row.value(column)? {
         Some(number) => Ok(number),
-        None => Ok(row.value(Field::Contract)?.ok_or_else(|| {
-            cause!(
-                NoNumber,
-                "expected the number of the loan (case_ref, 借据号)"
-            )
-        })?),
+        None => Ok(row
+            .value(Field::Contract)?
+            .ok_or_else(|| cause!(NoNumber))?),
     }
 }
 
@@ -155,10 +144,7 @@ fn recorded_under(mut identifiers: Vec<Identifier>) -> Result<Vec<Identifier>, C
     };
     match &identifiers[..] {
         [] => {
-            return Err(cause!(
-                NoIdentifier,
-                "expected an identity number, or another identifier"
-            ));
+            return Err(cause!(NoIdentifier));
         }
         [first, second, ..] if second.0.is_document() && is_valid_document(first) => {
             identifiers.retain(is_valid_document);

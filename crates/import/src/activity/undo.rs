@@ -1,13 +1,11 @@
 //! Plans the withdrawal of what an import recorded.
 
-use interlock_client::Client;
-use interlock_client::view::DiagnosticView;
+use interlock_client::{Client, Remarks};
 use interlock_record::{Time, WithdrawCause};
 use interlock_tables::{Cause, cause};
 use interlock_wire::time;
 use interlock_wire::v1::ActivityState;
 
-use super::preview::STAYS_ENDED;
 use super::{Book, Plan};
 use crate::node::MAX_BATCH;
 use crate::progress::Meter;
@@ -78,18 +76,14 @@ impl Plan {
                     }
                     ActivityState::Open => open.push((id, at)),
                     _ if preview.history => open.push((id, at)),
-                    ActivityState::Ended => self.set(id, RowOutcome::Skipped, &STAYS_ENDED),
+                    ActivityState::Ended => self.set(id, RowOutcome::Skipped, &cause!(StaysEnded)),
                     ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, &Cause::NONE),
                     ActivityState::Unknown => {
-                        self.set(
-                            id,
-                            RowOutcome::Skipped,
-                            &cause!(Other, "it is not recorded"),
-                        );
+                        self.set(id, RowOutcome::Skipped, &cause!(NotRecorded));
                     }
                     ActivityState::Unspecified => {
-                        let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
-                        self.refuse(id, &preview.why, diagnostic.as_ref());
+                        let diagnostic = preview.why_diagnostic.as_ref();
+                        self.refuse(id, &Remarks::single(&preview.why, diagnostic));
                     }
                 }
             }
@@ -99,10 +93,7 @@ impl Plan {
         open.retain(|(_, at)| *at < since);
         kept.append(&mut open);
         if let Some(earliest) = kept.iter().filter_map(|(_, at)| *at).min() {
-            let cause = cause!(
-                Other,
-                "another import or call recorded it. To withdraw it too, add --since {earliest}"
-            );
+            let cause = cause!(RecordedElsewhere, since = earliest);
             for (id, _) in kept {
                 self.set(id, RowOutcome::Skipped, &cause);
             }

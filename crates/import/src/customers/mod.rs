@@ -2,17 +2,17 @@
 
 mod read;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::ops::RangeInclusive;
 
-use interlock_client::Client;
-use interlock_client::view::DiagnosticView;
+use interlock_client::{Client, Remarks};
 use interlock_tables::{Cause, Place, cause};
 use interlock_wire::imports::{Hash, ItemTree, customer_leaves};
 use interlock_wire::v1;
+use jiff::tz::TimeZone;
 use serde::Serialize;
 
-use self::read::{CustomerReader, merge, refusal};
+use self::read::{CustomerReader, Mismatch, merge, refusal};
 use crate::items::{ItemId, Items, subjects};
 use crate::node::{MAX_BATCH, node_cause, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
@@ -85,7 +85,7 @@ pub struct Plan {
     leaves: Vec<Hash>,
     is_correction: bool,
     /// The node's warnings that are in `input`, so that applying the plan does not repeat them.
-    warned: BTreeSet<String>,
+    warned: HashSet<Cause>,
 }
 
 impl CustomerList {
@@ -100,18 +100,19 @@ impl CustomerList {
             let key = items.key(group[0]);
             // Importing the remaining rows would drop the identifiers of the others.
             let problem = if input.has_unread_row(key) {
-                Some(cause!(
-                    InDoubt,
-                    "another row of this customer is refused or hidden"
-                ))
+                Some(cause!(CustomerInDoubt))
             } else if group.len() > 1 {
-                merge(&items, group)
-                    .err()
-                    .map(|it| it.reworded(format!("{} {it}", input.rows.name(items.rows(group)))))
+                merge(&items, group).err().map(|mismatch| {
+                    let lines = input.rows.name(items.rows(group));
+                    match mismatch {
+                        Mismatch::Groups => cause!(Groups, lines),
+                        Mismatch::TooManyIdentifiers => cause!(TooManyIdentifiers, lines),
+                    }
+                })
             } else {
                 None
             };
-            if let Some(cause) = problem.map(|it| refusal(key, &it, country)) {
+            if let Some(cause) = problem.map(|it| refusal(key, it, country)) {
                 items
                     .rows(group)
                     .for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
@@ -163,7 +164,7 @@ impl CustomerList {
             removals: Vec::new(),
             leaves: Vec::new(),
             is_correction,
-            warned: BTreeSet::new(),
+            warned: HashSet::new(),
         };
 
         let mut meter = Meter::start(Stage::Planning, customers.len(), progress);
@@ -382,7 +383,6 @@ impl Plan {
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
         self.input.warn_approver(
             v1::DiagnosticCode::ImportRemovesCustomer,
-            "a customer who is not in the file is removed",
             self.changes.removed,
         );
         self.removals = missing;
@@ -394,16 +394,17 @@ impl Plan {
         if missing == 0 {
             return false;
         }
-        let refused = (self.input.rows.counts().refused > 0)
-            .then(|| cause!(Counted, "some rows are refused"));
+        let count = self.input.rows.counts().refused;
+        let refused = (count > 0).then(|| cause!(RefusedRows, count));
         let Some(gap) = self.input.gaps.first().cloned().or(refused) else {
             return false;
         };
 
         self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
         self.input.warnings.push(cause!(
-            Counted,
-            "nobody is removed, because the file was not read completely: {gap}. Customers not found in it: {missing}"
+            NobodyRemoved,
+            gap = gap.message(&TimeZone::UTC),
+            missing
         ));
         true
     }
@@ -446,11 +447,10 @@ impl Plan {
             };
             let rows = self.items.rows(self.items.find(self.items.key(*id)));
             let lines = self.input.rows.name(rows);
-            let warning = node_cause(format!("{lines}: {why}"), why_diagnostic.as_ref());
-            if self.warned.insert(warning.to_string()) {
-                self.input
-                    .warnings
-                    .push(warning.at(Place::Lines(lines.into())));
+            let warning = node_cause(&Remarks::single(&why, why_diagnostic.as_ref()));
+            let warning = warning.at(Place::Lines(lines.into()));
+            if self.warned.insert(warning.clone()) {
+                self.input.warnings.push(warning);
             }
         }
 
@@ -464,17 +464,13 @@ impl Plan {
                 continue;
             };
             let text = self.items.text(*id);
-            let diagnostic = DiagnosticView::from_wire(why_diagnostic);
-            let why = refused_cell(&why, diagnostic.as_ref(), |it| {
-                (it == "group").then(|| text.note.clone())
-            });
+            let remarks = Remarks::single(&why, why_diagnostic.as_ref());
+            let why = refused_cell(&remarks, |it| (it == "group").then(|| text.note.clone()));
             // The identifier may be in the reference, which the cause must then not quote.
-            let is_sensitive =
-                diagnostic.is_some_and(|it| it.code == v1::DiagnosticCode::ContainsIdentifier);
-            let cause = if is_sensitive {
+            let cause = if remarks.has(v1::DiagnosticCode::ContainsIdentifier) {
                 why
             } else {
-                refusal(&text.key, &why, self.input.source.node.country)
+                refusal(&text.key, why, self.input.source.node.country)
             };
             self.set(*id, RowOutcome::Refused, &cause);
         }

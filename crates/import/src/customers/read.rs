@@ -1,7 +1,7 @@
 //! What the rows of a customer list mean.
 
 use interlock_record::{Country, has_id_number};
-use interlock_tables::{Cause, cause, has_foreign_number};
+use interlock_tables::{Cause, Detail, cause, has_foreign_number};
 
 use crate::Kind;
 use crate::borrower::IdentifierUse;
@@ -18,7 +18,6 @@ pub(super) struct CustomerReader(pub Country);
 
 impl Reader for CustomerReader {
     type Data = ();
-    const ROWS: &'static str = "customers";
     const KIND: Kind = Kind::Customers;
 
     fn key(&self, row: &Fields<'_>) -> Option<String> {
@@ -26,22 +25,14 @@ impl Reader for CustomerReader {
     }
 
     fn read(&mut self, _: RowId, row: &mut Fields<'_>) -> Result<Usable<()>, Unusable> {
-        let key = row.value(Field::Reference)?.ok_or_else(|| {
-            cause!(
-                Empty,
-                "reference: expected a value, got an empty cell or a placeholder"
-            )
-            .in_field("reference")
-        })?;
+        let key = row
+            .value(Field::Reference)?
+            .ok_or_else(|| cause!(NoValue).under("reference"))?;
 
-        let refuse = |why: Cause| refusal(&key, &why, self.0);
+        let refuse = |why: Cause| refusal(&key, why, self.0);
         let (identifiers, warnings) = row.identifiers(IdentifierUse::Record).map_err(refuse)?;
         if identifiers.is_empty() {
-            let why = cause!(
-                NoIdentifier,
-                "expected an identity number, phone, bank card, device, passport or permit, got empty cells or placeholders only"
-            );
-            return Err(refusal(&key, &why, self.0).into());
+            return Err(refuse(cause!(NoIdentifier)).into());
         }
 
         let note = row
@@ -62,15 +53,22 @@ impl Reader for CustomerReader {
     }
 }
 
+/// Why a customer's rows cannot be merged.
+#[derive(Debug)]
+pub(super) enum Mismatch {
+    Groups,
+    TooManyIdentifiers,
+}
+
 /// One customer from all of their rows, or what is wrong with these rows.
-pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Cause> {
+pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Mismatch> {
     let mut customer = items.text(rows[0]);
     for Text {
         note, identifiers, ..
     } in rows[1..].iter().map(|id| items.text(*id))
     {
         if note != customer.note {
-            return Err(cause!(Groups, "give different groups"));
+            return Err(Mismatch::Groups);
         }
         for identifier in identifiers {
             if !customer.identifiers.contains(&identifier) {
@@ -78,17 +76,14 @@ pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Cause> {
             }
         }
         if customer.identifiers.len() > MAX_IDENTIFIERS {
-            return Err(cause!(
-                TooManyIdentifiers,
-                "have too many identifiers for one person"
-            ));
+            return Err(Mismatch::TooManyIdentifiers);
         }
     }
     Ok(customer)
 }
 
 /// A cause with the customer's reference, unless that may be an identifier.
-pub(super) fn refusal(reference: &str, why: &Cause, country: Country) -> Cause {
+pub(super) fn refusal(reference: &str, why: Cause, country: Country) -> Cause {
     const PHONE_DIGITS: usize = 11;
     /// The usual length of an older Kenyan identity number.
     const BARE_DIGITS: usize = 7;
@@ -99,7 +94,7 @@ pub(super) fn refusal(reference: &str, why: &Cause, country: Country) -> Cause {
         || digits >= PHONE_DIGITS
         || reference.len() > interlock_record::MAX_CASE_REF_BYTES
     {
-        return why.clone();
+        return why;
     }
-    why.reworded(format!("customer {reference}: {why}"))
+    why.with(Detail::Customer(reference.into()))
 }

@@ -1,5 +1,6 @@
 //! Checks a loan's state against the rest of its row. A contradiction names both cells.
 
+use interlock_i18n::{Message, msg};
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
@@ -21,7 +22,6 @@ const BUCKET_DAYS: u16 = 30;
 const FIRST_OPEN_BUCKET: u16 = 3;
 /// Lenders have no bucket of arrears beyond M7.
 const LAST_BUCKET: u16 = 7;
-pub(super) const IMPERSONATED: &str = "the person may not be the real borrower";
 
 /// The state that a row is about to report, before it is checked against the other cells.
 pub(super) struct Claim<'a> {
@@ -95,7 +95,7 @@ impl Claim<'_> {
     }
 
     /// Fails if there is a `cell`, with a cause that says that it contradicts the status.
-    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: &str) -> Result<(), Cause> {
+    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: Message) -> Result<(), Cause> {
         cell.map_or(Ok(()), |cell| Err(contradiction(self.basis, cell, why)))
     }
 
@@ -119,22 +119,22 @@ impl Claim<'_> {
                 && !self.may_be_loan_age(cell)
                 && !(has_current_days && cell.is(Qualifier::Days))
         });
-        self.refuse(owed, "the loan is still in arrears")?;
+        self.refuse(owed, msg!(contradiction_in_arrears))?;
 
         let balance = row.all(Field::Balance).find(|it| it.is_positive());
         if is_settled {
-            self.refuse(balance, "a repaid loan has no balance")?;
+            self.refuse(balance, msg!(contradiction_balance))?;
         }
 
         // If the row states its status, the date may be that of earlier arrears.
         if self.rests_on_days() {
             let has_begun = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(DAY) < self.as_of);
             let since = row.all(Field::OverdueSince).find(has_begun);
-            self.refuse(since, "the loan is still in arrears")?;
+            self.refuse(since, msg!(contradiction_in_arrears))?;
         }
 
         let pending = row.all(Field::WrittenOff).find(|it| it.says(Fact::Pending));
-        self.refuse(pending, "the loan is about to be written off")?;
+        self.refuse(pending, msg!(contradiction_pending_write_off))?;
 
         let mut warning = self.doubt(row);
         for cell in row.all(Field::Classification) {
@@ -142,16 +142,10 @@ impl Claim<'_> {
                 // A repaid loan often keeps its last grade.
                 Some(Grade::Impaired) if is_settled => {}
                 Some(Grade::Impaired | Grade::Bad) => {
-                    self.refuse(Some(cell), "the loan is not classified as performing")?;
+                    self.refuse(Some(cell), msg!(contradiction_not_performing))?;
                 }
                 Some(_) => {}
-                None => {
-                    let cause = cause!(
-                        NotChecked,
-                        "{cell} is not understood, so it was not checked"
-                    );
-                    warning = Some(cause.quoting(cell.title()));
-                }
+                None => warning = Some(cell.blame(cause!(NotChecked))),
             }
         }
 
@@ -163,20 +157,17 @@ impl Claim<'_> {
         };
         self.refuse(
             row.all(Field::Remark).find(|it| it.says(debt)),
-            "money is still owed",
+            msg!(contradiction_owed),
         )?;
         let remark = remarks
             .find(|it| it.says(Fact::Disposed))
             .or_else(|| row.marked(Field::PaidByOther));
-        self.refuse(
-            remark,
-            "a sale, write-off or payment by a guarantor is not a repayment",
-        )?;
+        self.refuse(remark, msg!(contradiction_disposed))?;
 
         let is_past = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(SLACK) < self.as_of);
         let matured = row.all(Field::MaturesAt).find(is_past);
         if matured.is_some() && balance.is_some() && !self.is_extended(row) {
-            self.refuse(matured, "the loan has matured, and still has a balance")?;
+            self.refuse(matured, msg!(contradiction_matured))?;
         }
 
         Ok(warning)
@@ -199,37 +190,26 @@ impl Claim<'_> {
             row.all(Field::Interest)
                 .find(|it| it.is_positive() && (is_settled || it.is(Qualifier::Unpaid)))
         });
-        let mut warning = owed.map(|cell| {
-            cause!(NotZero, "this is not zero, although nothing is overdue").under(cell.title())
-        });
+        let mut warning = owed.map(|cell| cause!(NotZero).under(cell.title()));
 
         if !is_settled
             && let Some(cell) = row
                 .all(Field::Remark)
                 .find(|it| it.says(Fact::InCollection))
         {
-            let cause = cause!(
-                InCollection,
-                "the loan is in collection, although nothing is overdue"
-            );
+            let cause = cause!(InCollection);
             warning = Some(cause.under(cell.title()));
         }
 
         if warning.is_none()
             && let Some(age) = row.all(Field::Arrears).find(|it| self.may_be_loan_age(it))
         {
-            let cause = cause!(
-                LoanAge,
-                "this is read as the age of the loan, not of its arrears"
-            );
+            let cause = cause!(LoanAge);
             warning = Some(cause.under(age.title()));
         }
 
         if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
-            let cause = cause!(
-                UnsoldBuyer,
-                "the loan has a buyer, but is not reported as sold"
-            );
+            let cause = cause!(UnsoldBuyer);
             warning = Some(cause.under(buyer.title()));
         }
         warning
@@ -241,10 +221,10 @@ impl Claim<'_> {
         self.refuse(
             row.all(Field::Remark)
                 .find(|it| it.says(Fact::Impersonated)),
-            IMPERSONATED,
+            msg!(contradiction_impersonated),
         )?;
         let ended = remarks.find(|it| it.says(Fact::Repaid));
-        self.refuse(ended, "they disagree on whether the loan has been repaid")?;
+        self.refuse(ended, msg!(contradiction_repaid))?;
 
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
@@ -252,7 +232,7 @@ impl Claim<'_> {
             let normal = row
                 .all(Field::Classification)
                 .find(|it| it.reading.grade == Some(Grade::Normal));
-            self.refuse(normal, "the loan is classified as normal")?;
+            self.refuse(normal, msg!(contradiction_normal))?;
         }
 
         // A write-off takes the amounts off the books.
@@ -265,7 +245,7 @@ impl Claim<'_> {
             |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
         self.refuse(
             sums.clone().find(is_denial),
-            "the loan is marked as not overdue",
+            msg!(contradiction_not_overdue),
         )?;
         let has_arrears = sums
             .clone()
@@ -279,13 +259,13 @@ impl Claim<'_> {
             .all(Field::OverdueAmount)
             .filter(is_zero)
             .find(|it| !it.is(Qualifier::Part) || row.nothing_overdue().is_some());
-        self.refuse(nothing_overdue, "nothing is owed")?;
+        self.refuse(nothing_overdue, msg!(contradiction_nothing_owed))?;
 
         let mut zeros = row.all(Field::Arrears).filter(is_zero);
         let has_no_interest = zeros.clone().any(|it| it.is(Qualifier::Interest));
         if has_no_interest {
             let principal = zeros.find(|it| it.is(Qualifier::Principal));
-            self.refuse(principal, "nothing is owed")?;
+            self.refuse(principal, msg!(contradiction_nothing_owed))?;
         }
 
         // Interest can be owed after the principal has been repaid.
@@ -294,7 +274,10 @@ impl Claim<'_> {
         if owes_interest {
             return Ok(());
         }
-        self.refuse(row.all(Field::Balance).find(is_zero), "nothing is owed")
+        self.refuse(
+            row.all(Field::Balance).find(is_zero),
+            msg!(contradiction_nothing_owed),
+        )
     }
 
     /// Whether the loan runs beyond its original maturity date.
@@ -376,11 +359,7 @@ impl Claim<'_> {
             .chain(row.all(Field::Classification))
             .find(disagrees)
         {
-            Some(other) => Err(contradiction(
-                cell,
-                other,
-                "they disagree on the days overdue",
-            )),
+            Some(other) => Err(contradiction(cell, other, msg!(contradiction_days))),
             None => Ok(()),
         }
     }
@@ -401,7 +380,7 @@ impl Claim<'_> {
             return Err(contradiction(
                 cell,
                 granted,
-                "the arrears are older than the loan",
+                msg!(contradiction_older_than_loan),
             ));
         }
 
@@ -409,9 +388,9 @@ impl Claim<'_> {
             .all(Field::OverdueSince)
             .filter_map(|it| Some((it.date()?, it)));
         match starts.min_by_key(|(at, _)| *at) {
-            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => Err(
-                contradiction(cell, since, "the arrears began later than that"),
-            ),
+            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => {
+                Err(contradiction(cell, since, msg!(contradiction_began_later)))
+            }
             _ => Ok(()),
         }
     }

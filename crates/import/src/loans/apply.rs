@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
-use interlock_tables::{Cause, CauseKind};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
 use interlock_wire::{time, timestamp};
@@ -21,12 +21,6 @@ use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// How many reports are sent before the progress and the use of the quota are updated.
 const MAX_TOGETHER: usize = 16 * MAX_BATCH;
-
-const WAITING: Cause = Cause::fixed(
-    CauseKind::Waiting,
-    "waiting for room in the quota or the daily limit",
-);
-const RELIEF: Cause = Cause::fixed(CauseKind::Relief, "its withdrawals and cures do not wait");
 
 impl Plan {
     /// Sends what fits now: cures and withdrawals, then changes by severity, then renewals. A fifth
@@ -367,10 +361,10 @@ impl Plan {
         for queued in waiting {
             let row = self.items.get(queued.id).row;
             // The row's cause already says that it waits, followed by any warning of the plan.
-            if self.input.rows.class(row).is_some_and(|it| it.is_waiting) {
+            if self.input.rows.is(row, CauseKind::Waiting) {
                 continue;
             }
-            let cause = waiting_cause(queued, self.input.rows.typed_cause(row));
+            let cause = waiting_cause(queued, self.input.rows.cause(row));
             self.input.rows.set(row, RowOutcome::Skipped, &cause);
         }
 
@@ -392,17 +386,10 @@ fn next_midnight(now: Time) -> Option<Time> {
 }
 
 /// The cause of a row whose loan waits, followed by the warning that the row already has.
-fn waiting_cause(queued: &Queued, warning: Option<Cause>) -> Cause {
-    let mut cause = WAITING;
+fn waiting_cause(queued: &Queued, warning: Option<&Cause>) -> Cause {
+    let mut cause = cause!(Waiting);
     if queued.has_relief && queued.flags > 0 {
-        cause = RELIEF.reworded(format!("{cause}; {RELIEF}"));
+        cause = cause.and(&cause!(Relief));
     }
-    if let Some(mut warning) = warning {
-        if warning.kind() == CauseKind::Node && cause.kind() == CauseKind::Relief {
-            warning.class.kind = CauseKind::Relief;
-        }
-        cause = warning.reworded(format!("{cause}; {warning}"));
-    }
-    cause.class.is_waiting = true;
-    cause
+    warning.into_iter().fold(cause, Cause::and)
 }

@@ -1,5 +1,6 @@
 //! A row's days overdue: from a count, a status, the date when the arrears began, or an overdue amount of zero.
 
+use interlock_i18n::msg;
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, cause};
 
@@ -41,13 +42,7 @@ pub(super) fn days_overdue<'a>(
     let Some(title) = row.start_of_arrears() else {
         return Ok(None);
     };
-    let missing = || {
-        cause!(
-            NoDays,
-            "expected the date when the arrears began, or an overdue amount of 0"
-        )
-        .under(title)
-    };
+    let missing = || cause!(NoStartOfArrears).under(title);
     days_since_start(row, as_of, has_due_dates)?
         .or(zero)
         .ok_or_else(missing)
@@ -73,13 +68,7 @@ fn days_since_start<'a>(
         return Ok(Some((0, cell)));
     }
 
-    let days = u16::try_from(days).map_err(|_| {
-        cause!(
-            FutureArrears,
-            "{cell}: the arrears cannot begin after the date of this import: if these are due dates, set days_since = \"due_date\" in the map"
-        )
-        .quoting(cell.title())
-    })?;
+    let days = u16::try_from(days).map_err(|_| cell.blame(cause!(FutureArrears)))?;
     // With 0 days, arrears that begin on the list's date would count as a repayment.
     Ok(Some((days.max(1), cell)))
 }
@@ -93,15 +82,13 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
         {
             return Ok((days, cell));
         }
-        let text = quoted(cell.text);
-        let mut cause = cause!(
-            BadDays,
-            "{name}: expected a whole number of days, got {text}"
-        );
+        let mut cause = cause!(BadDays)
+            .under(name.to_string())
+            .got(quoted(cell.text));
         if cell.is_negative() {
-            cause.append(": if that means not due yet, add the qualifier signed in the map");
+            cause = cause.advise(msg!(advice_signed_days));
         }
-        Err(cause.in_field(name.to_string()))
+        Err(cause)
     };
 
     let mut largest = row
@@ -135,11 +122,7 @@ fn with_days_of_status<'a>(
         (Some((days, count)), Some((least, status)))
             if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
         {
-            Err(contradiction(
-                &count,
-                &status,
-                "they disagree on the days overdue",
-            ))
+            Err(contradiction(&count, &status, msg!(contradiction_days)))
         }
         (counted, least) => Ok(counted.or(least)),
     }

@@ -4,7 +4,7 @@
 //! the row agrees with it.
 
 use interlock_record::MAX_CASE_REF_BYTES;
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::read::Loan;
@@ -18,21 +18,6 @@ use crate::notation::Unit;
 /// An amount of 100, in hundredths. Hardly any loan is smaller in yuan, and few personal loans are
 /// larger in units of 10,000 yuan (万元).
 const SMALL_AMOUNT: u64 = 10_000;
-
-const UNCLEAR_AMOUNT: &str = "this amount is unclear and is left out: write it like 1234.50, or confirm a map with its decimal_mark and symbols";
-pub(super) const BAD_APPLICATION: Cause = Cause::of_field(
-    CauseKind::BadApplication,
-    "application",
-    "application: this is not one usable application number, so it is not sent",
-);
-const PARTIAL_AMOUNT: Cause = Cause::fixed(
-    CauseKind::PartialAmount,
-    "this is unclear or may not be all that is overdue, so it is not sent",
-);
-const DOUBTFUL_UNIT: Cause = Cause::fixed(
-    CauseKind::DoubtfulUnit,
-    "this may not be in yuan, so the amounts are not sent",
-);
 
 /// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -56,7 +41,7 @@ impl Amounts {
             return (Self::default(), None);
         }
         if may_have_other_unit(row) {
-            return (Self::default(), warning(DOUBTFUL_UNIT));
+            return (Self::default(), warning(cause!(DoubtfulUnit)));
         }
 
         let sums = |field| {
@@ -88,17 +73,16 @@ impl Amounts {
         };
         // Either amount alone could make a write-off trivial.
         if status == LoanStatus::WrittenOff && !(written_off.is_some() && amounts.cover(row)) {
-            return (Self::default(), warning(PARTIAL_AMOUNT));
+            return (Self::default(), warning(cause!(PartialAmount)));
         }
 
         let warning = match overdue {
             _ if amounts.overdue != overdue => None,
-            None if overdue_cell(row).is_some_and(Cell::is_positive) => warning(PARTIAL_AMOUNT),
+            None if overdue_cell(row).is_some_and(Cell::is_positive) => {
+                warning(cause!(PartialAmount))
+            }
             _ if overdue == stated => None,
-            _ => warning(cause!(
-                ChargesAdded,
-                "interest and penalties from other columns are added, because this may not include them"
-            )),
+            _ => warning(cause!(ChargesAdded)),
         };
         (amounts, warning)
     }
@@ -172,24 +156,18 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     }
 
     let title = cell.map(Cell::title).or_else(|| row.title(field))?;
-    let because = |why: &str| {
-        cause!(
-            OmittedAmount,
-            "{title}: this amount is left out, because {why}"
-        )
-        .in_column(title)
-    };
-    Some(if let Some((_, cause)) = row.damaged_checks().next() {
-        because(&format!("a cell is damaged ({cause})"))
+    let cause = if let Some((_, damage)) = row.damaged_checks().next() {
+        cause!(AmountOfDamagedRow).and(damage)
     } else if may_have_other_unit(row) {
-        because("it may be in another currency or unit")
+        cause!(AmountInOtherUnit)
     } else if only(row, field).is_none() && !row.has_qualified(field, Qualifier::Part) {
-        because("several columns give it: ignore all but one in a map")
+        cause!(AmountInSeveralColumns)
     } else if cell.is_some_and(Cell::is_negative) {
-        because("it is negative")
+        cause!(NegativeAmount)
     } else {
-        cause!(UnclearAmount, "{title}: {UNCLEAR_AMOUNT}").in_column(title)
-    })
+        cause!(UnclearAmount)
+    };
+    Some(cause.under(title))
 }
 
 fn may_have_other_unit(row: &Fields<'_>) -> bool {
@@ -269,10 +247,7 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>) {
     let Some(note) = input.mapping.other_unit() else {
         return;
     };
-    let warning = cause!(
-        OtherUnit,
-        "{note:?}: amounts in such a unit are checked, but not sent"
-    );
+    let warning = cause!(OtherUnit, caption = format!("{note:?}"));
 
     let mut has_amounts = false;
     for id in items.ids() {

@@ -28,10 +28,7 @@ impl Plan {
         if let Some(column) = arrears
             && !mapping.has(Field::OverdueAmount)
         {
-            let warning = cause!(
-                SmallArrears,
-                "this column is only checked, so even arrears below min_overdue_amount are flagged: assign overdue_amount in a map"
-            );
+            let warning = cause!(SmallArrears);
             self.input
                 .warnings
                 .push(warning.under(column.place.title.as_str()));
@@ -41,10 +38,7 @@ impl Plan {
     /// Warns about loans in arrears whose identifier has many loans. In `batch`, each borrower's
     /// loans must be next to each other.
     pub(super) fn warn_of_many_loans(&mut self, batch: &[ItemId]) {
-        let warning = cause!(
-            ManyLoans,
-            "{MANY_LOANS} or more loans have this borrower's number: check that it is not a placeholder for different people"
-        );
+        let warning = cause!(ManyLoans, count = MANY_LOANS);
         let loans: Vec<_> = batch
             .iter()
             .map(|id| (self.items.text(*id).borrower(), self.items.get(*id)))
@@ -108,10 +102,7 @@ impl Plan {
 
                 let listed = self.items.key(*id);
                 let row = self.items.get(*id).row;
-                let cause = cause!(
-                    LostZeros,
-                    "loan {listed} is flagged as {flagged}, so a spreadsheet has probably removed leading zeros: format the column as text, and export the list again. If {flagged} was wrong, report it as REPORTED_IN_ERROR"
-                );
+                let cause = cause!(LostZeros, listed, flagged);
                 if stored.iter().all(|it| it.loan != listed) {
                     let line = self.input.rows.line(row).unwrap_or(1);
                     return Err(Error::at(self.input.name(), line, cause));

@@ -2,7 +2,7 @@
 
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::cause;
 use interlock_wire::timestamp;
 use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus};
 
@@ -11,15 +11,6 @@ use crate::items::ItemId;
 use crate::node::MAX_BATCH;
 use crate::rows::RowId;
 use crate::{Error, RowOutcome};
-
-const SAME_DAY: Cause = Cause::fixed(
-    CauseKind::SameDay,
-    "it would end a flag or a running loan, but a report from later on the same day is stored: if this row is newer, add a time of day to --as-of, such as T18:00",
-);
-const STILL_COUNTS: Cause = Cause::fixed(
-    CauseKind::StillCounts,
-    "its status says that it is not a loan, but you have reported this loan, and it still counts: to end it, map this status to SETTLED if it was paid back, or to REPORTED_IN_ERROR if it was never paid out",
-);
 
 impl Plan {
     /// Refuses the rows that would end something, if they did not count as older than a report of
@@ -71,7 +62,7 @@ impl Plan {
             let has = |kind| outcome.statements.iter().any(|it| it.kind() == kind);
             let ends = has(DerivedKind::Cure) || has(DerivedKind::Withdrawal);
             if outcome.result() == LoanResult::Applied && ends && !has(DerivedKind::Flag) {
-                self.set(id, RowOutcome::Refused, &SAME_DAY);
+                self.set(id, RowOutcome::Refused, &cause!(SameDay));
             }
         }
         Ok(())
@@ -104,14 +95,11 @@ impl Plan {
         for row in &rows {
             self.input
                 .rows
-                .set(*row, RowOutcome::Skipped, &STILL_COUNTS);
+                .set(*row, RowOutcome::Skipped, &cause!(StillCounts));
         }
         if !rows.is_empty() {
             let lines = self.input.rows.name(rows.into_iter());
-            let warning = cause!(
-                Counted,
-                "a skipped loan still counts until you end it ({lines})"
-            );
+            let warning = cause!(SkippedLoansCount, lines);
             self.input.warnings.push(warning);
         }
         Ok(())

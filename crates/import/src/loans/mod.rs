@@ -31,13 +31,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_client::term::wire;
 use interlock_client::{Borrower, Client};
 use interlock_record::{Measure, Time};
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
 use self::agreement::NegativeAmounts;
 pub use self::details::Amounts;
-use self::details::{BAD_APPLICATION, decimal, withhold_other_units};
+use self::details::{decimal, withhold_other_units};
 pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
@@ -47,11 +47,6 @@ use crate::items::{ItemId, Items, subjects};
 pub use crate::map::Sharing;
 use crate::rows::RowId;
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
-
-const IN_DOUBT: Cause = Cause::fixed(
-    CauseKind::InDoubt,
-    "a row that was not read may be about the same loan",
-);
 
 /// The options of an import, which apply to all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -259,24 +254,18 @@ impl LoanList {
                     .rows(group)
                     .any(|it| reader.remainders.contains_key(&it));
             let refusal = if rows_disagree {
-                let rows = input.rows.name(items.rows(group));
-                cause!(
-                    Disagree,
-                    "{rows} disagree on this loan's state or borrower: keep one row per loan"
-                )
+                let lines = input.rows.name(items.rows(group));
+                cause!(Disagree, lines)
             } else if input.has_unread_row(key)
                 || hides_remainder
                 || (!first.is_in_arrears() && input.may_contradict(&items.text(group[0])))
             {
-                IN_DOUBT
+                cause!(InDoubt)
             } else if items.rows(group).any(|it| reader.negatives.is_owing(it)) {
-                cause!(
-                    NegativeDebts,
-                    "this list writes debts as negative amounts, so money is still owed"
-                )
+                cause!(NegativeDebts)
             } else {
                 items.rows(&group[1..]).for_each(|row| {
-                    let cause = cause!(Repeated, "it repeats an earlier row");
+                    let cause = cause!(Repeated);
                     input.rows.set(row, RowOutcome::Skipped, &cause);
                 });
                 continue;
@@ -322,18 +311,9 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let has_amounts = loans().any(|it| it.amounts != Amounts::default());
 
     let warnings = [
-        (!has_one_application).then_some(BAD_APPLICATION),
-        (!has_one_grant).then_some(
-            cause!(
-                UnreadGrant,
-                "this loan date is left out, because the loan's rows differ"
-            )
-            .under_field("granted_at"),
-        ),
-        has_amounts.then_some(cause!(
-            AmountsOfRows,
-            "the loan has several rows, so its amounts are left out"
-        )),
+        (!has_one_application).then(|| cause!(BadApplication).under("application")),
+        (!has_one_grant).then(|| cause!(GrantsDiffer).under("granted_at")),
+        has_amounts.then(|| cause!(AmountsOfRows)),
     ];
     for warning in warnings.into_iter().flatten() {
         input.rows.warn(items.get(group[0]).row, &warning);

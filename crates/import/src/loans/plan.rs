@@ -4,54 +4,21 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use interlock_client::term::wire;
-use interlock_client::view::DiagnosticView;
-use interlock_client::{Client, PreviewLoans};
+use interlock_client::{Client, PreviewLoans, Remarks};
+use interlock_i18n::msg;
 use interlock_record::{Span, Time};
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, cause};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 
-use super::details::BAD_APPLICATION;
 use super::standing::StandingFlags;
 use super::{Changes, Class, Loan, LoanList, Options, Plan, Queued, Turn};
 use crate::items::ItemId;
-use crate::node::{node_cause, one_each, refused_cell};
+use crate::node::{node_cause, node_cause_without, one_each, refused_cell};
 use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
 use crate::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
-const OTHER_BORROWER: Cause = Cause::fixed(
-    CauseKind::BorrowerChanged,
-    "this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake. If this is the same person with a new document, send both documents once instead",
-);
-const NO_MOVE: Cause = Cause::fixed(
-    CauseKind::MovesLoan,
-    "this loan number is somebody else's, and a loan moves to another person only with --correction: check the column of loan numbers. If this is the same person with a new document, send both documents once instead, because a correction withdraws the earlier reports",
-);
-const NO_SHARING: Cause = Cause::fixed(
-    CauseKind::NoSharing,
-    "nothing says whether other lenders may count this new running loan: add --record-activity if its borrower has consented, and otherwise --keep-private. A map remembers that as running_loans = \"shared\" or \"private\"",
-);
-const UNIDENTIFIED: Cause = Cause::fixed(
-    CauseKind::Unidentified,
-    "nothing in this row identifies the loan's borrower: add the identity number",
-);
-const NO_MATCH: Cause = Cause::fixed(
-    CauseKind::NoMatch,
-    "it is repaid, but matches no flag or running loan of this borrower",
-);
-const DETAILS_DIFFER: Cause = Cause::fixed(
-    CauseKind::DetailsDiffer,
-    "its amounts and buyer are not sent, because the stored report with this date has others or none: --correction replaces it",
-);
-const BAD_BUYER: Cause = Cause::fixed(
-    CauseKind::BadBuyer,
-    "its amounts and buyer are not sent, because the buyer is not accepted",
-);
-const PAST_LIST: Cause = Cause::fixed(
-    CauseKind::PastList,
-    "this looks like a past list: --backfill loads it as history, without changing any current flag",
-);
 /// A monthly list of this age has been followed by a newer one, so it is probably a past list.
 const MAX_CURRENT_AGE: Span = Span::from_days(45);
 
@@ -116,7 +83,7 @@ impl LoanList {
         let standing = match standing {
             // A long history of flags must not keep repayments from being sent.
             Err(error @ interlock_client::Error::TimedOut { .. }) => {
-                plan.input.warnings.push(cause!(FlagsNotListed, "missing loans are not shown, and renewals count as changes, because listing your flags failed: {error}"));
+                plan.input.warnings.push(cause!(FlagsNotListed, error));
                 StandingFlags::default()
             }
             standing => standing?,
@@ -150,7 +117,9 @@ impl LoanList {
                 .extract_if(.., |it| it.starts_with("sha256:"))
                 .count();
             if unnamed > 0 {
-                plan.input.warnings.push(cause!(UnnamedFlags, "this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
+                plan.input
+                    .warnings
+                    .push(cause!(UnnamedFlags, count = unnamed));
             }
         }
 
@@ -238,14 +207,11 @@ impl Plan {
         let is_mostly_superseded = superseded * 2 > listed;
         let is_past = as_of.plus(MAX_CURRENT_AGE) < now || is_mostly_superseded;
         if is_past && !(backfill || correction) {
-            self.input.warnings.push(PAST_LIST);
+            self.input.warnings.push(cause!(PastList));
         }
 
         if self.feed.is_empty() && !self.queue.is_empty() {
-            let warning = cause!(
-                UnknownQuota,
-                "the node does not tell its quota, so the import may use all of it"
-            );
+            let warning = cause!(UnknownQuota);
             self.input.warnings.push(warning);
         }
         Ok(())
@@ -293,11 +259,8 @@ impl Plan {
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let moves_loan =
                 outcome.borrower_corrected && code(&outcome) != DiagnosticCode::LoanBorrowerChanged;
-            self.input.warn_approver(
-                DiagnosticCode::ImportMovesLoan,
-                &OTHER_BORROWER,
-                moves_loan.into(),
-            );
+            self.input
+                .warn_approver(DiagnosticCode::ImportMovesLoan, moves_loan.into());
             self.enqueue(id, &outcome);
         }
         Ok(())
@@ -312,9 +275,9 @@ impl Plan {
 
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let cause = match code(outcome) {
-                _ if outcome.borrower_corrected => NO_MOVE,
+                _ if outcome.borrower_corrected => cause!(MovesLoan),
                 DiagnosticCode::LoanBorrowerAssumed if !self.items.get(id).data.is_in_arrears() => {
-                    UNIDENTIFIED
+                    cause!(Unidentified)
                 }
                 _ => continue,
             };
@@ -337,15 +300,15 @@ impl Plan {
                 // A correction keeps its details. If it has been corrected since, the node would
                 // not recognise it without them, and would accept it as a new one.
                 DiagnosticCode::LoanConflict if !self.options.correction => {
-                    (loan.without_details(), DETAILS_DIFFER)
+                    (loan.without_details(), cause!(DetailsDiffer))
                 }
-                _ if is_about("].buyer") => (loan.without_details(), BAD_BUYER),
+                _ if is_about("].buyer") => (loan.without_details(), cause!(BadBuyer)),
                 _ if is_about("].application") => (
                     Loan {
                         has_application: false,
                         ..loan
                     },
-                    BAD_APPLICATION,
+                    cause!(BadApplication).under("application"),
                 ),
                 _ => continue,
             };
@@ -469,12 +432,9 @@ impl Plan {
                 queued.class == Class::Other && item.data.status == LoanStatus::Settled;
             if repays_nothing && rows.cause(item.row).is_none() && !self.options.backfill {
                 let cause = if standing.has(loan) {
-                    cause!(
-                        FlaggedElsewhere,
-                        "it is repaid, but this number is flagged for another borrower or identifier, where the flag stays"
-                    )
+                    cause!(FlaggedElsewhere)
                 } else {
-                    NO_MATCH
+                    cause!(NoMatch)
                 };
                 rows.set(item.row, RowOutcome::Applied, &cause);
             }
@@ -494,15 +454,12 @@ impl Plan {
             self.withheld.remove(&id);
         }
 
-        let mut why = node_cause(&outcome.why, outcome.why_diagnostic.as_ref());
+        let remarks = Remarks::from(outcome);
+        let mut why = node_cause(&remarks);
         if !self.items.get(id).data.is_in_arrears() && !self.options.backfill {
             match code(outcome) {
-                DiagnosticCode::LoanSuperseded => {
-                    why.append(": if this row is newer, import it with a later --as-of");
-                }
-                DiagnosticCode::LoanConflict => {
-                    why.append(". If both are true, add a time of day to --as-of");
-                }
+                DiagnosticCode::LoanSuperseded => why = why.advise(msg!(advice_later_as_of)),
+                DiagnosticCode::LoanConflict => why = why.advise(msg!(advice_time_of_day)),
                 _ => {}
             }
         }
@@ -510,28 +467,28 @@ impl Plan {
         let why = &why;
         match outcome.result() {
             LoanResult::Refused if code(outcome) == DiagnosticCode::LoanNotShared => {
-                self.set(id, RowOutcome::Refused, &NO_SHARING);
+                self.set(id, RowOutcome::Refused, &cause!(NoSharing));
             }
             LoanResult::Refused | LoanResult::Unspecified => {
-                let diagnostic = DiagnosticView::from_wire(outcome.why_diagnostic.clone());
-                self.set(
-                    id,
-                    RowOutcome::Refused,
-                    &refused_cell(why, diagnostic.as_ref(), |_| None),
-                );
+                self.set(id, RowOutcome::Refused, &refused_cell(&remarks, |_| None));
             }
             LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
             LoanResult::Superseded
                 if !outcome.statements.is_empty()
                     || code(outcome) == DiagnosticCode::LoanHistoryWaits =>
             {
-                let mut cause = why.reworded(format!("added to the loan's history: {why}"));
-                cause.class.kind = CauseKind::HistoryAdded;
-                self.set(id, RowOutcome::Applied, &cause);
+                self.set(id, RowOutcome::Applied, &cause!(HistoryAdded).and(why));
             }
             LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
-            _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, &OTHER_BORROWER),
-            _ if why.is_empty() => {
+            _ if outcome.borrower_corrected => {
+                let others = node_cause_without(&remarks, DiagnosticCode::LoanBorrowerChanged);
+                self.set(
+                    id,
+                    RowOutcome::Applied,
+                    &cause!(BorrowerChanged).and(&others),
+                );
+            }
+            _ if why.is_none() => {
                 self.input
                     .rows
                     .confirm(self.items.get(id).row, RowOutcome::Applied, &Cause::NONE);

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use interlock_i18n::msg;
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::{Claim, NegativeAmounts};
 use super::days::days_overdue;
-use super::details::{Amounts, BAD_APPLICATION, application, buyer, why_left_out};
+use super::details::{Amounts, application, buyer, why_left_out};
 use super::relief::unreadable_extras;
 use super::remainders::{without_remainder, without_waived_arrears};
-use super::write_offs::{advise, after_recovery, unused_sum};
+use super::write_offs::{after_recovery, unused_sum, with_advice};
 use super::{Options, Sharing};
 use crate::borrower::IdentifierUse;
 use crate::field::Field;
@@ -22,16 +23,6 @@ use crate::rows::RowId;
 use crate::status::{Ending, LONGEST_DAY, quoted};
 use crate::{Error, Kind, Status};
 
-const UNREAD_GRANT: Cause = Cause::of_field(
-    CauseKind::UnreadGrant,
-    "granted_at",
-    "granted_at: this loan date is unclear and is left out: correct it, or set date_format in a map",
-);
-const FUTURE_GRANT: Cause = Cause::of_field(
-    CauseKind::UnreadGrant,
-    "granted_at",
-    "granted_at: this loan date is left out, because it is after the date of this import",
-);
 pub(super) const MONTH: Span = Span::from_days(31);
 
 /// The loan state in a row. Its strings, such as the loan number, are in the item's [`Text`].
@@ -88,7 +79,6 @@ impl Loan {
 
 impl Reader for LoanReader<'_> {
     type Data = Loan;
-    const ROWS: &'static str = "loans";
     const KIND: Kind = Kind::Loans;
 
     fn key(&self, row: &Fields<'_>) -> Option<String> {
@@ -119,8 +109,8 @@ impl Reader for LoanReader<'_> {
         let unread_grant = match &grant {
             Ok(date) => date
                 .is_some_and(|it| it.0 > self.end_of_day)
-                .then_some(FUTURE_GRANT),
-            Err(_) => Some(UNREAD_GRANT),
+                .then(|| cause!(FutureGrant).under("granted_at")),
+            Err(_) => Some(cause!(UnreadGrant).under("granted_at")),
         };
         let granted_at = grant.as_ref().ok().copied().flatten();
 
@@ -145,8 +135,7 @@ impl Reader for LoanReader<'_> {
             // Without a date, the node accepts only a current loan that it already knows.
             LoanStatus::Current => stated_grant,
             _ if is_in_arrears => {
-                let missing = cause!(NoDate, "expected the loan date, to record the activity");
-                let (at, _) = grant?.ok_or_else(|| missing.under_field("granted_at"))?;
+                let (at, _) = grant?.ok_or_else(|| cause!(NoLoanDate).under("granted_at"))?;
                 stated_grant.or(Some(at))
             }
             _ => None,
@@ -159,18 +148,18 @@ impl Reader for LoanReader<'_> {
         };
         let (mut identifiers, mut warnings) = row.identifiers(usage)?;
         if identifiers.is_empty() {
-            let cause = cause!(
-                NoIdentifier,
-                "expected an identity number, or another identifier"
-            );
-            return Err(cause.into());
+            return Err(cause!(NoIdentifier).into());
         }
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
 
         let amounts = Self::amounts(row, status, &mut warnings);
         let buyer = buyer(row, status);
-        warnings.extend(application.is_none().then_some(BAD_APPLICATION));
+        warnings.extend(
+            application
+                .is_none()
+                .then(|| cause!(BadApplication).under("application")),
+        );
         let application = application.unwrap_or_default();
         let has_buyer = !buyer.is_empty();
         let has_application = !application.is_empty();
@@ -249,11 +238,7 @@ impl LoanReader<'_> {
         if let Some((date, cell)) = row.date(Field::AsOf)?
             && is_too_far(date, date, LONGEST_DAY)
         {
-            let cause = cause!(
-                OtherDate,
-                "{cell}: the row is dated more than a day away from the date of this import"
-            );
-            return Err(cause.quoting(cell.title()));
+            return Err(cell.blame(cause!(OtherDate)));
         }
         row.check_readable(|it| matches!(it, Field::ListDay | Field::ListMonth))?;
 
@@ -265,29 +250,23 @@ impl LoanReader<'_> {
             let Some((first, last)) = cell.period() else {
                 continue;
             };
-            let (last, slack, away) = match cell.field() {
-                Field::ListDay => (last, LONGEST_DAY, "more than a day away"),
+            let (last, slack) = match cell.field() {
+                Field::ListDay => (last, LONGEST_DAY),
                 // A spreadsheet stores a month as its first day.
-                Field::ListMonth => (first.plus(MONTH), MONTH, "more than a month away"),
-                _ => (last, MONTH, "more than a month away"),
+                Field::ListMonth => (first.plus(MONTH), MONTH),
+                _ => (last, MONTH),
             };
 
             if is_too_far(first, last, slack) {
-                let kind = if slack == LONGEST_DAY {
-                    CauseKind::OtherDate
+                let cause = if slack == LONGEST_DAY {
+                    cause!(OtherDate)
                 } else {
-                    CauseKind::OtherMonth
+                    cause!(OtherMonth)
                 };
-                let cause = |text: String| Cause::new(kind, text).quoting(cell.title());
                 if cell.field() != Field::ReportDate && !trust_as_of {
-                    return Err(cause(format!(
-                        "{cell}: the row is dated {away} from the date of this import"
-                    )));
+                    return Err(cell.blame(cause));
                 }
-                let title = cell.title();
-                warning = Some(cause(format!(
-                    "{title}: this is {away} from the date of this import"
-                )));
+                warning = Some(cause.under(cell.title()));
             }
         }
         Ok(warning)
@@ -304,7 +283,7 @@ impl LoanReader<'_> {
     ) -> Result<State, Unusable> {
         let until = self.end_of_day;
         let status = after_recovery(row, status, until)?;
-        let mut refusal = match self.state(row, status, granted_at) {
+        let refusal = match self.state(row, status, granted_at) {
             Err(Unusable::Refused(cause)) if cause.kind() == CauseKind::Contradiction => cause,
             result => return result,
         };
@@ -313,14 +292,11 @@ impl LoanReader<'_> {
             && let Ok((LoanStatus::Settled, ..)) = self.state(&mut rest, status, granted_at)
         {
             *row = rest;
-            let warning = cause!(
-                StaleArrears,
-                "the loan is repaid and its balance is 0, so this amount is taken for a waived one, and is left out"
-            );
+            let warning = cause!(StaleArrears);
             return Ok((LoanStatus::Settled, 0, Some(warning.under(waived.title()))));
         }
 
-        advise(&mut refusal, row, &status, until);
+        let refusal = with_advice(refusal, row, &status, until);
         for paid in [LoanStatus::Settled, LoanStatus::Current] {
             if let Some(mut rest) = without_remainder(row, paid)
                 && let Ok(state) = self.state(&mut rest, status, granted_at)
@@ -409,17 +385,14 @@ impl LoanReader<'_> {
         }
 
         match (cell.map(|it| it.text), self.options.applied_measure) {
-            (Some(text), _) => Err(cause!(
-                BadMeasure,
-                "applied_measure: expected a measure such as REVIEW, FREEZE or LOCK, got {}",
-                quoted(text)
-            )
-            .in_field("applied_measure")
-            .into()),
+            (Some(text), _) => Err(cause!(BadMeasure)
+                .under("applied_measure")
+                .got(quoted(text))
+                .into()),
             (None, Some(measure)) => Ok(measure),
             (None, None) if row.has(Field::Measure) => {
-                let cause = cause!(BadMeasure, "required for an overdue or written-off loan");
-                Err(cause.under_field("applied_measure").into())
+                let cause = cause!(NoMeasure);
+                Err(cause.under("applied_measure").into())
             }
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
         }
@@ -430,15 +403,9 @@ impl LoanReader<'_> {
 /// contradicts it: a current loan among written-off ones, or an overdue loan among repaid ones.
 fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), Cause> {
     let (subject, why) = if status == LoanStatus::Current {
-        (
-            Field::DisposedList,
-            "a sale, write-off or payment by a guarantor is not a repayment",
-        )
+        (Field::DisposedList, msg!(contradiction_disposed))
     } else {
-        (
-            Field::RepaidList,
-            "they disagree on whether the loan has been repaid",
-        )
+        (Field::RepaidList, msg!(contradiction_repaid))
     };
     row.all(subject)
         .next()
@@ -451,7 +418,7 @@ fn number(row: &Fields<'_>) -> Result<String, Cause> {
         Some(number) => Ok(number),
         None => Ok(row
             .value(Field::Contract)?
-            .ok_or_else(|| cause!(NoNumber, "expected the number of the loan (loan, 借据号)"))?),
+            .ok_or_else(|| cause!(NoNumber))?),
     }
 }
 
@@ -469,15 +436,15 @@ fn reported<'r, 'a>(
         (None | Some((Status::Running, _)), Some((0, cell)))
         | (Some((Status::Current, cell)), None | Some((0, _))) => (LoanStatus::Current, cell),
         (None | Some((Status::Running | Status::Overdue, _)), None) => {
-            let cause = cause!(NoDays, "expected the days overdue (days_overdue, 逾期天数)");
+            let cause = cause!(NoDays);
             return Err(cause.into());
         }
         (Some((Status::Overdue, status)), Some((0, days))) => {
-            let why = "the status says overdue, but the days overdue are 0";
+            let why = msg!(contradiction_overdue_without_days);
             return Err(contradiction(status, days, why).into());
         }
         (Some((Status::Current | Status::Settled, status)), Some((1.., days))) => {
-            let why = "the loan is current or repaid, but has days overdue";
+            let why = msg!(contradiction_current_with_days);
             return Err(contradiction(status, days, why).into());
         }
         (Some((Status::Settled, cell)), _) => (LoanStatus::Settled, cell),

@@ -38,11 +38,7 @@ pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> b
 pub(super) fn unreadable_extras(row: &Fields<'_>, status: LoanStatus) -> Vec<Cause> {
     let is_extra =
         |it| !matches!(it, Field::GrantedAt | Field::Balance) && !is_needed(it, status, row);
-    let warning = cause!(
-        NotNeeded,
-        "this unusable value is not needed, and is left out"
-    );
     row.unreadable(is_extra)
-        .map(|it| warning.clone().under_field(it.name()))
+        .map(|it| cause!(NotNeeded).under(it.name()))
         .collect()
 }

@@ -1,10 +1,11 @@
 //! Checks a loan's state against weaker signs of a debt.
 
+use interlock_i18n::msg;
 use interlock_record::Span;
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
-use super::agreement::{Claim, IMPERSONATED};
+use super::agreement::Claim;
 use crate::field::{Field, Qualifier};
 use crate::mapping::{Cell, Fields};
 
@@ -17,7 +18,10 @@ impl Claim<'_> {
     pub(super) fn check_signs(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
         match self.status {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
-                self.refuse(row.marked(Field::Impersonated), IMPERSONATED)?;
+                self.refuse(
+                    row.marked(Field::Impersonated),
+                    msg!(contradiction_impersonated),
+                )?;
             }
             LoanStatus::Current => {
                 // If the row states its status, the date may be that of earlier arrears.
@@ -27,23 +31,20 @@ impl Claim<'_> {
                 };
                 self.refuse(
                     row.all(Field::UnpaidSince).find(is_past),
-                    "the loan is still in arrears",
+                    msg!(contradiction_in_arrears),
                 )?;
 
                 let lawsuit = row.marked(Field::Enforced);
-                self.refuse(lawsuit, "the lender is enforcing the debt")?;
+                self.refuse(lawsuit, msg!(contradiction_enforced))?;
             }
             LoanStatus::Settled => {
                 let sum = row.all(Field::Remaining).find(|it| it.is_positive());
-                self.refuse(sum, "a repaid loan has no balance")?;
+                self.refuse(sum, msg!(contradiction_balance))?;
 
                 if !self.basis.is(Qualifier::OfLoan)
                     && let Some(instalment) = row.all(Field::Instalment).next()
                 {
-                    let warning = cause!(
-                        OneInstalment,
-                        "the row may be about one instalment, but the whole loan is reported as repaid"
-                    );
+                    let warning = cause!(OneInstalment);
                     return Ok(Some(warning.under(instalment.title())));
                 }
             }

@@ -1,5 +1,6 @@
 //! What is left of a write-off: the written-off sum, less what has been recovered.
 
+use interlock_i18n::msg;
 use interlock_record::Time;
 use interlock_tables::{Cause, cause};
 
@@ -35,16 +36,10 @@ pub(super) fn after_recovery<'a>(
         _ if is_written_off(row, &status, until) => {}
         Some((Status::Current, _)) => return Ok(status),
         Some((Status::Running | Status::Overdue, cell)) => {
-            let why = "they disagree on whether the loan has been repaid";
+            let why = msg!(contradiction_repaid);
             return Err(contradiction(cell, &recovery, why));
         }
-        None => {
-            let cause = cause!(
-                BadMark,
-                "{recovery}: it shows a recovery, but the loan is not written off"
-            );
-            return Err(cause.quoting(recovery.title()));
-        }
+        None => return Err(recovery.blame(cause!(NotWrittenOff))),
         _ => {}
     }
 
@@ -64,36 +59,29 @@ pub(super) fn after_recovery<'a>(
 /// A warning if the map keeps a write-off's sums from deciding whether it is flagged.
 pub(super) fn unused_sum(row: &Fields<'_>) -> Option<Cause> {
     if let Some(cell) = lacks_unit(row) {
-        let cause = cause!(
-            OmittedAmount,
-            "this amount is left out, because the map has no amount_unit"
-        );
+        let cause = cause!(AmountWithoutUnit);
         return Some(cause.under(cell.title()));
     }
 
     let recovered = sums(row, Field::Recovered).next()?;
-    let cause = cause!(
-        NotChecked,
-        "there is no clear written-off sum to compare this with, so the loan stays flagged"
-    );
-    (total(row, Field::WrittenOff) <= Some(0)).then(|| cause.under(recovered.title()))
+    (total(row, Field::WrittenOff) <= Some(0))
+        .then(|| cause!(NoWrittenOffSum).under(recovered.title()))
 }
 
 /// Adds the remedy to the refusal of a write-off that a column marks as repaid.
-pub(super) fn advise(
-    refusal: &mut Cause,
+pub(super) fn with_advice(
+    refusal: Cause,
     row: &Fields<'_>,
     status: &Stated<'_, Status>,
     until: Time,
-) {
+) -> Cause {
     let is_marked = row
         .all(Field::Settled)
         .any(|it| it.has_happened(until) == Some(true));
     if is_marked && is_written_off(row, status, until) {
-        refusal.append(
-            ": if the column says that a write-off was paid after all, map it as recovered",
-        );
+        return refusal.advise(msg!(advice_map_recovered));
     }
+    refusal
 }
 
 fn is_written_off(row: &Fields<'_>, status: &Stated<'_, Status>, until: Time) -> bool {
@@ -106,16 +94,16 @@ fn is_written_off(row: &Fields<'_>, status: &Stated<'_, Status>, until: Time) ->
 /// The cell that shows a recovery in full. A mark or a date decides, and otherwise the sums.
 fn full_recovery<'a>(row: &Fields<'a>, until: Time) -> Result<Option<Cell<'a>>, Cause> {
     if let Some(mark) = row.all(Field::Recovered).find(|it| !it.is_sum()) {
-        let is_recovered = mark.has_happened(until).ok_or_else(|| {
-            cause!(BadMark, "{mark}: expected yes, no or a date").quoting(mark.title())
-        })?;
+        let is_recovered = mark
+            .has_happened(until)
+            .ok_or_else(|| mark.blame(cause!(BadRecovery)))?;
 
         let is_partial = total(row, Field::Recovered) < total(row, Field::WrittenOff);
         if is_recovered
             && is_partial
             && let Some(sum) = sums(row, Field::Recovered).next()
         {
-            let why = "they disagree on whether all was recovered: map only the one that shows it";
+            let why = msg!(contradiction_recovered);
             return Err(contradiction(mark, sum, why));
         }
         return Ok(is_recovered.then_some(*mark));

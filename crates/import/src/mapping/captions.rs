@@ -299,10 +299,10 @@ impl Captions {
         };
 
         match found {
-            Some(OtherDate { text, is_certain: true }) if !date.is_trusted => Err(cause!(
-                ListDate,
-                "{text:?} is not the date given for this import: use the list's own date, or add --trust-as-of if the caption is wrong"
-            ).quoting(format!("{text:?}"))),
+            Some(OtherDate {
+                text,
+                is_certain: true,
+            }) if !date.is_trusted => Err(cause!(ListDate, caption = format!("{text:?}"))),
             other => Ok(other.map(|it| list_date::warning(&it.text))),
         }
     }

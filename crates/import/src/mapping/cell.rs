@@ -3,9 +3,11 @@
 use std::fmt;
 use std::sync::Arc;
 
+use interlock_i18n::Message;
 use interlock_record::Time;
 use interlock_tables::{
-    Cause, MomentError, Place, cause, is_no_date, mask_identifiers, moment, month, whole_number,
+    Cause, Detail, MomentError, Place, cause, is_no_date, mask_identifiers, moment, month,
+    whole_number,
 };
 
 use crate::code::{CellReading, Fact};
@@ -43,9 +45,13 @@ pub(crate) struct Cell<'a> {
 pub(crate) type Stated<'a, T> = Option<(T, Cell<'a>)>;
 
 /// The cause for refusing a row whose cells disagree.
-pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &str) -> Cause {
-    cause!(Contradiction, "{one} contradicts {other}: {why}")
+pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: Message) -> Cause {
+    cause!(Contradiction, why)
         .at(Place::Pair(one.title().into(), other.title().into()))
+        .with(Detail::Cells(
+            one.to_string().into(),
+            other.to_string().into(),
+        ))
 }
 
 impl<'a> Cell<'a> {
@@ -55,6 +61,13 @@ impl<'a> Cell<'a> {
 
     pub(crate) const fn title(&self) -> &'a Title {
         &self.label.title
+    }
+
+    /// Says that a cause is about this cell.
+    pub(crate) fn blame(&self, cause: Cause) -> Cause {
+        cause
+            .at(Place::Cell(self.title().into()))
+            .with(Detail::Cell(self.to_string().into()))
     }
 
     pub(crate) const fn is(&self, qualifier: Qualifier) -> bool {

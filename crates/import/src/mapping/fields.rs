@@ -56,24 +56,18 @@ impl<'a> Fields<'a> {
         let cause = match cell.moment() {
             Ok(date) => return Ok(date.map(|it| (it, cell))),
             // The usual message repeats the value.
-            Err(_) if find_identifier(cell.text).is_some() => cause!(
-                HasIdentifier,
-                "expected a date, got an identifier: are the columns shifted?"
-            ),
+            Err(_) if find_identifier(cell.text).is_some() => cause!(HasIdentifier),
             Err(error) => {
                 let example = match cell.label.notation.order {
-                    None => return Err(cause!(BadDate, "{error}").under_field(name)),
+                    None => return Err(Cause::from(&error).under(name)),
                     Some(DateOrder::DayFirst) => "31/01/2026",
                     Some(DateOrder::MonthFirst) => "01/31/2026",
                 };
                 let text = in_quotes(&super::mask_caption(cell.text));
-                cause!(
-                    BadDate,
-                    "expected a time like {example} or {example} 09:00, got {text}"
-                )
+                cause!(BadDateFormat, example).got(text)
             }
         };
-        Err(cause.under_field(name))
+        Err(cause.under(name))
     }
 
     /// The borrower's identifiers, and a warning for each cell that is left out.
@@ -172,13 +166,7 @@ impl<'a> Fields<'a> {
             .cells
             .iter()
             .find(|it| is_checked(it.field()) && !it.is_readable());
-        unreadable.map_or(Ok(()), |cell| {
-            Err(cause!(
-                UnreadableCheck,
-                "{cell}: this cell cannot be read, so the row cannot be checked"
-            )
-            .quoting(cell.title()))
-        })
+        unreadable.map_or(Ok(()), |cell| Err(cell.blame(cause!(UnreadableCheck))))
     }
 
     /// Whether a number such as `1.000` may be a thousand. Lenders in China never group digits with a point.
@@ -190,14 +178,13 @@ impl<'a> Fields<'a> {
 
     /// Refuses a row with a code to which the map gives no meaning.
     pub(crate) fn check_codes(&self) -> Result<(), Cause> {
-        match self.cells.iter().find(|it| it.reading.meaning.is_some_and(|it| it.code == REFUSE)) {
-            Some(cell) if is_harmless(cell.text) => {
-                Err(cause!(RefusedCode, "{cell}: the map refuses this value").quoting(cell.title()))
-            }
-            Some(cell) => Err(cause!(
-                NotACode,
-                "{cell}: this cannot be a code unless the map lists it under [codes]: are the columns shifted?"
-            ).quoting(cell.title())),
+        match self
+            .cells
+            .iter()
+            .find(|it| it.reading.meaning.is_some_and(|it| it.code == REFUSE))
+        {
+            Some(cell) if is_harmless(cell.text) => Err(cell.blame(cause!(RefusedCode))),
+            Some(cell) => Err(cell.blame(cause!(NotACode))),
             None => Ok(()),
         }
     }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use interlock_tables::{
-    Cause, ColumnUsage, Mistakes, cause, folded, is_placeholder, mask_identifiers,
+    Cause, ColumnUsage, Detail, Mistakes, cause, folded, is_placeholder, mask_identifiers,
 };
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS};
@@ -187,7 +187,12 @@ impl Mapping {
     }
 
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
-    pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
+    pub(crate) fn check(
+        &self,
+        file: &str,
+        line: u64,
+        encoding_note: Option<Cause>,
+    ) -> Result<(), Error> {
         if let Some(guesses) = self.guesses() {
             let file = file.to_owned();
             return Err(Error::MapRequired { file, guesses });
@@ -196,15 +201,12 @@ impl Mapping {
         if self.kind != Kind::Customers
             && let Some(line) = self.captions.overflow
         {
-            let cause = cause!(
-                TooManyHeadings,
-                "expected at most {MAX_CAPTIONS} different headings and notes: remove them, or split the file"
-            );
+            let cause = cause!(TooManyHeadings, count = MAX_CAPTIONS);
             return Err(Error::at(file, line, cause));
         }
 
         let mut changes = Mistakes::new(file);
-        self.check_header(&mut changes, line);
+        self.check_header(&mut changes, line, encoding_note);
         self.check_codes(&mut changes);
         if self.map.is_confirmed() {
             self.check_terms_and_settings(&mut changes, line);
@@ -212,7 +214,7 @@ impl Mapping {
         changes.or(()).map_err(Error::MapOutdated)
     }
 
-    fn check_header(&self, changes: &mut Mistakes, line: u64) {
+    fn check_header(&self, changes: &mut Mistakes, line: u64, encoding_note: Option<Cause>) {
         if !self.map.is_confirmed() {
             return;
         }
@@ -222,6 +224,11 @@ impl Mapping {
                 line,
                 format!("the header has changed: the map's column {title} ({name}) is missing"),
             );
+        }
+        if let Some(note) = encoding_note
+            && self.gone().into_iter().any(|(title, _)| !title.is_ascii())
+        {
+            changes.push(line, note);
         }
         for column in self.columns().filter(|it| it.is_unread()) {
             let title = in_quotes(&mask_identifiers(&column.place.name));
@@ -326,7 +333,9 @@ impl Mapping {
             .new_captions()
             .map(|it| (it.sample, it.key))
             .chain(notes);
-        let added = added.map(|(sample, key)| cause!(NewCaption, "{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
+        let added = added.map(|(sample, key)| {
+            cause!(NewCaption, key = in_quotes(&key)).with(Detail::Cell(in_quotes(&sample).into()))
+        });
 
         let repeated = self
             .columns()
@@ -334,21 +343,11 @@ impl Mapping {
             .filter(|it| it.place.named_by.as_ref() == Some(&it.place.name))
             .filter_map(|column| {
                 let anchored = column.place.anchored.as_ref()?;
-                let cause = cause!(
-                    ByPosition,
-                    "{}: this column is matched by its position: name it {} in the map",
-                    column.place.name,
-                    in_quotes(anchored)
-                );
-                Some(cause.in_field(column.place.name.clone()))
+                let cause = cause!(ByPosition, name = in_quotes(anchored));
+                Some(cause.under(column.place.name.as_str()))
             });
 
-        let reversed = (self.cell_terms.day_signs == [false, true]).then(|| {
-            cause!(
-                NegativeDays,
-                "no count of days is above zero: check that a negative one still means not due yet"
-            )
-        });
+        let reversed = (self.cell_terms.day_signs == [false, true]).then(|| cause!(NegativeDays));
         added.chain(repeated).chain(reversed).collect()
     }
 }

@@ -15,7 +15,7 @@ pub(super) fn outcome(titles: &str, cells: &str) -> String {
     };
     match list.states().next() {
         Some(loan) => format!("{:?} {}", loan.status, loan.days_overdue),
-        None => list.input.rows.cause(0).expect("a cause").to_owned(),
+        None => list.input.rows.cause(0).expect("a cause").to_string(),
     }
 }
 
@@ -411,7 +411,9 @@ fn a_doubtful_repayment_gets_a_warning() {
         let remarks = rows.remarks();
         assert_eq!(rows.fate(0), RowOutcome::Applied, "{title}");
         assert!(
-            remarks.iter().any(|it| it.cause.starts_with(title)),
+            remarks
+                .iter()
+                .any(|it| it.cause.to_string().starts_with(title)),
             "{title}"
         );
     }

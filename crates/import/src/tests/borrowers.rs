@@ -34,7 +34,7 @@ fn read(header: &str, row: &str) -> String {
             .rows
             .remarks()
             .iter()
-            .map(|it| it.cause.to_owned()),
+            .map(|it| it.cause.to_string()),
     );
     parts
         .join(" ")
@@ -277,7 +277,7 @@ fn refused_rows_keep_their_group_headings() {
     let first = loan_list(source(&text), &Map::default()).expect("a table");
     first
         .input
-        .write_refused(&mut refused)
+        .write_refused(&mut refused, ToString::to_string)
         .expect("memory is writable");
     let corrected = String::from_utf8(refused)
         .expect("UTF-8")
@@ -387,7 +387,7 @@ fn doubtful_kenyan_numbers_are_not_silently_taken() {
             .rows
             .remarks()
             .iter()
-            .map(|it| it.cause)
+            .map(|it| it.cause.to_string())
             .collect();
         assert!(
             expected.map_or(causes.is_empty(), |it| causes.contains(it)),

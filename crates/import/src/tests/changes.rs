@@ -55,7 +55,7 @@ fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
     }
     let input = loans(&list("Daftar", "900000"), &map).expect("a table");
     assert!(
-        input.warnings[0].contains("is not in the map"),
+        input.warnings[0].to_string().contains("is not in the map"),
         "{:?}",
         input.warnings
     );
@@ -145,7 +145,11 @@ fn an_edited_draft_names_a_repeated_title_by_its_neighbour() {
         .next();
     assert_eq!(first.expect("a loan").borrower[0].1, ID);
     let by_position = parsed(&map.replace("after Nama", "column C"));
-    assert!(loans(text, &by_position).expect("a table").warnings[0].contains("by its position"));
+    assert!(
+        loans(text, &by_position).expect("a table").warnings[0]
+            .to_string()
+            .contains("by its position")
+    );
 }
 
 #[test]
@@ -248,7 +252,11 @@ fn an_added_title_is_asked_about_but_stops_no_script() {
     );
     let input = loans(&list("Daftar\nPT Contoh", "5000"), &map).expect("it is read");
     assert!(input.has_questions() && input.mapping.check_easing("f").is_ok());
-    assert!(input.mapping.warnings()[0].contains("PT Contoh"));
+    assert!(
+        input.mapping.warnings()[0]
+            .to_string()
+            .contains("PT Contoh")
+    );
 }
 
 #[test]
@@ -261,7 +269,10 @@ fn an_unknown_note_below_the_table_is_named() {
     );
     let input = loans(&list("Daftar", "5000\nSemua kredit hapus buku"), &map).expect("it is read");
     assert!(
-        input.warnings.iter().any(|it| it.contains("hapus buku")),
+        input
+            .warnings
+            .iter()
+            .any(|it| it.to_string().contains("hapus buku")),
         "{:?}",
         input.warnings
     );

@@ -56,7 +56,11 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
     );
     let map = parsed(&format!("sheets = 'Sheet1'\n{MAP}"));
     let list = loan_list(workbook_source(workbook.save_to_buffer()?), &map).expect("a table");
-    assert!(list.input.warnings[0].contains("\"Sheet2\" is not in the map"));
+    assert!(
+        list.input.warnings[0]
+            .to_string()
+            .contains("\"Sheet2\" is not in the map")
+    );
     Ok(())
 }
 
@@ -173,7 +177,7 @@ fn refused_rows_are_imported_again_with_the_same_map() {
         let mut refused = Vec::new();
         loans(text, &map)
             .expect(text)
-            .write_refused(&mut refused)
+            .write_refused(&mut refused, ToString::to_string)
             .expect("memory is writable");
         let corrected = String::from_utf8(refused)
             .expect("UTF-8")

@@ -34,7 +34,14 @@ fn judged(entries: &str, cells: &str) -> String {
             let amounts = [it.amounts.overdue, it.amounts.balance].map(units);
             format!("{:?} {}", it.status, amounts.join(" "))
         }
-        None => format!("refused: {}", list.input.rows.cause(0).unwrap_or_default()),
+        None => format!(
+            "refused: {}",
+            list.input
+                .rows
+                .cause(0)
+                .map(ToString::to_string)
+                .unwrap_or_default()
+        ),
     }
 }
 

@@ -122,7 +122,11 @@ fn a_loan_row_is_refused_unless_its_cells_agree() {
             "借据号,身份证号,放款日期,贷款状态,逾期天数,结清日期\nL-1,ID,2026-01-05,{cells}\n"
         );
         let input = loans(&text, &Map::default()).expect(cells);
-        let got = input.rows.cause(0).unwrap_or_default();
+        let got = input
+            .rows
+            .cause(0)
+            .map(ToString::to_string)
+            .unwrap_or_default();
         assert!(
             got.contains(cause) && got.is_empty() == cause.is_empty(),
             "{cells}: {got}"
@@ -232,7 +236,9 @@ fn refused_rows_stay_text_and_can_be_imported_again() {
     let text = "loan,id_number,days_overdue,remark\nL-1,ID,3,\n007,ID,soon,=1+1\nL-3,ID,3,a,b\n";
     let written = |input: Input| {
         let mut bytes = Vec::new();
-        input.write_refused(&mut bytes).expect("memory is writable");
+        input
+            .write_refused(&mut bytes, ToString::to_string)
+            .expect("memory is writable");
         String::from_utf8(bytes).expect("UTF-8")
     };
     let first = written(loans(text, &Map::default()).expect("a table"));

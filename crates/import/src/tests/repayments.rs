@@ -160,7 +160,10 @@ fn one_rounded_number_casts_doubt_on_those_that_end_in_zero() {
         let input = loan_list(list, &Map::default()).expect("a table").input;
         assert_eq!(refused_lines(&input), refused);
         assert_eq!(
-            input.rows.remarks()[0].cause.contains("spreadsheet"),
+            input.rows.remarks()[0]
+                .cause
+                .to_string()
+                .contains("spreadsheet"),
             refused.len() > 1
         );
     }

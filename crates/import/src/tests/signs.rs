@@ -184,7 +184,8 @@ fn a_doubtful_cell_is_named_in_a_warning() {
         let text = format!("借据号,身份证号,{titles}\nA,ID,{cells}\n");
         let rows = loans(&text, &Map::default()).expect(titles).rows;
         let remarks = rows.remarks();
-        let named = remarks.first().and_then(|it| it.cause.split(':').next());
+        let cause = remarks.first().map(|it| it.cause.to_string());
+        let named = cause.as_ref().and_then(|it| it.split(':').next());
         assert_eq!(
             (rows.counts().applied, named),
             (1, titles.split(',').next())
@@ -220,7 +221,11 @@ fn an_amount_or_loan_date_that_is_left_out_gets_a_warning_and_refuses_nothing() 
     ] {
         let text = format!("loan;id_number;days_overdue;{titles}\nA;ID;{cells}\n");
         let rows = loans(&text, &Map::default()).expect(titles).rows;
-        let got = rows.remarks().first().map_or("", |it| it.cause);
+        let got = rows
+            .remarks()
+            .first()
+            .map(|it| it.cause.to_string())
+            .unwrap_or_default();
         assert!(
             got.contains(expected) && got.is_empty() == expected.is_empty(),
             "{text}{got}"
@@ -248,7 +253,7 @@ fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
 fn a_failed_payout_is_not_recorded() {
     let text = "借据号,身份证号,放款日期,放款结果\nA,ID,2026-05-01,失败\n";
     let book = book(text, None).expect("a table");
-    let cause = book.input.rows.cause(0).expect("it is refused");
+    let cause = book.input.rows.cause(0).expect("it is refused").to_string();
     assert!(cause.ends_with("the loan was not paid out"), "{cause}");
 }
 

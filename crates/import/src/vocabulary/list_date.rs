@@ -112,11 +112,7 @@ pub(crate) fn check_sheets(layout: &Layout, as_of: Time, zone: &Zone) -> Option<
 
 /// The warning about a text that gives the list another date.
 pub(crate) fn warning(text: &str) -> Cause {
-    cause!(
-        CaptionDate,
-        "{text:?} differs from the date given for this import, which is used"
-    )
-    .quoting(format!("{text:?}"))
+    cause!(CaptionDate, caption = format!("{text:?}"))
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.

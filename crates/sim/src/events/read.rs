@@ -201,8 +201,8 @@ pub fn read(file: &str, bytes: Vec<u8>, reading: &Reading<'_>) -> Result<EventFi
     if count == 0 {
         mistakes.add(2, "expected at least one event after the header");
     }
-    if let Some((line, message)) = reader.rounded.found() {
-        mistakes.add(line, format!("subject: {message}"));
+    if let Some((line, cause)) = reader.rounded.found() {
+        mistakes.push(line, cause.under("subject"));
     }
 
     let assumptions = reader.assumptions();

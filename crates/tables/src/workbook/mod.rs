@@ -17,7 +17,7 @@ pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
 use crate::limits::{Limits, MAX_COLUMNS, size};
 use crate::source::Record;
-use crate::{Cause, CauseKind, cause};
+use crate::{Cause, cause};
 
 /// A worksheet.
 pub(crate) struct Sheet {
@@ -78,16 +78,16 @@ fn too_large(
     }: Limits,
 ) -> Cause {
     cause!(
-        TooLarge,
-        "expected a workbook of at most {workbook_cells} cells and {} of text: save the table as CSV, or split it",
-        size(unpacked_bytes)
+        TooLargeWorkbook,
+        cells = workbook_cells,
+        size = size(unpacked_bytes)
     )
 }
 
 /// The cause for a workbook that cannot be read. An error of a library means that it is damaged.
 fn unreadable(format: &str, error: &(dyn std::error::Error + 'static)) -> Cause {
-    let kind = error.downcast_ref().map_or(CauseKind::Damaged, Cause::kind);
-    Cause::new(kind, format!("cannot read this {format} workbook: {error}"))
+    let own = error.downcast_ref::<Cause>().cloned();
+    own.unwrap_or_else(|| cause!(DamagedWorkbook, format, error))
 }
 
 impl Grid {

@@ -10,7 +10,7 @@ use super::compound::Compound;
 use super::{Grid, Position, Sheet, too_large};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
-use crate::{Cause, CauseKind};
+use crate::{Cause, cause};
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
@@ -32,10 +32,6 @@ const BIFF8: u16 = 0x0600;
 const UTF_16_CODE_PAGE: u16 = 1_200;
 
 const DAMAGED: &str = "it is damaged";
-const ENCRYPTED: Cause = Cause::fixed(
-    CauseKind::Password,
-    "it has a password: save it without one",
-);
 
 /// Reads all worksheets.
 ///
@@ -45,7 +41,7 @@ pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
     // Calamine may panic on a malformed record.
     let sheets =
         std::panic::catch_unwind(|| sheets(bytes, limits)).unwrap_or_else(|_| Err(DAMAGED.into()));
-    sheets.map_err(|error| super::unreadable("XLS or encrypted", &*error))
+    sheets.map_err(|error| super::unreadable("XLS", &*error))
 }
 
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
@@ -106,7 +102,7 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
 fn stream(bytes: &[u8]) -> Fallible<Vec<u8>> {
     let file = Compound::open(bytes).ok_or(DAMAGED)?;
     if file.has("EncryptedPackage") {
-        return Err(ENCRYPTED.into());
+        return Err(cause!(Password).into());
     }
     if !file.has("Workbook") {
         return Err("it is not from Excel 97 or later: save it as XLSX".into());
@@ -146,7 +142,7 @@ impl Globals {
                 BOF if word(0)? != BIFF8 => {
                     return Err("it is older than Excel 97: save it as XLSX".into());
                 }
-                FILE_PASS => return Err(ENCRYPTED.into()),
+                FILE_PASS => return Err(cause!(Password).into()),
                 BOUND_SHEET => {
                     globals
                         .offsets

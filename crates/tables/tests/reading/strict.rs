@@ -77,11 +77,11 @@ fn what_would_be_read_wrongly_is_named() {
     for (text, expected) in [
         (
             "",
-            "t.csv:1: expected a header with time and subject; \"time\" is missing",
+            "t.csv:1: expected a header with time, subject; \"time\" is missing",
         ),
         (
             "a\nb,subject\n1,x\n",
-            "t.csv:2: expected a header with time and subject; \"time\" is missing",
+            "t.csv:2: expected a header with time, subject; \"time\" is missing",
         ),
         (
             "time,subject,Resaon\n",

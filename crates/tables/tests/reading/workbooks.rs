@@ -172,7 +172,7 @@ fn of_two_sheets_with_the_table_the_user_chooses() -> Result<(), XlsxError> {
             second,
         ])
     };
-    assert!(refusal(book(false)?).contains("\"a\" and \"b\" have it"));
+    assert!(refusal(book(false)?).contains("\"a\", \"b\" have it"));
     let both = try_read(book(false)?, &of_sheets(&["a", "b"])).expect("a table");
     assert_eq!(both.data(), ["1 A", "2 B"]);
     let visible = read(book(true)?);

@@ -1,26 +1,92 @@
-//! Words for staff why a file or a row is not accepted.
-//!
-//! The English sentence of a cause names options of the command line, so its class selects a text
-//! from the catalogue. An unknown remark of a node is shown as it is, with identifiers masked.
+//! Words for staff why a file or a row is not accepted, and groups the rows with similar causes.
 
-mod node;
+use std::collections::{HashMap, HashSet};
 
-use interlock_i18n::{Message, msg};
-use interlock_import::{Error, Kind};
-use interlock_tables::{Cause, CauseClass, CauseKind, Place, mask_identifiers};
+use interlock_i18n::{Language, Message, msg};
+use interlock_import::{Error, Kind, RowOutcome, Rows, field_label, shown};
+use interlock_tables::{Cause, CauseKind, Place};
+use jiff::tz::TimeZone;
 
-use super::check::shown;
-use super::field;
+/// The notes on a file that say no more than the counts of rows do.
+const COUNTED: [CauseKind; 4] = [
+    CauseKind::HiddenRows,
+    CauseKind::NobodyRemoved,
+    CauseKind::RefusedRows,
+    CauseKind::SkippedLoansCount,
+];
 
-/// A cause without what is particular to one row, so that rows can be grouped by it.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Wording {
-    /// The text, and the column that it is about.
-    Known(Message, Option<Message>),
-    /// The titles of two cells that disagree.
-    Contradiction(String, String),
-    Waiting(Option<Box<Self>>),
-    Other(String),
+/// How the rows of a group are labelled, in the order in which they are listed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Fate {
+    Refused,
+    Warning,
+    Waiting,
+    Skipped,
+}
+
+/// The rows of a sheet that share a fate and a class of cause.
+pub(super) struct Group<'a> {
+    pub fate: Fate,
+    pub sheet: Option<&'a str>,
+    /// The cause of the first row.
+    pub cause: &'a Cause,
+    /// In order.
+    pub lines: Vec<u32>,
+    /// The different causes, without their details.
+    causes: HashSet<Cause>,
+}
+
+impl Fate {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Refused => "REFUSED",
+            Self::Warning => "WARNING",
+            Self::Waiting => "WAITING",
+            Self::Skipped => "SKIPPED",
+        }
+    }
+}
+
+impl Group<'_> {
+    /// Whether the first row's text is true of all. It may name lines or a time of its own.
+    pub(super) fn is_uniform(&self) -> bool {
+        let text = |cause| message(cause).text(Language::English);
+        let first = text(self.cause);
+        self.causes.iter().all(|it| text(it) == first)
+    }
+}
+
+/// Refused rows first, then the most frequent causes.
+pub(super) fn groups(rows: &Rows) -> Vec<Group<'_>> {
+    let mut groups = Vec::new();
+    let mut places = HashMap::new();
+    for remark in rows.remarks() {
+        let fate = match remark.fate {
+            RowOutcome::Refused => Fate::Refused,
+            RowOutcome::Applied | RowOutcome::Unchanged => Fate::Warning,
+            RowOutcome::Skipped if remark.cause.is(CauseKind::Waiting) => Fate::Waiting,
+            RowOutcome::Skipped => Fate::Skipped,
+        };
+        let key = (fate, remark.sheet, remark.cause.class());
+        let place = *places.entry(key).or_insert_with(|| {
+            groups.push(Group {
+                fate,
+                sheet: remark.sheet,
+                cause: remark.cause,
+                lines: Vec::new(),
+                causes: HashSet::new(),
+            });
+            groups.len() - 1
+        });
+        groups[place].lines.extend(remark.lines);
+        groups[place].causes.insert(remark.cause.general());
+    }
+
+    for group in &mut groups {
+        group.lines.sort_unstable();
+    }
+    groups.sort_by_key(|it| (it.fate, std::cmp::Reverse(it.lines.len())));
+    groups
 }
 
 /// Why a whole file is not accepted.
@@ -31,67 +97,43 @@ pub(super) fn of_file(error: &Error) -> Vec<Message> {
     errors.listed.iter().map(|it| message(&it.cause)).collect()
 }
 
+/// For a cause that names no time, such as that of a whole file.
 pub(super) fn message(cause: &Cause) -> Message {
-    Wording::of(&cause.class, cause).message()
+    in_zone(cause, &TimeZone::UTC)
 }
 
-impl Wording {
-    pub(super) fn of(class: &CauseClass, sentence: &str) -> Self {
-        if class.is_waiting {
-            let warning = sentence
-                .split_once("; ")
-                .map(|(_, rest)| Self::of_part(class, rest));
-            return Self::Waiting(warning.map(Box::new));
-        }
-        Self::of_part(class, sentence)
-    }
-
-    fn of_part(class: &CauseClass, sentence: &str) -> Self {
-        if let Some(code) = class.node_code
-            && let Some(text) = node::wording(class.kind, code, sentence)
-        {
-            // A node names the field in a label, as in `customer C-1: PHONE: expected 11 digits`.
-            return Self::Known(text, sentence.split(": ").find_map(known_field));
-        }
-        let column = match &class.place {
-            Place::Whole | Place::Lines(_) => None,
-            Place::Field(name) => known_field(name),
-            Place::Column(title) => known_field(title).or(Some(Message::verbatim(shown(title)))),
-            Place::Quoted(text) => Some(Message::verbatim(shown(text))),
-            Place::Pair(one, other) => return Self::Contradiction(shown(one), shown(other)),
-        };
-        match class.kind.wording() {
-            Some(text) => Self::Known(text, column),
-            None => Self::Other(mask_identifiers(sentence)),
-        }
-    }
-
-    pub(super) fn message(&self) -> Message {
-        match self {
-            Self::Known(text, None) => text.clone(),
-            Self::Known(text, Some(column)) => msg!(ui_import_pair, name = *column, value = *text),
-            Self::Contradiction(one, other) => msg!(ui_import_contradiction, one, other),
-            Self::Waiting(warning) => {
-                let warning = warning.as_ref().map(|it| it.message());
-                msg!(ui_import_waiting, warning)
-            }
-            Self::Other(text) => Message::verbatim(text),
-        }
-    }
+/// A sentence for each of a cause's statements.
+pub(super) fn in_zone(cause: &Cause, zone: &TimeZone) -> Message {
+    let statements = cause.statements(zone).into_iter();
+    statements
+        .map(|(place, statement)| placed(place, statement.into_sentence()))
+        .reduce(|first, next| msg!(ui_sentences, first, next))
+        .unwrap_or_else(|| Message::verbatim(""))
 }
 
-/// A note on the whole file and the lines that it is about, unless the counts of rows say the same.
-pub(super) fn note(cause: &Cause) -> Option<(Message, Option<Message>)> {
-    if cause.kind() == CauseKind::Counted {
-        return None;
-    }
-    let wording = Wording::of(&cause.class, cause);
-    // An untranslated sentence names its lines itself.
-    let lines = match (&wording, &cause.class.place) {
-        (Wording::Known(..), Place::Lines(lines)) => Some(Message::verbatim(&**lines)),
-        _ => None,
+/// A note on the whole file, unless the counts of rows say the same.
+pub(super) fn note(cause: &Cause, zone: &TimeZone) -> Option<Message> {
+    (!COUNTED.contains(&cause.kind())).then(|| in_zone(cause, zone))
+}
+
+fn placed(place: &Place, value: Message) -> Message {
+    let title = |title: &str| Message::verbatim(shown(title));
+    let name = match place {
+        Place::Whole => return value,
+        Place::Pair(one, other) => {
+            let first = msg!(
+                ui_import_contradiction,
+                one = title(one),
+                other = title(other)
+            );
+            return msg!(ui_sentences, first, next = value);
+        }
+        Place::Column(name) | Place::Identifier(name) | Place::Cell(name) => {
+            known_field(name).unwrap_or_else(|| title(name))
+        }
+        Place::Lines(lines) => Message::clone(lines),
     };
-    Some((wording.message(), lines))
+    msg!(ui_import_pair, name, value)
 }
 
 fn known_field(name: &str) -> Option<Message> {
@@ -100,7 +142,7 @@ fn known_field(name: &str) -> Option<Message> {
         .flat_map(Kind::columns);
     columns
         .find(|it| it.name.eq_ignore_ascii_case(name))
-        .map(|it| field(it.name))
+        .map(|it| field_label(it.name))
 }
 
 #[cfg(test)]

@@ -183,7 +183,7 @@ impl ImportDetails {
             let view = undo.insert(UndoPreviewView::from(preview));
             let mut effect = EffectView::from(view.measures.as_deref().unwrap_or_default());
             effect.warnings = warnings;
-            let effect = EffectSummary::new(effect);
+            let effect = EffectSummary::new(effect, &staff.locale.zone);
             // The page itself says why measures are hidden.
             undo_effect = if view.measures.is_some() {
                 Some(effect)
@@ -193,7 +193,7 @@ impl ImportDetails {
         }
         let planned = Some(&import.file.measures[..]).filter(|it| !it.is_empty());
         Ok(Self {
-            planned_effect: planned.map(EffectSummary::new),
+            planned_effect: planned.map(EffectSummary::of_changes),
             undo_effect,
             hidden_effect: hidden_effect(staff, import.file.kind.name()),
             as_of: import.file.as_of.map(|at| staff.locale.date(at)),

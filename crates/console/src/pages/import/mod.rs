@@ -212,13 +212,13 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
         )
     };
     let parser = shared.parsers.acquire_owned().await;
-    let language = staff.locale.language;
+    let locale = staff.locale.clone();
     let path = upload.path();
     let mut file = Download::new(&shared.memory, MAX_MEMORY_BYTES);
     let written = tokio::task::spawn_blocking(move || {
         let _parser = parser;
-        let reword = |cause: &interlock_tables::Cause| causes::message(cause).text(language);
-        let written = upload.with_input(|input| input.write_refused_with(&mut file, reword))?;
+        let word = |cause: &_| causes::in_zone(cause, &locale.zone).text(locale.language);
+        let written = upload.with_input(|input| input.write_refused(&mut file, word))?;
         Some(written.map(|()| file))
     });
     match written.await {

@@ -1,17 +1,17 @@
 //! The page of a plan, and of its result.
 
-use std::collections::BTreeMap;
-
 use askama::Template;
 use interlock_client::explanation::duration;
 use interlock_client::v1::Role;
 use interlock_client::view::ChangeView;
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
-use interlock_import::{Counts, Input, Kind, Measures, RowOutcome, activity, customers};
+use interlock_import::{Counts, Kind, Measures, activity, customers};
+use interlock_tables::Cause;
+use jiff::tz::TimeZone;
 
 use super::answers::Trouble;
-use super::causes::{self, Wording};
+use super::causes::{self, Fate, Group};
 use super::check::shown;
 use super::field;
 use super::job::{MapStatus, State, Upload};
@@ -31,6 +31,8 @@ const MAX_NAMED: usize = 50;
 #[derive(Default)]
 pub(super) struct Summary {
     pub counts: Counts,
+    /// The encoding in which a text file was read.
+    encoding: Option<&'static str>,
     is_plan: bool,
     is_empty: bool,
     /// The import's id at the node, once it has started.
@@ -45,14 +47,18 @@ pub(super) struct Summary {
     interruption: Vec<Message>,
     /// Each with the items that it is about.
     warnings: Vec<(Message, Option<Message>)>,
+    /// What reading and the node remark on the whole file.
+    notes: Vec<Cause>,
     remarks: Vec<Remark>,
     /// The number of rows whose remarks are not listed.
     unlisted: usize,
 }
 
 struct Remark {
-    fate: &'static str,
-    cause: Message,
+    fate: Fate,
+    cause: Cause,
+    /// The line that the cause is about, if it is only an example of those of the others.
+    example: Option<u32>,
     rows: usize,
     lines: String,
 }
@@ -67,6 +73,8 @@ struct SummaryPage<'a> {
     has_map: bool,
     summary: &'a Summary,
     effect: Message,
+    zone: &'a TimeZone,
+    notes: Vec<Message>,
     /// What has to wait for the quota, and until when.
     waiting: Vec<Message>,
     moves: Option<EffectSummary>,
@@ -97,6 +105,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
     let moves: Vec<_> = moves
         .map(|(from, to, subjects)| ChangeView { from, to, subjects })
         .collect();
+    let zone = &staff.locale.zone;
+    let notes = summary.notes.iter().filter_map(|it| causes::note(it, zone));
     staff.locale.render(&SummaryPage {
         path: upload.path(),
         version: state.version,
@@ -105,8 +115,10 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         has_map: state.map.is_confirmed(),
         effect: summary.effect(&super::hidden_effect(staff, super::kind_code(upload.kind))),
         summary,
+        zone,
+        notes: notes.collect(),
         waiting: waiting.collect(),
-        moves: (!moves.is_empty()).then(|| EffectSummary::new(&moves[..])),
+        moves: (!moves.is_empty()).then(|| EffectSummary::of_changes(&moves)),
         settings: settings(upload.kind, state),
         offers_exposure: upload.kind == Kind::Loans && staff.may(&[Role::Review]),
         has_new_map: state.map_status == MapStatus::Confirmed,
@@ -148,7 +160,9 @@ impl Summary {
         };
         let mut summary = Self::applied(plan);
         // The rest waits for the node, not for the quota.
-        summary.remarks.retain(|remark| remark.fate == "REFUSED");
+        summary
+            .remarks
+            .retain(|remark| remark.fate == Fate::Refused);
         Self {
             interruption: vec![trouble.message(), left],
             remaining: None,
@@ -168,18 +182,17 @@ impl Summary {
             Plan::Activity(plan) => self.activity(plan),
         }
         let input = plan.input();
-        self.warnings.extend(
-            input
-                .gaps
-                .iter()
-                .chain(&input.warnings)
-                .filter_map(causes::note),
-        );
+        self.notes = input.gaps.iter().chain(&input.warnings).cloned().collect();
         self.counts = input.rows.counts();
+        self.encoding = input.layout.encoding;
         self.import = input.import_id();
-        self.remarks = remarks(input);
-        let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
-        self.unlisted = unlisted.map(|remark| remark.rows).sum();
+
+        let groups = causes::groups(&input.rows);
+        let (listed, unlisted) = groups.split_at(groups.len().min(MAX_REMARKS));
+        let has_sheets = input.layout.sheets.len() > 1;
+        let remark = |it: &Group<'_>| Remark::of(it, if has_sheets { it.sheet } else { None });
+        self.remarks = listed.iter().map(remark).collect();
+        self.unlisted = unlisted.iter().map(|it| it.lines.len()).sum();
     }
 
     fn loans(&mut self, plan: &loans::Plan) {
@@ -341,40 +354,28 @@ impl Summary {
     }
 }
 
-/// The rows that share a fate and a reason: refused ones first, then the most frequent.
-fn remarks(input: &Input) -> Vec<Remark> {
-    const FATES: [&str; 4] = ["REFUSED", "WARNING", "WAITING", "SKIPPED"];
-    let has_sheets = input.layout.sheets.len() > 1;
-    let mut groups = BTreeMap::<_, Vec<u32>>::new();
-    for remark in input.rows.remarks() {
-        let cause = Wording::of(remark.class, remark.cause);
-        let rank = match remark.fate {
-            RowOutcome::Refused => 0,
-            RowOutcome::Applied | RowOutcome::Unchanged => 1,
-            RowOutcome::Skipped if remark.class.is_waiting => 2,
-            RowOutcome::Skipped => 3,
-        };
-        let sheet = if has_sheets { remark.sheet } else { None };
-        groups
-            .entry((rank, cause, sheet))
-            .or_default()
-            .extend(remark.lines);
-    }
-    let mut groups: Vec<_> = groups.into_iter().collect();
-    groups.sort_by_key(|((rank, ..), lines)| (*rank, usize::MAX - lines.len()));
-    let remark = |((rank, cause, sheet), mut lines): ((usize, Wording, Option<&str>), Vec<u32>)| {
-        lines.sort_unstable();
+impl Remark {
+    fn of(group: &Group<'_>, sheet: Option<&str>) -> Self {
+        let lines = &group.lines;
         let first: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
         let sheet = sheet.map(|name| shown(name) + ": ").unwrap_or_default();
         let more = if lines.len() > MAX_LINES { ", …" } else { "" };
-        Remark {
-            fate: FATES[rank],
-            cause: cause.message(),
+        Self {
+            fate: group.fate,
+            cause: group.cause.general(),
+            example: (!group.is_uniform()).then(|| lines[0]),
             rows: lines.len(),
             lines: format!("{sheet}{}{more}", first.join(", ")),
         }
-    };
-    groups.into_iter().map(remark).collect()
+    }
+
+    fn message(&self, zone: &TimeZone) -> Message {
+        let cause = causes::in_zone(&self.cause, zone);
+        match self.example {
+            Some(line) => msg!(ui_import_remark_example, line, cause),
+            None => cause,
+        }
+    }
 }
 
 /// The answers and the columns that the plan rests on.

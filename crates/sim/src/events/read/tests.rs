@@ -267,7 +267,7 @@ fn holds_of_any(text: &[u8]) {
                 for error in errors.listed {
                     let line = usize::try_from(error.line).unwrap_or(usize::MAX);
                     assert!((1..=last).contains(&line), "line {line} of {last}: {error}");
-                    assert!(!error.cause.is_empty());
+                    assert!(!error.cause.is_none());
                 }
             }
         }

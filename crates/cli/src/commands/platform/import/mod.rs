@@ -154,7 +154,9 @@ impl ImportArgs {
         }
 
         match &self.refused {
-            Some(path) => replace(path, |out| input.write_refused(out).map_err(failure))?,
+            Some(path) => replace(path, |out| {
+                input.write_refused(out, view::wording()).map_err(failure)
+            })?,
             None if counts.refused > 0 => {
                 say("--refused FILE saves the refused rows for correction");
             }

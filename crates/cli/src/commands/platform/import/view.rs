@@ -3,11 +3,13 @@
 use std::fmt;
 
 use interlock_import::{Counts, Input, Measures, Remark, RowOutcome};
+use interlock_tables::{Cause, CauseKind};
 use serde::Serialize;
 
 use super::Summary;
+use crate::language;
 use crate::output::{counted, printable};
-use crate::times::localised;
+use crate::times::reader_zone;
 
 /// How many refused rows, and how many other causes, are named in text. JSON has all.
 const MAX_NAMED: usize = 20;
@@ -25,7 +27,7 @@ pub(super) struct Outcome<'a, C> {
     rows: Counts,
     remarks: Vec<Remark<'a>>,
     measures: Option<&'a Measures>,
-    warnings: Vec<&'a str>,
+    warnings: Vec<String>,
     file: FileView<'a>,
 }
 
@@ -36,7 +38,7 @@ struct FileView<'a> {
     separator: Option<char>,
     time_zone: String,
     sheets: Vec<SheetView<'a>>,
-    gaps: Vec<&'a str>,
+    gaps: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -74,7 +76,7 @@ impl<'a, C> Outcome<'a, C> {
             rows,
             remarks: input.rows.remarks(),
             measures: *measures,
-            warnings: input.warnings.iter().map(|it| &*it.sentence).collect(),
+            warnings: input.warnings.iter().map(Cause::to_string).collect(),
             file: FileView::of(input),
         }
     }
@@ -104,7 +106,7 @@ impl<'a> FileView<'a> {
             separator: input.layout.separator,
             time_zone: input.zone().to_string(),
             sheets: sheets.collect(),
-            gaps: input.gaps.iter().map(|it| &*it.sentence).collect(),
+            gaps: input.gaps.iter().map(Cause::to_string).collect(),
         }
     }
 }
@@ -138,7 +140,7 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             separator,
             time_zone,
             sheets,
-            gaps,
+            ..
         } = FileView::of(input);
         let encoding = encoding.map(|it| format!(", {it}")).unwrap_or_default();
         let separator = separator
@@ -180,8 +182,8 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             }
         }
 
-        gaps.iter()
-            .try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(gap)))
+        let mut gaps = input.gaps.iter().map(wording());
+        gaps.try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(&gap)))
     }
 }
 
@@ -199,8 +201,16 @@ pub(super) fn rows(
     )
 }
 
+/// Words causes in the reader's language and time zone.
+pub(super) fn wording() -> impl Fn(&Cause) -> String {
+    let language = language::of_reader();
+    let zone = reader_zone();
+    move |cause| cause.text(language, &zone)
+}
+
 /// Skipped rows and warnings by cause, then each refused row, then the warnings about the whole import.
 pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
+    let word = wording();
     let has_sheets = input.layout.sheets.len() > 1;
     let place = |sheet: Option<&str>, line: u32| match sheet {
         Some(sheet) if has_sheets => format!("{}:{line}: sheet {sheet:?}", input.name()),
@@ -218,7 +228,6 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
         cause,
         sheet,
         lines,
-        ..
     } in others.iter().take(MAX_NAMED)
     {
         let label = if *fate == RowOutcome::Skipped {
@@ -227,8 +236,9 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
             "warning"
         };
         text.push(format!(
-            "{}: {label}: {cause}{}",
+            "{}: {label}: {}{}",
             place(*sheet, lines[0]),
+            word(cause),
             also(&lines[1..])
         ));
     }
@@ -242,16 +252,12 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
             .map(move |line| (remark.sheet, *line, remark.cause))
     });
     let mut first: Vec<_> = first.collect();
-    first.sort_unstable();
-    text.extend(first.iter().take(MAX_NAMED).map(|(sheet, line, cause)| {
-        format!(
-            "{}: {cause}",
-            place(
-                sheet.filter(|it| !cause.contains(&format!("sheet {it:?}"))),
-                *line
-            )
-        )
-    }));
+    first.sort_by_key(|(sheet, line, _)| (*sheet, *line));
+    for (sheet, line, cause) in first.into_iter().take(MAX_NAMED) {
+        let names_sheet = cause.kind() == CauseKind::OtherSheet;
+        let sheet = if names_sheet { None } else { sheet };
+        text.push(format!("{}: {}", place(sheet, line), word(cause)));
+    }
 
     unnamed += refused
         .iter()
@@ -266,11 +272,9 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
         input
             .warnings
             .iter()
-            .map(|warning| format!("warning: {warning}")),
+            .map(|warning| format!("warning: {}", word(warning))),
     );
-    text.iter()
-        .map(|line| printable(&localised(line)))
-        .collect()
+    text.iter().map(|line| printable(line)).collect()
 }
 
 fn also(lines: &[u32]) -> String {

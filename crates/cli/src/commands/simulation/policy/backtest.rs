@@ -20,7 +20,7 @@ use interlock_record::{Country, Measure, MemberId, Time};
 use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::Coverage;
-use interlock_tables::{Mistakes, Zone};
+use interlock_tables::{CauseKind, Mistakes, Zone};
 use serde::Serialize;
 
 use self::maps::{ListFile, MapArgs};
@@ -266,7 +266,11 @@ impl BacktestCommand {
             lists.add((lender, as_of), list.states(), named.minimum, &mut refused);
             if let Err(rows) = refused.or(()) {
                 rows.to_string().lines().for_each(say);
-                let advice = if rows.listed.iter().any(|it| it.cause.expects_chinese_id()) {
+                let may_be_foreign = rows
+                    .listed
+                    .iter()
+                    .any(|it| it.cause.is(CauseKind::NotChineseId));
+                let advice = if may_be_foreign {
                     ". If their numbers are another country's, pass --country"
                 } else {
                     ""

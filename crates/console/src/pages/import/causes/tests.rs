@@ -1,11 +1,12 @@
-//! Real files give the right kinds of cause, and kinds and codes select the texts.
+//! Real files give the right kinds of cause, which pages word and group.
 
-use interlock_client::v1::DiagnosticCode as Code;
-use interlock_client::{IdType, Language, Measure};
+use interlock_client::v1::{Diagnostic, DiagnosticCode as Code};
+use interlock_client::{IdType, Measure};
 use interlock_import::loans::{LoanList, Options};
 use interlock_import::{Map, NodeContext, Source};
 use interlock_record::{Country, NEWEST_RULES, normalise};
-use interlock_tables::Zone;
+use interlock_tables::{Zone, cause};
+use interlock_wire::Diagnose;
 
 use super::*;
 
@@ -42,7 +43,7 @@ fn an_unreadable_optional_grant_date_gets_a_warning() {
     ));
     let rows = list.expect("a table").input.rows;
     assert_eq!(
-        (rows.counts().applied, rows.remarks()[0].class.kind),
+        (rows.counts().applied, rows.remarks()[0].cause.kind()),
         (1, CauseKind::UnreadGrant)
     );
 }
@@ -53,7 +54,7 @@ fn an_unusable_application_is_recognised() {
         "loan,id_number,days_overdue,application\nL,{ID},5,#REF!\n"
     ));
     let rows = list.expect("a table").input.rows;
-    assert_eq!(rows.remarks()[0].class.kind, CauseKind::BadApplication);
+    assert_eq!(rows.remarks()[0].cause.kind(), CauseKind::BadApplication);
 }
 
 #[test]
@@ -70,20 +71,24 @@ fn the_readers_causes_for_rows_have_their_kinds() {
         ("L,ID,settled,5,", CauseKind::Contradiction),
         ("L,ID,overdue,0,", CauseKind::Contradiction),
         ("L,ID,overdue,5,2026-01-01", CauseKind::Contradiction),
-        ("L,ID,,0,2026-02-31", CauseKind::BadDate),
+        ("L,ID,,0,2026-02-31", CauseKind::ImpossibleDate),
         ("L,ID,,0,ID", CauseKind::HasIdentifier),
         ("L,ID,,5", CauseKind::Fields),
         ("L,ID,,5,\nL,ID,,6,", CauseKind::Disagree),
         ("L,ID,,5,\nL,ID,,5,", CauseKind::Repeated),
         ("L,ID,,5,\nL,ID,,x,", CauseKind::InDoubt),
-        ("L,ID,,5,\n合计,,,,", CauseKind::NotData),
+        ("L,ID,,5,\n合计,,,,", CauseKind::SkippedTotal),
     ] {
         let text = format!(
             "loan,id_number,status,days_overdue,closed_at\n{}\n",
             rows.replace("ID", ID)
         );
         let list = read(text).expect("a table");
-        assert_eq!(list.input.rows.remarks()[0].class.kind, expected, "{rows}");
+        assert_eq!(
+            list.input.rows.remarks()[0].cause.kind(),
+            expected,
+            "{rows}"
+        );
     }
 }
 
@@ -142,9 +147,7 @@ fn causes_name_the_columns_of_the_file_in_chinese() {
         ));
         let text = format!("a,b,逾期天数,{title}\nL,{ID},0,{cell}\n");
         let list = read_with(text, &map).expect("a table");
-        let text = Wording::of(list.input.rows.remarks()[0].class, "reworded")
-            .message()
-            .text(Language::Chinese);
+        let text = message(list.input.rows.remarks()[0].cause).text(Language::Chinese);
         assert!(text.starts_with(expected), "{text}");
     }
 }
@@ -205,148 +208,83 @@ fn a_cell_that_looks_like_a_cause_does_not_change_the_text() {
         "loan,id_number,days_overdue\nL,{ID},did you mean\n"
     ))
     .expect("a table");
-    assert_eq!(list.input.rows.remarks()[0].class.kind, CauseKind::BadDays);
+    assert_eq!(
+        list.input.rows.remarks()[0].cause.kind(),
+        CauseKind::BadDays
+    );
 }
 
-fn of_node(code: Code, sentence: &str) -> Cause {
-    Cause::of_node(sentence.to_owned(), code.into())
-}
-
-#[test]
-fn a_nodes_code_decides_and_phrases_fill_the_gaps() {
-    for (code, sentence, expected) in [
-        (Code::LoanFlagWaits, "reworded", msg!(ui_cause_flag_waits)),
-        (
-            Code::NoWeight,
-            "a later report is stored",
-            msg!(ui_cause_no_weight),
-        ),
-        (
-            Code::Unspecified,
-            "a later report is stored",
-            msg!(ui_cause_superseded),
-        ),
-        (
-            Code::NoWeight,
-            "x; also, several ID numbers are",
-            msg!(ui_cause_several_ids),
-        ),
-        (
-            Code::LoanConflict,
-            "it has been corrected since",
-            msg!(ui_cause_corrected_since),
-        ),
-        (Code::LoanConflict, "reworded", msg!(ui_cause_conflict)),
-        (Code::InvalidField, ID, Message::verbatim("999****016")),
-    ] {
-        assert_eq!(message(&of_node(code, sentence)), expected, "{sentence}");
-    }
+fn of_node(diagnostic: Diagnostic) -> Cause {
+    Cause::of_diagnostic(diagnostic.code, diagnostic.args)
 }
 
 #[test]
-fn an_invalid_identifier_reads_the_same_from_the_reader_and_from_any_node() {
-    for (id_type, value, code) in [
-        (
-            IdType::IdNumber,
-            "999999199001010017",
-            Code::IdentifierCheckDigit,
-        ),
-        (IdType::IdNumber, "99999919900101", Code::IdentifierLength),
-        (
-            IdType::IdNumber,
-            "99999919900101a016",
-            Code::IdentifierCharacter,
-        ),
-        (IdType::BankCard, "62220212", Code::IdentifierLength),
+fn an_invalid_identifier_reads_the_same_from_the_reader_and_from_the_node() {
+    for (id_type, value) in [
+        (IdType::IdNumber, "999999199001010017"),
+        (IdType::IdNumber, "99999919900101"),
+        (IdType::IdNumber, "99999919900101a016"),
+        (IdType::BankCard, "62220212"),
+        (IdType::Passport, "123456789"),
     ] {
-        let own = Cause::from(normalise(id_type, value, NEWEST_RULES).expect_err("invalid"));
-        for code in [code, Code::Unspecified] {
-            assert_eq!(
-                message(&of_node(code, &format!("customer C-1: {own}"))),
-                message(&own)
-            );
+        let error = normalise(id_type, value, NEWEST_RULES).expect_err("invalid");
+        let node = of_node(error.diagnostic()).at(Place::Identifier(id_type.name().into()));
+        let own = Cause::from(error);
+        assert_eq!(own.to_string(), node.to_string());
+        for language in Language::ALL {
+            assert_eq!(message(&own).text(language), message(&node).text(language));
         }
     }
 }
 
 #[test]
-fn a_waiting_row_shows_its_most_important_warning() {
-    for (kind, code, warning) in [
-        (
-            CauseKind::HistoryAdded,
-            Code::LoanSuperseded,
-            msg!(ui_cause_history_added),
-        ),
-        (
-            CauseKind::HistoryAdded,
-            Code::LoanHistoryWaits,
-            msg!(ui_cause_history_waits),
-        ),
-        (
-            CauseKind::Relief,
-            Code::OverQuotaHeld,
-            msg!(ui_cause_relief),
-        ),
-        (
-            CauseKind::Relief,
-            Code::LoanFlagWaits,
-            msg!(ui_cause_flag_waits),
-        ),
-        (CauseKind::Node, Code::Unspecified, Message::verbatim("odd")),
-    ] {
-        let mut cause = of_node(code, "waiting; odd");
-        cause.class.kind = kind;
-        cause.class.is_waiting = true;
-        assert_eq!(
-            message(&cause),
-            msg!(ui_import_waiting, warning = Some(warning))
-        );
-    }
-}
-
-#[test]
-fn notes_keep_their_lines_and_do_not_repeat_the_counts() {
-    let cause = of_node(Code::ActionKept, "reworded").at(Place::Lines("line 2".into()));
-    assert_eq!(
-        note(&cause),
-        Some((
-            msg!(ui_cause_action_kept),
-            Some(Message::verbatim("line 2"))
+fn a_waiting_row_shows_every_warning_in_the_members_time_zone_and_no_option() {
+    let cause = cause!(Waiting)
+        .and(&of_node(
+            Code::LoanSuperseded.with("at", "2026-12-24T10:30:00Z"),
         ))
-    );
-    let list = read(format!("loan,id_number,days_overdue\nL,{ID}\n")).expect("a table");
-    assert_eq!(note(&list.input.gaps[0]), None);
+        .and(&of_node(Code::LoanNotShared.into()))
+        .advise(msg!(advice_later_as_of));
+    let shown = in_zone(&cause, &TimeZone::fixed(jiff::tz::offset(8)));
+    for language in Language::ALL {
+        let text = shown.text(language);
+        assert!(
+            text.starts_with(&msg!(cause_waiting).sentence(language)),
+            "{text}"
+        );
+        assert!(text.contains("2026-12-24T18:30:00+08"), "{text}");
+        assert!(
+            text.ends_with(&msg!(diagnostic_loan_not_shared).sentence(language)),
+            "{text}"
+        );
+        assert!(!text.contains("--"), "{text}");
+    }
 }
 
 #[test]
-fn the_nodes_sentences_that_share_a_code_are_told_apart() {
-    let source = include_str!("../../../../../node/src/services/loans/outcome.rs");
-    for (caveat, code, expected) in [
-        (
-            "OtherBorrower",
-            Code::LoanPastMismatch,
-            msg!(ui_cause_past_mismatch),
-        ),
-        (
-            "UnconfirmedBorrower",
-            Code::LoanNeedsConfirmation,
-            msg!(ui_cause_unconfirmed_borrower),
-        ),
-        (
-            "NothingCorrected(Some(at))",
-            Code::LoanNothingCorrected,
-            msg!(ui_cause_nothing_corrected),
-        ),
-        (
-            "AlreadyCorrected",
-            Code::LoanConflict,
-            msg!(ui_cause_corrected_since),
-        ),
-    ] {
-        let (_, arm) = source
-            .split_once(&format!("::{caveat} => ("))
-            .expect(caveat);
-        let sentence = arm.split("LoanCaveat::").next().expect("a sentence");
-        assert_eq!(message(&of_node(code, sentence)), expected);
-    }
+fn a_nodes_sentence_is_shown_with_identifiers_masked() {
+    let text = message(&cause!(Node, sentence = ID)).text(Language::English);
+    assert_eq!(text, "999****016.");
+}
+
+#[test]
+fn rows_are_grouped_whatever_their_cells_and_lines() {
+    let rows = "A,ID,x\nB,ID,y\nC,ID,z\nD,ID,1\nD,ID,2\nE,ID,1\nE,ID,2\n".replace("ID", ID);
+    let list = read(format!("loan,id_number,days_overdue\n{rows}")).expect("a table");
+    let groups = groups(&list.input.rows);
+    let found: Vec<_> = groups
+        .iter()
+        .map(|it| (it.cause.kind(), &it.lines[..], it.is_uniform()))
+        .collect();
+    let expected = [
+        (CauseKind::Disagree, &[5, 6, 7, 8][..], false),
+        (CauseKind::BadDays, &[2, 3, 4][..], true),
+    ];
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn notes_do_not_repeat_the_counts() {
+    let list = read(format!("loan,id_number,days_overdue\nL,{ID}\n")).expect("a table");
+    assert_eq!(note(&list.input.gaps[0], &TimeZone::UTC), None);
 }

@@ -82,7 +82,10 @@ impl fmt::Display for Screen<'_> {
 
         let questions = draft.questions();
         if questions.is_empty() {
-            let cause = draft.problem.as_ref().map(|it| it.error.cause.text(&zone));
+            let cause = draft
+                .problem
+                .as_ref()
+                .map(|it| it.error.cause.text(English, &zone));
             write_list(f, "The file cannot be read in this way", cause)?;
         }
         write_list(f, "Questions", questions.iter().map(question))?;

@@ -108,6 +108,22 @@ fn the_build_rejects_a_code_without_an_entry() {
     );
 }
 
+#[test]
+fn only_the_advice_of_a_cause_names_an_option_or_a_command() {
+    for source in [
+        include_str!("../catalogue/causes.en.ftl"),
+        include_str!("../catalogue/causes.zh.ftl"),
+    ] {
+        let is_advice = |line: &str| line.starts_with("advice_") || line.contains(".advice =");
+        for line in source.lines().filter(|line| !is_advice(line)) {
+            assert!(
+                !line.contains("--") && !line.contains("interlock "),
+                "{line}"
+            );
+        }
+    }
+}
+
 /// The workspace's Rust files and templates, without tests and comment lines.
 fn sources() -> Vec<(PathBuf, String)> {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -94,7 +94,11 @@ fn only_api_name(argument: &str) -> String {
     let is_name = argument
         .bytes()
         .all(|it| it.is_ascii_uppercase() || it == b'_');
-    if is_name { argument } else { "" }.to_owned()
+    if is_name {
+        argument.to_owned()
+    } else {
+        String::new()
+    }
 }
 
 impl fmt::Display for Cause {

@@ -4,7 +4,7 @@ use interlock_i18n::Language;
 use interlock_tables::{Cause, CauseKind, mask_identifiers};
 use jiff::tz::TimeZone;
 
-use crate::items::{ItemId, Items};
+use crate::read::items::{ItemId, Items};
 use crate::{RowOutcome, Rows};
 
 /// How many rows are shown only for their codes, and how many for different refusals.

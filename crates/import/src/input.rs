@@ -8,14 +8,14 @@ use interlock_tables::{
 };
 use interlock_wire::v1::EffectWarning;
 
-use crate::field::Field;
-use crate::items::{Identifier, Items, Text, hash};
-use crate::mapping::{Column, ImportDate, Mapping};
+use crate::map::field::Field;
 use crate::node::MAX_BATCH;
-use crate::reader::{Reader, Unusable, Usable};
-use crate::rows::RowId;
-use crate::session::Session;
-use crate::vocabulary::list_date::check_sheets;
+use crate::read::items::{Identifier, Items, Text, hash};
+use crate::read::prose::list_date::check_sheets;
+use crate::read::reader::{Reader, Unusable, Usable};
+use crate::read::rows::RowId;
+use crate::read::{Column, ImportDate, Mapping};
+use crate::send::session::Session;
 use crate::{
     Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, guess,
 };

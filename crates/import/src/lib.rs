@@ -1,62 +1,49 @@
-//! Imports a lender's tables into its node, in three steps.
+//! Imports a lender's tables into its node. The folders are the steps:
 //!
-//! 1. **Read** a [`Source`] with a [`Map`]. This needs no node, and gives an [`Input`] that accounts
-//!    for every row and column.
-//! 2. **Plan**: ask the node what would change. Nothing is written.
-//! 3. **Apply** the plan. After an error, importing the same file again is safe.
+//! 1. `guess` completes a map that nobody has confirmed, and shows it to a person as a [`Draft`].
+//!    The vocabulary of titles and codes is private to it.
+//! 2. `map` says how a file is read: a [`Map`] gives each title a field, and each code a meaning.
+//!    Only a file with our own titles and codes is imported without a confirmed one.
+//! 3. `read` turns the rows of a [`Source`] into typed fields, by the map. This needs no node, and
+//!    gives an [`Input`] that accounts for every row and column.
+//! 4. `send` takes batches to the node: first as a plan, which writes nothing, and then to apply
+//!    it. After an error, importing the same file again is safe.
 //!
-//! A [`Draft`] shows beforehand how a file would be read, so that a person can confirm its map. Its
-//! guesses come from the `vocabulary`. Only a file with our own titles and codes is read without a
-//! confirmed map. `mapping` turns titles and codes into typed fields, and the readers and their checks
-//! see only those fields.
-//!
-//! [`customers`], [`activity`] and [`loans`] each have these steps. Reading blocks the thread. The
-//! crate prints nothing and reads neither the environment nor a clock.
+//! [`customers`], [`activity`] and [`loans`] say what the fields of their rows mean, and which calls
+//! they need. Reading blocks the thread. The crate prints nothing and reads neither the environment
+//! nor a clock.
 
-mod borrower;
-mod checks;
-mod code;
-mod draft;
 mod error;
 mod examples;
-mod field;
 mod guess;
 mod input;
-mod items;
-mod kind;
 mod map;
-mod mapping;
-mod measures;
 mod node;
-mod notation;
-mod pipeline;
 mod progress;
-mod reader;
+mod read;
 mod refused;
-mod rows;
-mod session;
-mod source;
-mod status;
-mod vocabulary;
+mod send;
 
 pub mod activity;
 pub mod customers;
 pub mod loans;
 
-pub use code::{BLANK, CodeMeaning, Status};
-pub use draft::{Choice, Control, Draft, Entry, EntryId, Round, Section, field_label, shown};
 pub use error::Error;
 pub use examples::Example;
+pub use guess::draft::{
+    Choice, Control, Draft, Entry, EntryId, Round, Section, field_label, shown,
+};
 pub use input::Input;
-pub use kind::Kind;
+pub use map::code::{BLANK, CodeMeaning, Status};
+pub use map::kind::Kind;
 pub use map::{Map, SavedMap, Setting, TermKind};
-pub use mapping::Guesses;
-pub use measures::Measures;
 pub use node::NodeContext;
 pub use progress::{OnProgress, Progress, Stage};
-pub use rows::{Counts, Remark, RowOutcome, Rows};
-pub use session::{PendingImport, file_digest};
-pub use source::Source;
+pub use read::Guesses;
+pub use read::rows::{Counts, Remark, RowOutcome, Rows};
+pub use read::source::Source;
+pub use send::measures::Measures;
+pub use send::session::{PendingImport, file_digest};
 
 #[cfg(test)]
 mod tests;

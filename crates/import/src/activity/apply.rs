@@ -9,11 +9,11 @@ use interlock_wire::v1::{self, StatementEffect};
 use tonic::Code;
 
 use super::{Changes, Plan};
-use crate::items::ItemId;
 use crate::node::{MAX_BATCH, node_cause, one_each};
-use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
-use crate::session::{BatchRequest, item_tree};
+use crate::read::items::ItemId;
+use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
+use crate::send::session::{BatchRequest, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 impl Plan {

@@ -16,8 +16,8 @@ use interlock_wire::{timestamp, v1};
 use serde::Serialize;
 
 use self::read::{Activity, ActivityReader};
-use crate::items::{ItemId, Items, subjects};
-use crate::session::is_imported;
+use crate::read::items::{ItemId, Items, subjects};
+use crate::send::session::is_imported;
 use crate::{
     Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Status, examples,
 };

@@ -8,10 +8,10 @@ use interlock_tables::{Cause, cause};
 use interlock_wire::v1::{self, ActivityState, subject::By};
 
 use super::Plan;
-use crate::items::ItemId;
 use crate::node::{MAX_BATCH, node_cause, one_each, refused_cell};
-use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
+use crate::read::items::ItemId;
+use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 impl Plan {

@@ -3,13 +3,13 @@
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
 use interlock_tables::{Cause, cause};
 
-use crate::borrower::IdentifierUse;
-use crate::field::{Field, Qualifier};
-use crate::items::{Identifier, Text, sort_by_preference};
-use crate::mapping::Fields;
-use crate::reader::{Reader, Unusable, Usable};
-use crate::rows::RowId;
-use crate::status::{Ending, quoted};
+use crate::map::field::{Field, Qualifier};
+use crate::read::Fields;
+use crate::read::borrower::IdentifierUse;
+use crate::read::items::{Identifier, Text, sort_by_preference};
+use crate::read::reader::{Reader, Unusable, Usable};
+use crate::read::rows::RowId;
+use crate::read::status::{Ending, quoted};
 use crate::{Error, Kind, Status};
 
 /// What a row says.

@@ -13,11 +13,11 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use self::read::{CustomerReader, Mismatch, merge, refusal};
-use crate::items::{ItemId, Items, subjects};
 use crate::node::{MAX_BATCH, node_cause, refused_cell};
-use crate::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::progress::Meter;
-use crate::session::{BatchRequest as _, PendingImport, find_pending};
+use crate::read::items::{ItemId, Items, subjects};
+use crate::send::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
+use crate::send::session::{BatchRequest as _, PendingImport, find_pending};
 use crate::{
     Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Stage, examples,
 };

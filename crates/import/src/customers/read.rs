@@ -4,12 +4,12 @@ use interlock_record::{Country, has_id_number};
 use interlock_tables::{Cause, Detail, cause, has_foreign_number};
 
 use crate::Kind;
-use crate::borrower::IdentifierUse;
-use crate::field::Field;
-use crate::items::{ItemId, Items, Text};
-use crate::mapping::Fields;
-use crate::reader::{Reader, Unusable, Usable};
-use crate::rows::RowId;
+use crate::map::field::Field;
+use crate::read::Fields;
+use crate::read::borrower::IdentifierUse;
+use crate::read::items::{ItemId, Items, Text};
+use crate::read::reader::{Reader, Unusable, Usable};
+use crate::read::rows::RowId;
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
 const MAX_IDENTIFIERS: usize = 64;

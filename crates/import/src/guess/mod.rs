@@ -1,12 +1,15 @@
 //! Guesses what an unconfirmed map leaves open. Only this step knows the vocabulary.
 
+pub(crate) mod draft;
+mod vocabulary;
+
 use std::collections::BTreeMap;
 
 use interlock_tables::{Checks, Column, ColumnUsage, Table};
 
-use crate::field::Field;
+use self::vocabulary::{columns, hints, titles, values};
+use crate::map::field::Field;
 use crate::map::{ColumnMap, SheetMap};
-use crate::vocabulary::{columns, hints, titles, values};
 use crate::{Kind, Map};
 
 /// How each sheet of a table is read: as the map says and, unless that is confirmed, as the titles

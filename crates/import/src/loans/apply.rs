@@ -13,10 +13,12 @@ use interlock_wire::{time, timestamp};
 use super::plan::{code, history_waits};
 use super::{Plan, Queued, Quota, Remaining, Turn};
 use crate::node::{MAX_BATCH, one_each};
-use crate::pipeline::{batch_timeout, send_together};
 use crate::progress::Meter;
-use crate::session::{BatchRequest as _, PendingImport, find_pending, import_states, item_tree};
-use crate::status::DAY;
+use crate::read::status::DAY;
+use crate::send::pipeline::{batch_timeout, send_together};
+use crate::send::session::{
+    BatchRequest as _, PendingImport, find_pending, import_states, item_tree,
+};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// How many reports are sent before the progress and the use of the quota are updated.

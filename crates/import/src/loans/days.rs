@@ -7,9 +7,9 @@ use interlock_tables::{Cause, cause};
 use super::read::MONTH;
 use super::signs::GRACE;
 use crate::Status;
-use crate::field::{Field, Qualifier};
-use crate::mapping::{Cell, Fields, Stated, contradiction};
-use crate::status::quoted;
+use crate::map::field::{Field, Qualifier};
+use crate::read::status::quoted;
+use crate::read::{Cell, Fields, Stated, contradiction};
 
 /// The days overdue on `as_of`. `stated` is the status column's value, and `status` that of the whole row.
 /// `has_due_dates` is [`Map::has_due_dates`](crate::Map::has_due_dates).

@@ -10,10 +10,10 @@ use interlock_wire::v1::LoanStatus;
 use super::read::Loan;
 use super::write_offs::unpaid_sum;
 use crate::Input;
-use crate::field::{Field, Qualifier};
-use crate::items::Items;
-use crate::mapping::{Cell, Fields};
-use crate::notation::Unit;
+use crate::map::field::{Field, Qualifier};
+use crate::map::notation::Unit;
+use crate::read::items::Items;
+use crate::read::{Cell, Fields};
 
 /// An amount of 100, in hundredths. Hardly any loan is smaller in yuan, and few personal loans are
 /// larger in units of 10,000 yuan (万元).

@@ -7,9 +7,9 @@ use interlock_wire::timestamp;
 use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus};
 
 use super::Plan;
-use crate::items::ItemId;
 use crate::node::MAX_BATCH;
-use crate::rows::RowId;
+use crate::read::items::ItemId;
+use crate::read::rows::RowId;
 use crate::{Error, RowOutcome};
 
 impl Plan {

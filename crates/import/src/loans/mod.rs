@@ -42,10 +42,10 @@ pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use crate::examples::pick;
-use crate::field::Field;
-use crate::items::{ItemId, Items, subjects};
 pub use crate::map::Sharing;
-use crate::rows::RowId;
+use crate::map::field::Field;
+use crate::read::items::{ItemId, Items, subjects};
+use crate::read::rows::RowId;
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 /// The options of an import, which apply to all rows.

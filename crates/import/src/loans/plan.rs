@@ -12,11 +12,11 @@ use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStat
 
 use super::standing::StandingFlags;
 use super::{Changes, Class, Loan, LoanList, Options, Plan, Queued, Turn};
-use crate::items::ItemId;
 use crate::node::{node_cause, node_cause_without, one_each, refused_cell};
-use crate::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::progress::Meter;
-use crate::session::is_imported;
+use crate::read::items::ItemId;
+use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
+use crate::send::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 
 /// A monthly list of this age has been followed by a newer one, so it is probably a past list.

@@ -4,8 +4,8 @@
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
-use crate::field::Field;
-use crate::mapping::Fields;
+use crate::map::field::Field;
+use crate::read::Fields;
 
 /// Whether a field must be readable in a row with this status, which is not overdue or written off.
 pub(super) fn is_needed(field: Field, status: LoanStatus, row: &Fields<'_>) -> bool {

@@ -12,11 +12,11 @@ use interlock_wire::v1::{LoanResult, LoanStatus};
 use super::details::exact;
 use super::write_offs::unpaid_sum;
 use super::{Amounts, LoanList, Plan};
-use crate::field::Field;
-use crate::items::ItemId;
-use crate::mapping::{Cell, Fields};
+use crate::map::field::Field;
 use crate::node::{MAX_BATCH, one_each};
-use crate::rows::RowId;
+use crate::read::items::ItemId;
+use crate::read::rows::RowId;
+use crate::read::{Cell, Fields};
 use crate::{Error, RowOutcome};
 
 /// The row without the sums that the node would judge in a report with this status; `None` if it

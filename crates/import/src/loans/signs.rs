@@ -6,8 +6,8 @@ use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::Claim;
-use crate::field::{Field, Qualifier};
-use crate::mapping::{Cell, Fields};
+use crate::map::field::{Field, Qualifier};
+use crate::read::{Cell, Fields};
 
 /// For this long after a due date, lenders may still count 0 days overdue.
 pub(super) const GRACE: Span = Span::from_days(5);

@@ -6,9 +6,9 @@ use interlock_tables::{Cause, cause};
 
 use super::details::exact;
 use crate::Status;
-use crate::code::Fact;
-use crate::field::Field;
-use crate::mapping::{Cell, Fields, Stated, contradiction};
+use crate::map::code::Fact;
+use crate::map::field::Field;
+use crate::read::{Cell, Fields, Stated, contradiction};
 
 /// The unpaid part of the written-off sum, in hundredths: 0 if the row has none, and `None` if it is unclear.
 pub(super) fn unpaid_sum(row: &Fields<'_>) -> Option<u64> {

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use interlock_tables::{ColumnUsage, FileColumn, Table, match_titles};
 
 use super::Map;
-use crate::code::{CellReading, Codes};
-use crate::field::{Field, Qualifiers};
-use crate::notation::Unit;
+use crate::map::code::{CellReading, Codes};
+use crate::map::field::{Field, Qualifiers};
+use crate::map::notation::Unit;
 
 /// Guesses what a value means in a column that is read as a field.
 pub(crate) type ValueGuess = fn(&FileColumn, Field, &str) -> CellReading;

@@ -1,6 +1,10 @@
 //! The map file: how one lender's export is read.
 
+pub(crate) mod code;
 mod column;
+pub(crate) mod field;
+pub(crate) mod kind;
+pub(crate) mod notation;
 mod parse;
 mod save;
 mod setting;
@@ -18,9 +22,9 @@ pub use self::setting::{Setting, Sharing};
 pub use self::terms::TermKind;
 pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
 use crate::CodeMeaning;
-use crate::code::{Codes, look_up};
-use crate::field::{Field, field_of};
-use crate::notation::Unit;
+use crate::map::code::{Codes, look_up};
+use crate::map::field::{Field, field_of};
+use crate::map::notation::Unit;
 
 /// The newest version of the format. A map without a number has version 1.
 const VERSION: i64 = 2;

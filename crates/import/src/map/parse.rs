@@ -7,9 +7,9 @@ use serde::{Deserialize, Deserializer, de};
 use toml::{Spanned, Value};
 
 use super::{IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
-use crate::code::{Codes, look_up};
-use crate::field::{Field, Qualifier, Qualifiers, field_of};
-use crate::notation::Unit;
+use crate::map::code::{Codes, look_up};
+use crate::map::field::{Field, Qualifier, Qualifiers, field_of};
+use crate::map::notation::Unit;
 use crate::{CodeMeaning, Error};
 
 type Entries = BTreeMap<String, Spanned<Value>>;

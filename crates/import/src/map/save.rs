@@ -3,7 +3,7 @@
 use toml_edit::{Array, DocumentMut, Item, Table, Value, value};
 
 use super::{GuessedEntries, IGNORE, Map, Setting, TermKind, VERSION, fingerprint};
-use crate::field::field_of;
+use crate::map::field::field_of;
 use crate::{CodeMeaning, Error};
 
 /// Begins the comments that are written anew each time.

@@ -1,7 +1,7 @@
 //! The settings of a map that say how cells are written, and whether loans are shared.
 
 use super::{Map, TermKind};
-use crate::notation::{DateOrder, Notation, Unit};
+use crate::map::notation::{DateOrder, Notation, Unit};
 
 /// A setting that a file cannot always settle by itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

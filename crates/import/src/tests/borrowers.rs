@@ -3,7 +3,7 @@
 use interlock_record::Country;
 
 use super::{ID, customers, loan_list, refused_lines, source, source_in};
-use crate::draft::{ColumnDoubt, DraftColumn};
+use crate::guess::draft::{ColumnDoubt, DraftColumn};
 use crate::{Draft, Kind, Map, RowOutcome};
 
 const OTHER: &str = "932682198501010017";

@@ -2,10 +2,10 @@
 
 use super::{loan_list, now, options, source};
 use crate::activity::Book;
-use crate::code::BLANK;
 use crate::customers::CustomerList;
-use crate::draft::ColumnDoubt;
+use crate::guess::draft::ColumnDoubt;
 use crate::loans::LoanList;
+use crate::map::code::BLANK;
 use crate::{Draft, Entry, EntryId, Error, Kind, Map, Setting, Source};
 
 /// Each loan's number, state, days and overdue amount, then the refused rows; or the error.

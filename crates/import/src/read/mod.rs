@@ -1,0 +1,328 @@
+//! Turns the rows of a table into typed [`Fields`], by its map. The readers of rows see no title
+//! and no code.
+
+pub(crate) mod borrower;
+mod captions;
+mod cell;
+mod checks;
+mod column;
+mod fields;
+mod fit;
+pub(crate) mod items;
+mod labels;
+pub(crate) mod prose;
+pub(crate) mod reader;
+pub(crate) mod rows;
+pub(crate) mod source;
+pub(crate) mod status;
+mod terms;
+
+use interlock_record::Time;
+use interlock_tables::{ColumnUsage, Row, Skip, clean, is_rounded_id};
+
+use self::captions::{CaptionPosition, Captions};
+pub(crate) use self::captions::{ImportDate, mask_caption};
+use self::cell::Label;
+pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
+pub(crate) use self::column::{Column, FileCode};
+pub(crate) use self::fields::Fields;
+pub use self::fit::Guesses;
+use self::terms::{CellTerms, SUBJECTS};
+use crate::map::SheetMap;
+use crate::map::code::CellReading;
+use crate::map::field::{Field, Qualifiers};
+use crate::map::notation::{NotationSamples, Unit, has_foreign_month};
+use crate::read::prose::caption::multiple;
+use crate::read::source::ADDED_TITLES;
+use crate::{Kind, Map, Status, TermKind};
+
+/// A map applied to one file, and what the rows so far have shown.
+#[derive(Debug)]
+pub(crate) struct Mapping {
+    pub kind: Kind,
+    pub map: Map,
+    pub captions: Captions,
+    pub dates: NotationSamples,
+    pub numbers: NotationSamples,
+    /// The days overdue of a repaid loan, if one has any.
+    pub days_after_repayment: Option<String>,
+    pub cell_terms: CellTerms,
+    /// Whether all rows have been read.
+    pub is_read: bool,
+    /// Whether a spreadsheet has rounded an identity number, so that others may be rounded too.
+    pub has_rounded_ids: bool,
+    /// The name and the columns of each sheet that is read.
+    sheets: Vec<(Option<String>, Vec<Column>)>,
+    /// The sheet, the line, the text and the kind of each label since the last row of data.
+    labels: Vec<(Option<String>, u64, String, Skip)>,
+    /// Those that head the current section.
+    headings: Vec<String>,
+    /// The index of the current row's sheet.
+    sheet: Option<usize>,
+    /// What the names of that sheet and its section say about their rows.
+    names: Vec<(Label, String, CellReading)>,
+}
+
+impl Mapping {
+    pub(crate) fn new(kind: Kind, map: &Map, sheets: Vec<SheetMap>) -> Self {
+        let mut captions = Captions::default();
+        let sheets = sheets.into_iter().map(|SheetMap { name, columns }| {
+            if let Some(name) = &name {
+                captions.add_sheet(name, map);
+            }
+            let columns = columns.into_iter().map(|it| Column::new(it, map));
+            (name, columns.collect())
+        });
+
+        Self {
+            sheets: sheets.collect(),
+            kind,
+            map: map.clone(),
+            captions,
+            dates: NotationSamples::default(),
+            numbers: NotationSamples::default(),
+            days_after_repayment: None,
+            cell_terms: CellTerms::default(),
+            is_read: false,
+            has_rounded_ids: false,
+            sheet: None,
+            labels: Vec::new(),
+            headings: Vec::new(),
+            names: Vec::new(),
+        }
+    }
+
+    /// The columns of each sheet that is read, without those that a file of refused rows adds.
+    pub(crate) fn sheets(
+        &self,
+    ) -> impl Iterator<Item = impl Iterator<Item = &Column> + Clone> + Clone {
+        let is_own = |it: &&Column| !ADDED_TITLES.contains(&&*it.place.title);
+        self.sheets.iter().map(move |it| it.1.iter().filter(is_own))
+    }
+
+    pub(crate) fn columns(&self) -> impl Iterator<Item = &Column> + Clone {
+        self.sheets().flatten()
+    }
+
+    pub(crate) fn has(&self, field: Field) -> bool {
+        self.columns().any(|it| it.field() == Some(field))
+    }
+
+    pub(crate) fn is_refused_rows(&self) -> bool {
+        self.sheets
+            .iter()
+            .flat_map(|it| &it.1)
+            .any(|it| it.place.title == ADDED_TITLES[1])
+    }
+
+    /// The columns of the current row.
+    pub(crate) fn current(&self) -> &[Column] {
+        self.sheet.map_or(&[], |it| &self.sheets[it].1)
+    }
+
+    /// Moves on to a row.
+    pub(crate) fn load(&mut self, row: &Row<'_>) {
+        let Some(sheet) = self
+            .sheets
+            .iter()
+            .position(|it| it.0.as_deref() == row.sheet)
+        else {
+            self.sheet = None;
+            return;
+        };
+        if self.sheet.is_some_and(|it| it != sheet) {
+            self.headings.clear();
+        }
+        if self.take_headings(row) || self.sheet != Some(sheet) {
+            self.sheet = Some(sheet);
+            self.read_names(row);
+        }
+        let mut cells = row.cells();
+        for (index, column) in self.sheets[sheet].1.iter_mut().enumerate() {
+            column.load(row, index, cells.next().unwrap_or_default());
+        }
+
+        // Unless another cell shows the sale, the buyer's decides it, and an unknown word may mean no.
+        if self.is_sold() {
+            self.sheets[sheet]
+                .1
+                .iter_mut()
+                .for_each(Column::accept_buyer);
+        }
+    }
+
+    /// Whether a cell of the current row, other than the buyer's, says that its loan is sold.
+    fn is_sold(&self) -> bool {
+        self.current().iter().any(|it| match it.field() {
+            Some(Field::Status) => it.value.reading.status == Some(Status::Sold),
+            Some(Field::Sold) => it
+                .cells()
+                .any(|cell| cell.has_happened(Time::MAX) == Some(true)),
+            _ => false,
+        })
+    }
+
+    /// Moves on to a row of data, and takes note of its codes and notation. Returns whether it is the
+    /// first row with one of its codes.
+    pub(crate) fn add(&mut self, row: &Row<'_>) -> bool {
+        self.load(row);
+        // A lone cell is more likely a footer than a code.
+        let is_row = row
+            .cells()
+            .filter(|it| !it.trim().is_empty())
+            .nth(1)
+            .is_some();
+        if !is_row {
+            return false;
+        }
+        let Some(sheet) = self.sheet else {
+            return false;
+        };
+
+        let mut has_new_code = false;
+        for (column, raw) in self.sheets[sheet].1.iter_mut().zip(row.cells()) {
+            column.is_filled = column.is_filled || !clean(raw).is_empty();
+            if column.place.usage == ColumnUsage::Read("id_number") {
+                self.has_rounded_ids |= is_rounded_id(&clean(raw), row.country);
+            }
+
+            if let Some(code) = column.value.code {
+                let code = &mut column.seen[code];
+                code.rows += 1;
+                code.line = code.line.min(row.line);
+                has_new_code |= code.rows == 1;
+            } else if !column.value.text.is_empty()
+                && let Some(label) = &column.label
+            {
+                let cell = Cell {
+                    text: &column.value.text,
+                    reading: &column.value.reading,
+                    label,
+                };
+                let place = (column.place.name.as_str(), row.line);
+                if cell.is_sum() || label.field.is_days() {
+                    self.numbers.add_number(cell.text, place);
+                    self.cell_terms.add_number(&cell, row.line);
+                } else if label.field.is_date() || label.field.is_event() {
+                    self.dates.add_date(cell.text, place);
+                    self.cell_terms.add_date(&cell, row.line);
+                }
+            }
+        }
+
+        if self.days_after_repayment.is_none() && self.is_repaid() {
+            let mut days = self.current().iter().flat_map(Column::cells);
+            let late = days.find(|it| it.field().is_days() && it.has_figure());
+            drop(days);
+            self.days_after_repayment = late.map(|it| it.to_string());
+        }
+        has_new_code
+    }
+
+    /// Whether a cell of the current row says that its loan is repaid.
+    pub(crate) fn is_repaid(&self) -> bool {
+        self.current().iter().any(|it| match it.field() {
+            Some(Field::Status) => it.value.reading.status == Some(Status::Settled),
+            Some(Field::Settled) => it.value.reading.mark == Some(true),
+            Some(Field::ClosedAt) => it.cells().any(|cell| {
+                cell.date().is_some() || (!self.map.is_confirmed() && has_foreign_month(cell.text))
+            }),
+            _ => false,
+        })
+    }
+
+    /// The current row.
+    pub(crate) fn fields<'a>(&'a self, row: &Row<'a>) -> Fields<'a> {
+        let columns = self.current();
+        let mut cells = Vec::with_capacity(2 * columns.len());
+        cells.extend(columns.iter().flat_map(Column::cells));
+        cells.extend(self.names.iter().map(|(label, text, reading)| Cell {
+            text,
+            reading,
+            label,
+        }));
+        let damaged = columns
+            .iter()
+            .filter_map(|it| it.field().zip(it.value.damage.as_deref()));
+        Fields {
+            cells,
+            damaged: damaged.collect(),
+            columns,
+            row: self.with_bvn_mark(*row),
+            has_rounded_ids: self.has_rounded_ids,
+        }
+    }
+
+    /// Tells the current row whether its identity number is a BVN.
+    pub(crate) fn with_bvn_mark<'a>(&self, mut row: Row<'a>) -> Row<'a> {
+        row.has_bvn = self.current().iter().any(|it| it.has_bvns);
+        row
+    }
+
+    fn read_names(&mut self, row: &Row<'_>) {
+        let mut names = Vec::new();
+        let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
+        let subject = |wording: &str| {
+            let found = SUBJECTS.iter().find(|it| Some(it.1) == stated(wording));
+            found.map(|it| it.0)
+        };
+
+        for text in self.headings.iter().map(String::as_str) {
+            let wording = self.map.wording(text);
+            let remark = stated(&wording)
+                .map(CellReading::of_remark)
+                .unwrap_or_default();
+            let others = subject(&wording).filter(|it| *it == Field::OthersList);
+            names.extend(
+                [Field::Remark]
+                    .into_iter()
+                    .chain(others)
+                    .map(|it| (it, "the heading", text, remark)),
+            );
+        }
+
+        for (position, title) in [
+            (CaptionPosition::AboveHeader, "the caption"),
+            (CaptionPosition::SheetName, "the sheet"),
+        ] {
+            let own = self
+                .captions
+                .all
+                .iter()
+                .filter(|it| (it.position, it.sheet.as_deref()) == (position, row.sheet));
+            names.extend(own.filter_map(|it| {
+                Some((
+                    subject(&it.wording)?,
+                    title,
+                    &*it.text,
+                    CellReading::default(),
+                ))
+            }));
+        }
+
+        self.names.clear();
+        if self.kind == Kind::Customers {
+            return;
+        }
+        for (field, title, text, reading) in names {
+            let label = Label {
+                field,
+                qualifiers: Qualifiers::default(),
+                unit: None,
+                notation: self.map.notation(),
+                title: Title(title.into()),
+            };
+            self.names.push((label, text.to_owned(), reading));
+        }
+    }
+
+    /// A caption whose unit the map does not account for.
+    pub(crate) fn other_unit(&self) -> Option<&String> {
+        let is_stated =
+            |note| multiple(note).is_some_and(|it| self.map.amount_unit() == Some(Unit::Times(it)));
+        self.captions
+            .unit_note
+            .as_ref()
+            .filter(|note| !is_stated(note))
+    }
+}

@@ -121,15 +121,6 @@ pub(crate) fn people(count: u64) -> String {
     }
 }
 
-/// "LAG", "LAG and RULES", "LAG, RULES and CLOCK".
-pub(crate) fn listed(words: &[&str]) -> String {
-    match words {
-        [] => String::new(),
-        [word] => (*word).to_owned(),
-        [words @ .., last] => format!("{} and {last}", words.join(", ")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -325,7 +325,7 @@ own_target() (
     if [ -d "$BUILD_DIR" ] && [ "$(cat "$marker" 2>/dev/null)" != "$built_for" ]; then
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
-            $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
+            $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml tests/{bench,fuzzing,test-support,torture}/Cargo.toml)) >&2
         # With its markers left, scripts/build/rustc would take this for a rebuild, and choose the slower incremental mode.
         rm -f "$BUILD_DIR"/incremental/compiled-*
     fi

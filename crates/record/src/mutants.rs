@@ -1,5 +1,5 @@
 //! Deliberate mistakes, to see that the trials of the protocol find them. The code that would make
-//! one asks [`mutated`], a constant `false` in every build but that of `mutants/`.
+//! one asks [`mutated`], a constant `false` in every build but that of `tests/mutants/`.
 
 use std::collections::BTreeSet;
 

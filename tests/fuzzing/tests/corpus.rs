@@ -71,7 +71,7 @@ fn the_corpus_is_small_and_holds_every_seed() {
 
 #[test]
 fn every_target_has_its_fuzzer() {
-    let fuzz = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fuzz");
+    let fuzz = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzz");
     let manifest = fs::read_to_string(fuzz.join("Cargo.toml")).expect("it is read");
     assert_eq!(files(&fuzz.join("fuzz_targets")).len(), TARGETS.len());
     for (name, _) in TARGETS {

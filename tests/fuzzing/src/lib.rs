@@ -1,5 +1,5 @@
 //! What must hold of any bytes that come from outside: one function for each decoder, which panics
-//! where it does not hold. `fuzz/` feeds them what a fuzzer finds, this crate's tests the corpus in
+//! where it does not hold. `tests/fuzz/` feeds them what a fuzzer finds, this crate's tests the corpus in
 //! `corpus/`, whose seeds are made in [`seeds`]. See `CONTRIBUTING.md`.
 //!
 //! Not covered this way:

@@ -5,8 +5,8 @@ use std::io::{self, Write as _};
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
+use interlock_rules::text::FileError;
 use interlock_tables::FileErrors;
-use interlock_text::FileError;
 
 use crate::logging;
 use crate::output::printable;

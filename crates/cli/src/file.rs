@@ -11,8 +11,8 @@ pub(crate) use interlock_files::directory_of;
 use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
 use interlock_record::Country;
 use interlock_rules::limits::MAX_POLICY_BYTES;
+use interlock_rules::text::{FileError, check_toml_limits};
 use interlock_tables::{MAX_BYTES, decode};
-use interlock_text::{FileError, check_toml_limits};
 
 use crate::exit::Failure;
 

@@ -78,7 +78,7 @@ impl Config {
     }
 
     fn parse(text: &str, directory: Directory<'_>) -> Result<(Self, Target)> {
-        interlock_text::check_toml_limits("", text)
+        interlock_rules::text::check_toml_limits("", text)
             .map_err(|error| anyhow::anyhow!("line {}: {}", error.line, error.message))?;
 
         let Document {

@@ -23,10 +23,10 @@ use interlock_record::{
 };
 use sha2::{Digest as _, Sha256};
 
+use crate::text::FileError;
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
 pub use counter::{COUNTER_RULES, CounterTerms};
 pub use difference::KeyChange;
-use interlock_text::FileError;
 pub use protection::ProtectionGap;
 pub use read::{MAX_TEXT_BYTES, check_text};
 pub use sign::{
@@ -250,7 +250,7 @@ impl Charter {
             );
             return Err(FileError::new(file, 1, message));
         }
-        interlock_text::parse_toml(file, text, |table| read::charter(table, text))
+        crate::text::parse_toml(file, text, |table| read::charter(table, text))
     }
 
     /// The hash of this document.

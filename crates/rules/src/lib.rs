@@ -38,3 +38,5 @@ pub mod breaker;
 pub mod finality;
 
 pub mod limits;
+
+pub mod text;

@@ -8,8 +8,8 @@
 //! at least two months overdue, and by the third a week after that if it is at least three.
 
 use interlock_record::{Measure, Reason, Severity, Span, Time};
+use interlock_rules::text::FileError;
 use interlock_tables::{Column, FileErrors, Mistakes, Row, Table, month};
-use interlock_text::FileError;
 
 use crate::events::{FlagContent, Op, PlayedEvent};
 use interlock_trials::dice::Dice;

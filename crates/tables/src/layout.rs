@@ -4,7 +4,7 @@ use std::fmt;
 
 use encoding_rs::UTF_8;
 use interlock_record::Country;
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use crate::limits::Limits;
 use crate::mistakes::FileErrors;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use crate::{Cause, cause};
 

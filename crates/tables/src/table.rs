@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Read, Seek};
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use crate::cell::{clean, is_blank};
 use crate::classify::{Outcome, Skip, classify, is_other_header};

@@ -13,9 +13,9 @@ use interlock_rules::charter::{
 use interlock_rules::evidence::jsonl::{EvidenceFile, SubjectEvidence};
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::text::FileError;
 use interlock_sim::events::{self, Event, Events, FlagContent, Op, PlayedEvent, Purpose, Reading};
 use interlock_tables::Zone;
-use interlock_text::FileError;
 use interlock_wire::signer::{MAX_LINE_BYTES, SignerRequest, SignerResponse, read_line};
 
 use crate::world::{CONSORTIUM, decide, decide_by};

@@ -190,11 +190,8 @@ fn protocols_and_clients_do_not_depend_on_the_engine() {
 
 #[test]
 fn the_rules_and_the_counters_logic_can_be_read_alone() {
-    assert_eq!(
-        Vec::from_iter(own_dependencies("rules")),
-        ["record", "text"]
-    );
-    let expected = ["record", "rules", "text", "types", "wire"];
+    assert_eq!(Vec::from_iter(own_dependencies("rules")), ["record"]);
+    let expected = ["record", "rules", "types", "wire"];
     assert_eq!(Vec::from_iter(own_dependencies("counter-core")), expected);
 }
 

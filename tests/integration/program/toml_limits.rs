@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use interlock_record::SigningKey;
 use interlock_rules::charter::{Charter, MAX_CHARTER_BYTES};
-use interlock_text::check_toml_limits;
+use interlock_rules::text::check_toml_limits;
 
 use super::run;
 use crate::support::consortium::Consortium;

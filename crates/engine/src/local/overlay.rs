@@ -8,7 +8,7 @@ use interlock_rules::limits::{MAX_POLICY_BYTES, MAX_TRUST_PERCENT};
 use interlock_rules::policy::{
     Confirm, MeasurePolicy, PeerReceipts, Policy, Rule, read_members, read_rules,
 };
-use interlock_text::{FileError, Item, Table, parse_toml};
+use interlock_rules::text::{FileError, Item, Table, parse_toml};
 
 const FORMAT: u64 = 1;
 

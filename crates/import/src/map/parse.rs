@@ -95,7 +95,7 @@ impl Map {
 
 /// Refuses a text that would take too much memory to parse.
 pub(super) fn check_limits(file: &str, text: &str) -> Result<(), Error> {
-    interlock_text::check_toml_limits(file, text)
+    interlock_rules::text::check_toml_limits(file, text)
         .map_err(|error| Error::in_map(file, error.line.into(), error.message))
 }
 

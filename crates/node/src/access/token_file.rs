@@ -4,7 +4,7 @@
 //! rolling upgrade, and refuse an unknown key or role.
 
 use anyhow::ensure;
-use interlock_text::check_toml_limits;
+use interlock_rules::text::check_toml_limits;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u32 = 1;

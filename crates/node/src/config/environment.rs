@@ -9,7 +9,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use anyhow::{Context as _, anyhow, ensure};
-use interlock_text::check_toml_limits;
+use interlock_rules::text::check_toml_limits;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
 

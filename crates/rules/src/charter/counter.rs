@@ -1,7 +1,7 @@
 //! The charter's `[counter]`: from when all members share applications and loans through a counter.
 
+use crate::text::{FileError, Item};
 use interlock_record::{Digest, Time};
-use interlock_text::{FileError, Item};
 
 use super::{Charter, Charters};
 use crate::policy::Policy;

@@ -1,8 +1,8 @@
 //! A charter file: either the first charter's document itself, or the chain of versions that
 //! `interlock charter export` writes, with everyone's signatures.
 
+use crate::text::{FileError, quoted};
 use interlock_record::{MemberId, PublicKey, Signature};
-use interlock_text::{FileError, quoted};
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::text::{FileError, Item, Table};
 use interlock_record::{Digest, FeedNumber, MemberId, PublicKey, RecordId, Span, Time};
-use interlock_text::{FileError, Item, Table};
 
 use super::{
     Allowance, BORROWER_CONTACT_RULES, CHARTER_FORMAT, Charter, CounterTerms, DEFAULT_RELEASE_K,

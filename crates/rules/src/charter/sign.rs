@@ -1,8 +1,8 @@
 //! Signatures of a charter version, and whether they suffice: at least k groups of the previous
 //! version and of the new one must sign, each key counted once.
 
+use crate::text::FileError;
 use interlock_record::{Digest, Domain, MemberId, PublicKey, Signature, SigningKey};
-use interlock_text::FileError;
 use serde::{Deserialize, Serialize};
 
 use super::{Charter, NotASuccessor, Signers, Status, UnreadableCharter};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::text::parse_toml;
 use interlock_record::{Digest, Time};
-use interlock_text::parse_toml;
 
 use super::{
     Charter, Charters, MAX_CHARTER_BYTES, NEWEST_CHARTER_RULES, SignedCharter, Status, id_of,

@@ -10,8 +10,8 @@ mod lines;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use crate::text::FileError;
 use interlock_record::{FeedNumber, MemberId, Position, Time};
-use interlock_text::FileError;
 
 use super::{Evidence, Ids};
 use assembly::Assembly;

@@ -15,7 +15,7 @@ use interlock_record::{
 pub use read::{members as read_members, rules as read_rules};
 pub use schedule::{BadSchedule, Schedule};
 
-use interlock_text::{FileError, Table};
+use crate::text::{FileError, Table};
 
 /// What a flag weighs, and which weight makes which measure. All numbers are whole.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -238,7 +238,7 @@ impl Policy {
                 ),
             ));
         }
-        interlock_text::parse_toml(file, text, Self::from_table)
+        crate::text::parse_toml(file, text, Self::from_table)
     }
 
     /// Reads a policy out of a table of a larger file.

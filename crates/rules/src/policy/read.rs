@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::str::FromStr;
 
+use crate::text::{FileError, Item, SettingFault, Table};
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, MemberId, Reason, Severity, Span};
-use interlock_text::{FileError, Item, SettingFault, Table};
 
 use super::{
     ActivityRule, Confirm, CurePolicy, CureScope, DecayStep, MeasurePolicy, PeerReceipts, Policy,

@@ -3,7 +3,7 @@
 
 use std::num::NonZeroUsize;
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use super::applications::Applicant;
 use super::draw::seed_of_run;

@@ -1,6 +1,6 @@
 //! The scenarios that the program carries with it.
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use super::scenario::{Scenario, Setting};
 

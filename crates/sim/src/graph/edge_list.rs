@@ -1,6 +1,6 @@
 //! Lists of edges: two names a line.
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use super::named::Draft;
 use super::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph};

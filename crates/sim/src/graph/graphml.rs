@@ -2,7 +2,7 @@
 //! its nodes and edges carry beside is passed over; hyperedges, ports and graphs within nodes are
 //! refused.
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};

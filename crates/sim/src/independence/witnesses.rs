@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, MemberId, Reason};
 use interlock_rules::policy::{Policy, Schedule};
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use crate::log_evidence::LogEvidence;
 use crate::plain;

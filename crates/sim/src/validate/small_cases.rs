@@ -2,7 +2,7 @@
 
 use std::num::NonZeroUsize;
 
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 use super::{Case, Row, exact, share};
 use crate::cascade::scenario::Setting;

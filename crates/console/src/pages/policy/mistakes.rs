@@ -1,7 +1,7 @@
 //! Words the policy parser's errors for staff.
 
 use interlock_i18n::{Message, msg};
-use interlock_text::{FileError, SettingFault};
+use interlock_rules::text::{FileError, SettingFault};
 
 pub(super) fn describe(FileError { setting, fault, .. }: &FileError) -> Message {
     match fault {

@@ -12,7 +12,7 @@ use interlock_i18n::{Message, msg};
 use interlock_rules::charter::Charter;
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_rules::policy::{self, Policy};
-use interlock_text::{FileError, parse_toml};
+use interlock_rules::text::{FileError, parse_toml};
 use toml_edit::{DocumentMut, Item};
 
 use super::drafts::effect;

@@ -7,7 +7,7 @@ use interlock_record::{BadTime, Time};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::Value;
 
-use interlock_text::quoted;
+use crate::text::quoted;
 
 /// The most entries that a list has.
 const MAX_LIST: usize = 16;

@@ -1,10 +1,10 @@
 //! One line of an evidence file: its kind, its fields, their ranges.
 
+use crate::text::quoted;
 use interlock_record::{
     ActivityKind, CureKind, DisputeGround, IdType, MAX_CASE_REF_BYTES, MAX_JOURNEY_BYTES, Measure,
     MemberId, Outcome, Reason, Recall, Severity, Time, WithdrawCause,
 };
-use interlock_text::quoted;
 
 use super::MAX_LINE_BYTES;
 use super::fields::Fields;

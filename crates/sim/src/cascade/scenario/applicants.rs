@@ -1,7 +1,7 @@
 //! `[[applicants]]` and `[regulars]` of the scenario file: people who ask lenders for money, and the lenders that they ask.
 
 use interlock_record::Span;
-use interlock_text::{Item, Table};
+use interlock_rules::text::{Item, Table};
 
 use super::read::{Files, Read, span};
 use super::read_cause::{MAX_AMOUNT, name};

@@ -1,6 +1,6 @@
 //! The borrowers, and who lends to whom.
 
-use interlock_text::{Item, Table};
+use interlock_rules::text::{Item, Table};
 
 use super::read::{Files, Read};
 use super::read_parts::{graph, platform, small};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::Span;
-use interlock_text::Table;
+use interlock_rules::text::Table;
 
 use super::read::Read;
 use super::read_parts::{members, spread};

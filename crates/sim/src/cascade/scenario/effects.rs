@@ -1,7 +1,7 @@
 //! `[effects]` and `[cut_off]`: what measures do to requests for money, and to the people who make them.
 
 use interlock_record::{Measure, Span};
-use interlock_text::Table;
+use interlock_rules::text::Table;
 
 use super::read::{Read, span};
 use super::read_cause::MAX_AMOUNT;

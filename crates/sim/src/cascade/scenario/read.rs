@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use interlock_record::{Measure, Span, Time};
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_rules::policy::{Policy, Schedule};
-use interlock_text::{FileError, Item, Table, parse_toml};
+use interlock_rules::text::{FileError, Item, Table, parse_toml};
 
 use super::applicants::{applicants, asked_platforms, everybody, regulars};
 use super::borrowers::borrowers;

@@ -1,7 +1,7 @@
 //! A `[[cause]]` of the scenario file.
 
 use interlock_record::{IdType, Span};
-use interlock_text::{Item, Table};
+use interlock_rules::text::{Item, Table};
 
 use super::applicants::{MAX_ASKED, applying};
 use super::read::{Read, span};

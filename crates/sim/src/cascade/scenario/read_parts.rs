@@ -6,7 +6,7 @@ use interlock_engine::local::Overlay;
 use interlock_record::Span;
 use interlock_rules::charter::Quota;
 use interlock_rules::limits::{MAX_POLICY_BYTES, MAX_THRESHOLD};
-use interlock_text::{Item, Table};
+use interlock_rules::text::{Item, Table};
 
 use crate::graph::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph, read_edge_list, read_graphml};
 

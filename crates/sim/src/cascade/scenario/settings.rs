@@ -4,7 +4,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use interlock_text::{FileError, check_toml_limits};
+use interlock_rules::text::{FileError, check_toml_limits};
 use toml_edit::{DocumentMut, Item, Value};
 
 /// A value that takes the place of another.

@@ -2,7 +2,7 @@
 //! comments because the charter's format has no keys for them. They are the proposer's claim, so `apply` ignores them.
 
 use interlock_rules::charter::Charter;
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 
 /// Followed by the hash of the other lines, so that an edit invalidates it.
 const ADMISSION: &str = "# This version only admits members. Checksum: ";

@@ -5,7 +5,7 @@ use std::fmt;
 use interlock_client::{Client, Error};
 use interlock_record::hex;
 use interlock_rules::charter::{Charter, Signers};
-use interlock_text::FileError;
+use interlock_rules::text::FileError;
 use interlock_wire::v1;
 use serde::Serialize;
 

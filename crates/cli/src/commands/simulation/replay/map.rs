@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use interlock_client::NodeAddress;
-use interlock_text::parse_toml;
+use interlock_rules::text::parse_toml;
 
 use crate::exit::Failure;
 use crate::file::read_toml_text;

@@ -4,9 +4,9 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_rules::text::FileError;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
-use interlock_text::FileError;
 
 use super::policy::Replacement;
 use crate::exit::Failure;

@@ -1,9 +1,4 @@
 //! Reading files that people write: errors that say where and what was expected.
-#![deny(
-    clippy::float_arithmetic,
-    clippy::disallowed_methods,
-    clippy::disallowed_types
-)]
 
 mod toml_limits;
 mod toml_walk;

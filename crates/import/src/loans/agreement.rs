@@ -95,7 +95,7 @@ impl Claim<'_> {
     }
 
     /// Fails if there is a `cell`, with a cause that says that it contradicts the status.
-    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: Message) -> Result<(), Cause> {
+    pub(super) fn refuse(&self, cell: Option<&Cell<'_>>, why: &Message) -> Result<(), Cause> {
         cell.map_or(Ok(()), |cell| Err(contradiction(self.basis, cell, why)))
     }
 
@@ -119,22 +119,22 @@ impl Claim<'_> {
                 && !self.may_be_loan_age(cell)
                 && !(has_current_days && cell.is(Qualifier::Days))
         });
-        self.refuse(owed, msg!(contradiction_in_arrears))?;
+        self.refuse(owed, &msg!(contradiction_in_arrears))?;
 
         let balance = row.all(Field::Balance).find(|it| it.is_positive());
         if is_settled {
-            self.refuse(balance, msg!(contradiction_balance))?;
+            self.refuse(balance, &msg!(contradiction_balance))?;
         }
 
         // If the row states its status, the date may be that of earlier arrears.
         if self.rests_on_days() {
             let has_begun = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(DAY) < self.as_of);
             let since = row.all(Field::OverdueSince).find(has_begun);
-            self.refuse(since, msg!(contradiction_in_arrears))?;
+            self.refuse(since, &msg!(contradiction_in_arrears))?;
         }
 
         let pending = row.all(Field::WrittenOff).find(|it| it.says(Fact::Pending));
-        self.refuse(pending, msg!(contradiction_pending_write_off))?;
+        self.refuse(pending, &msg!(contradiction_pending_write_off))?;
 
         let mut warning = self.doubt(row);
         for cell in row.all(Field::Classification) {
@@ -142,7 +142,7 @@ impl Claim<'_> {
                 // A repaid loan often keeps its last grade.
                 Some(Grade::Impaired) if is_settled => {}
                 Some(Grade::Impaired | Grade::Bad) => {
-                    self.refuse(Some(cell), msg!(contradiction_not_performing))?;
+                    self.refuse(Some(cell), &msg!(contradiction_not_performing))?;
                 }
                 Some(_) => {}
                 None => warning = Some(cell.blame(cause!(NotChecked))),
@@ -157,17 +157,17 @@ impl Claim<'_> {
         };
         self.refuse(
             row.all(Field::Remark).find(|it| it.says(debt)),
-            msg!(contradiction_owed),
+            &msg!(contradiction_owed),
         )?;
         let remark = remarks
             .find(|it| it.says(Fact::Disposed))
             .or_else(|| row.marked(Field::PaidByOther));
-        self.refuse(remark, msg!(contradiction_disposed))?;
+        self.refuse(remark, &msg!(contradiction_disposed))?;
 
         let is_past = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(SLACK) < self.as_of);
         let matured = row.all(Field::MaturesAt).find(is_past);
         if matured.is_some() && balance.is_some() && !self.is_extended(row) {
-            self.refuse(matured, msg!(contradiction_matured))?;
+            self.refuse(matured, &msg!(contradiction_matured))?;
         }
 
         Ok(warning)
@@ -221,10 +221,10 @@ impl Claim<'_> {
         self.refuse(
             row.all(Field::Remark)
                 .find(|it| it.says(Fact::Impersonated)),
-            msg!(contradiction_impersonated),
+            &msg!(contradiction_impersonated),
         )?;
         let ended = remarks.find(|it| it.says(Fact::Repaid));
-        self.refuse(ended, msg!(contradiction_repaid))?;
+        self.refuse(ended, &msg!(contradiction_repaid))?;
 
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
@@ -232,7 +232,7 @@ impl Claim<'_> {
             let normal = row
                 .all(Field::Classification)
                 .find(|it| it.reading.grade == Some(Grade::Normal));
-            self.refuse(normal, msg!(contradiction_normal))?;
+            self.refuse(normal, &msg!(contradiction_normal))?;
         }
 
         // A write-off takes the amounts off the books.
@@ -245,7 +245,7 @@ impl Claim<'_> {
             |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
         self.refuse(
             sums.clone().find(is_denial),
-            msg!(contradiction_not_overdue),
+            &msg!(contradiction_not_overdue),
         )?;
         let has_arrears = sums
             .clone()
@@ -259,13 +259,13 @@ impl Claim<'_> {
             .all(Field::OverdueAmount)
             .filter(is_zero)
             .find(|it| !it.is(Qualifier::Part) || row.nothing_overdue().is_some());
-        self.refuse(nothing_overdue, msg!(contradiction_nothing_owed))?;
+        self.refuse(nothing_overdue, &msg!(contradiction_nothing_owed))?;
 
         let mut zeros = row.all(Field::Arrears).filter(is_zero);
         let has_no_interest = zeros.clone().any(|it| it.is(Qualifier::Interest));
         if has_no_interest {
             let principal = zeros.find(|it| it.is(Qualifier::Principal));
-            self.refuse(principal, msg!(contradiction_nothing_owed))?;
+            self.refuse(principal, &msg!(contradiction_nothing_owed))?;
         }
 
         // Interest can be owed after the principal has been repaid.
@@ -276,7 +276,7 @@ impl Claim<'_> {
         }
         self.refuse(
             row.all(Field::Balance).find(is_zero),
-            msg!(contradiction_nothing_owed),
+            &msg!(contradiction_nothing_owed),
         )
     }
 
@@ -359,7 +359,7 @@ impl Claim<'_> {
             .chain(row.all(Field::Classification))
             .find(disagrees)
         {
-            Some(other) => Err(contradiction(cell, other, msg!(contradiction_days))),
+            Some(other) => Err(contradiction(cell, other, &msg!(contradiction_days))),
             None => Ok(()),
         }
     }
@@ -380,7 +380,7 @@ impl Claim<'_> {
             return Err(contradiction(
                 cell,
                 granted,
-                msg!(contradiction_older_than_loan),
+                &msg!(contradiction_older_than_loan),
             ));
         }
 
@@ -389,7 +389,7 @@ impl Claim<'_> {
             .filter_map(|it| Some((it.date()?, it)));
         match starts.min_by_key(|(at, _)| *at) {
             Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => {
-                Err(contradiction(cell, since, msg!(contradiction_began_later)))
+                Err(contradiction(cell, since, &msg!(contradiction_began_later)))
             }
             _ => Ok(()),
         }

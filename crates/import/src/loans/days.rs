@@ -122,7 +122,7 @@ fn with_days_of_status<'a>(
         (Some((days, count)), Some((least, status)))
             if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
         {
-            Err(contradiction(&count, &status, msg!(contradiction_days)))
+            Err(contradiction(&count, &status, &msg!(contradiction_days)))
         }
         (counted, least) => Ok(counted.or(least)),
     }

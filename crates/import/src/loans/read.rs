@@ -409,7 +409,7 @@ fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(
     };
     row.all(subject)
         .next()
-        .map_or(Ok(()), |name| Err(contradiction(days, name, why)))
+        .map_or(Ok(()), |name| Err(contradiction(days, name, &why)))
 }
 
 /// The loan number, or else the contract number.
@@ -441,11 +441,11 @@ fn reported<'r, 'a>(
         }
         (Some((Status::Overdue, status)), Some((0, days))) => {
             let why = msg!(contradiction_overdue_without_days);
-            return Err(contradiction(status, days, why).into());
+            return Err(contradiction(status, days, &why).into());
         }
         (Some((Status::Current | Status::Settled, status)), Some((1.., days))) => {
             let why = msg!(contradiction_current_with_days);
-            return Err(contradiction(status, days, why).into());
+            return Err(contradiction(status, days, &why).into());
         }
         (Some((Status::Settled, cell)), _) => (LoanStatus::Settled, cell),
         (Some((Status::WrittenOff, cell)), _) => (LoanStatus::WrittenOff, cell),

@@ -20,7 +20,7 @@ impl Claim<'_> {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
                 self.refuse(
                     row.marked(Field::Impersonated),
-                    msg!(contradiction_impersonated),
+                    &msg!(contradiction_impersonated),
                 )?;
             }
             LoanStatus::Current => {
@@ -31,15 +31,15 @@ impl Claim<'_> {
                 };
                 self.refuse(
                     row.all(Field::UnpaidSince).find(is_past),
-                    msg!(contradiction_in_arrears),
+                    &msg!(contradiction_in_arrears),
                 )?;
 
                 let lawsuit = row.marked(Field::Enforced);
-                self.refuse(lawsuit, msg!(contradiction_enforced))?;
+                self.refuse(lawsuit, &msg!(contradiction_enforced))?;
             }
             LoanStatus::Settled => {
                 let sum = row.all(Field::Remaining).find(|it| it.is_positive());
-                self.refuse(sum, msg!(contradiction_balance))?;
+                self.refuse(sum, &msg!(contradiction_balance))?;
 
                 if !self.basis.is(Qualifier::OfLoan)
                     && let Some(instalment) = row.all(Field::Instalment).next()

@@ -37,7 +37,7 @@ pub(super) fn after_recovery<'a>(
         Some((Status::Current, _)) => return Ok(status),
         Some((Status::Running | Status::Overdue, cell)) => {
             let why = msg!(contradiction_repaid);
-            return Err(contradiction(cell, &recovery, why));
+            return Err(contradiction(cell, &recovery, &why));
         }
         None => return Err(recovery.blame(cause!(NotWrittenOff))),
         _ => {}
@@ -104,7 +104,7 @@ fn full_recovery<'a>(row: &Fields<'a>, until: Time) -> Result<Option<Cell<'a>>, 
             && let Some(sum) = sums(row, Field::Recovered).next()
         {
             let why = msg!(contradiction_recovered);
-            return Err(contradiction(mark, sum, why));
+            return Err(contradiction(mark, sum, &why));
         }
         return Ok(is_recovered.then_some(*mark));
     }

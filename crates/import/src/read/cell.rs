@@ -45,8 +45,8 @@ pub(crate) struct Cell<'a> {
 pub(crate) type Stated<'a, T> = Option<(T, Cell<'a>)>;
 
 /// The cause for refusing a row whose cells disagree.
-pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: Message) -> Cause {
-    cause!(Contradiction, why)
+pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &Message) -> Cause {
+    cause!(Contradiction, why = *why)
         .at(Place::Pair(one.title().into(), other.title().into()))
         .with(Detail::Cells(
             one.to_string().into(),

@@ -88,7 +88,7 @@ impl<'a> Fields<'a> {
             .all(Field::Sold)
             .find(|it| it.amount().is_none() && it.reading.mark == Some(false))
         {
-            Some(denial) => Err(contradiction(denial, buyer, msg!(contradiction_sold))),
+            Some(denial) => Err(contradiction(denial, buyer, &msg!(contradiction_sold))),
             None => Ok(true),
         }
     }
@@ -101,7 +101,7 @@ impl<'a> Fields<'a> {
                 Some(Status::Skip | Status::ReportedInError | Status::Settled)
             )
         {
-            return Err(contradiction(basis, cell, msg!(contradiction_not_granted)));
+            return Err(contradiction(basis, cell, &msg!(contradiction_not_granted)));
         }
 
         let is_settled = status == Some(Status::Settled);
@@ -124,7 +124,7 @@ impl<'a> Fields<'a> {
             });
 
         denial.or(other).map_or(Ok(()), |cell| {
-            Err(contradiction(basis, cell, msg!(contradiction_repaid)))
+            Err(contradiction(basis, cell, &msg!(contradiction_repaid)))
         })
     }
 }
@@ -150,7 +150,7 @@ fn after<'a>(
     Err(contradiction(
         status.as_ref().map_or(cell, |it| &it.1),
         cell,
-        why,
+        &why,
     ))
 }
 
@@ -164,7 +164,7 @@ fn check_denial(
         Some((claimed, basis))
             if *claimed == event && cell.amount().is_none() && cell.reading.mark.is_some() =>
         {
-            Err(contradiction(basis, cell, msg!(contradiction_ending)))
+            Err(contradiction(basis, cell, &msg!(contradiction_ending)))
         }
         _ => Ok(()),
     }

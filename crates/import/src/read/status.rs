@@ -61,7 +61,7 @@ impl<'a> Ending<'a> {
             return Err(contradiction(
                 closed,
                 granted,
-                msg!(contradiction_repaid_before_loan),
+                &msg!(contradiction_repaid_before_loan),
             ));
         }
         let (cell, why) = match (&self.status, *closed_at <= until) {
@@ -72,7 +72,7 @@ impl<'a> Ending<'a> {
             (Some((Status::Settled, cell)), false) => (cell, msg!(contradiction_repaid_but_open)),
             (status, _) => return Ok(*status),
         };
-        Err(contradiction(cell, closed, why))
+        Err(contradiction(cell, closed, &why))
     }
 }
 

@@ -6,6 +6,7 @@ use std::future::Future;
 use anyhow::Context as _;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::NodeAddress;
 use tokio::runtime;
 use tokio::signal::unix::{SignalKind, signal};
@@ -15,7 +16,7 @@ use crate::commands::{
     self, GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,
 };
-use crate::exit::{self, Exit, Failure, say_as_program};
+use crate::exit::{self, say_as_program};
 use crate::output::{Format, Output};
 use crate::screen;
 

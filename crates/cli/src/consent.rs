@@ -6,9 +6,8 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::thread;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use tokio::sync::oneshot;
-
-use crate::exit::{Exit, Failure};
 
 /// What every command has that cannot be undone.
 #[derive(Debug, Clone, Copy, Args)]

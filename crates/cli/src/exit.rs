@@ -1,41 +1,15 @@
-//! How the program ends: its exit codes, and the one line that says what went wrong.
+//! How the program ends: its exit code, and the one line that says what went wrong.
 
 use std::error::Error;
 use std::io::{self, Write as _};
-use std::process::ExitCode;
 
 use clap::error::ErrorKind;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use interlock_rules::text::FileError;
 use interlock_tables::FileErrors;
 
 use crate::logging;
-use crate::output::printable;
-
-/// What the exit code tells a script. [`HELP`] is the same for people.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[repr(u8)]
-pub(crate) enum Exit {
-    /// What was asked for is done; where a question was asked, the answer is not "no".
-    Done = 0,
-    /// The program worked, and the answer is "no".
-    No = 1,
-    /// The command line is not understood. Nothing was done.
-    Usage = 2,
-    /// A file that was given, or a value in it, is not what it should be. Nothing was sent.
-    BadInput = 3,
-    /// The node is not there, or did not answer in time.
-    Unreachable = 4,
-    /// The node refused. Nothing changed there.
-    Refused = 5,
-    /// Ctrl-C or SIGTERM, or somebody did not let it go on.
-    Interrupted = 6,
-    /// What was waited for did not happen within the limit.
-    TimedOut = 7,
-    /// Anything else.
-    Failed = 8,
-    /// The action is not in force: it waits for a second person.
-    Pending = 9,
-}
 
 /// The exit codes, for the end of `interlock --help`.
 pub(crate) const HELP: &str = "\
@@ -50,45 +24,6 @@ Exit codes:
   7  timed out while waiting for a condition
   8  any other error, such as a file that cannot be written
   9  the action is not in force yet: it waits for approval by a second person";
-
-impl From<Exit> for ExitCode {
-    fn from(exit: Exit) -> Self {
-        Self::from(exit as u8)
-    }
-}
-
-/// An error that knows how the program ends.
-#[derive(Debug, thiserror::Error)]
-#[error("{message}")]
-pub(crate) struct Failure {
-    exit: Exit,
-    message: String,
-}
-
-impl Failure {
-    /// An error of this kind, that says what to do.
-    pub(crate) fn new(exit: Exit, message: impl Into<String>) -> Self {
-        Self {
-            exit,
-            message: message.into(),
-        }
-    }
-
-    /// How the program would end.
-    pub(crate) const fn exit(&self) -> Exit {
-        self.exit
-    }
-
-    /// The command line is not understood.
-    pub(crate) fn usage(message: impl Into<String>) -> Self {
-        Self::new(Exit::Usage, message)
-    }
-
-    /// A file, or a value in it, is not what it should be.
-    pub(crate) fn bad_input(message: impl Into<String>) -> Self {
-        Self::new(Exit::BadInput, message)
-    }
-}
 
 /// Writes the error to stderr: one line, or one for each mistake in a file. Returns how the program ends.
 pub(crate) fn report(error: &anyhow::Error) -> Exit {
@@ -127,7 +62,7 @@ fn exit_of(error: &anyhow::Error) -> Exit {
 
 fn exit_of_cause(cause: &(dyn Error + 'static)) -> Option<Exit> {
     if let Some(failure) = cause.downcast_ref::<Failure>() {
-        return Some(failure.exit);
+        return Some(failure.exit());
     }
     if cause.is::<FileError>() || cause.is::<FileErrors>() {
         return Some(Exit::BadInput);

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use interlock_admin::wording::printable;
 use interlock_i18n::{Language, Message, msg};
 use interlock_report::gain::{Report, Table};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::output::printable;
 use crate::screen;
 use crate::table::{padded, wrapped};
 

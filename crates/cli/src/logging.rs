@@ -4,6 +4,7 @@ use std::io::stderr;
 use std::sync::OnceLock;
 
 use clap::{Args, ValueEnum};
+use interlock_admin::exit::Failure;
 use interlock_node::system::hardening;
 use tracing::Subscriber;
 use tracing_subscriber::filter::{FilterExt as _, filter_fn};
@@ -11,7 +12,6 @@ use tracing_subscriber::prelude::*;
 use tracing_subscriber::registry::LookupSpan;
 use tracing_subscriber::{EnvFilter, Layer, fmt, registry};
 
-use crate::exit::Failure;
 use crate::screen;
 
 const FORMAT_VARIABLE: &str = "INTERLOCK_LOG_FORMAT";

@@ -2,7 +2,6 @@
 //! an exit code and, where it failed, one line on stderr.
 
 mod cli;
-mod draft_file;
 mod exit;
 mod language;
 mod logging;
@@ -11,18 +10,12 @@ mod output;
 mod client;
 mod commands;
 
-mod chain;
-mod clock;
 mod consent;
-mod file;
 mod founding;
 mod gain;
-mod manual;
+mod passphrase;
 mod private_file;
-mod public_key;
 mod screen;
-mod secret;
-mod service;
 mod table;
 mod term;
 mod times;
@@ -32,6 +25,7 @@ mod view;
 use std::process::ExitCode;
 
 use cli::Cli;
+use interlock_admin::refusal::with_advice;
 
 /// A step makes many small things, and so does a trial: the C library's allocator takes a sixth of a trial's time.
 #[global_allocator]
@@ -44,7 +38,7 @@ fn main() -> ExitCode {
     let exit = match Cli::read(std::env::args_os()) {
         Ok(cli) => cli
             .run()
-            .unwrap_or_else(|error| exit::report(&client::with_advice(error))),
+            .unwrap_or_else(|error| exit::report(&with_advice(error))),
         Err(error) => exit::report_usage(&error),
     };
     exit.into()

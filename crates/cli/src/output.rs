@@ -1,9 +1,7 @@
 //! What goes to stdout: readable text or JSON lines, in one place, so that a closed pipe is noticed.
 
-use std::borrow::Cow;
 use std::fmt::Display;
 use std::io::{self, BufWriter, Stdout, Write as _};
-use std::path::Path;
 
 use serde::Serialize;
 
@@ -77,74 +75,5 @@ impl Output {
         } else {
             Ok(())
         }
-    }
-}
-
-/// The text with whatever could move a terminal's cursor written out.
-pub(crate) fn printable(text: &str) -> String {
-    if !text.chars().any(char::is_control) {
-        return text.to_owned();
-    }
-    text.chars()
-        .map(|c| {
-            if c.is_control() {
-                c.escape_default().to_string()
-            } else {
-                c.to_string()
-            }
-        })
-        .collect()
-}
-
-/// A path as a shell takes it for one word, for commands that are to be typed.
-pub(crate) fn quoted(path: &Path) -> String {
-    let text = path.display().to_string();
-    shlex::try_quote(&text).map_or_else(|_| text.clone(), Cow::into_owned)
-}
-
-/// "1 flag", "2 flags", "2 entries".
-pub(crate) fn counted(count: impl TryInto<u64>, noun: &str) -> String {
-    let count = count.try_into().unwrap_or(u64::MAX);
-    match noun.strip_suffix("ry") {
-        _ if count == 1 => format!("1 {noun}"),
-        Some(stem) => format!("{count} {stem}ries"),
-        None => format!("{count} {noun}s"),
-    }
-}
-
-/// "1 person", "2 people".
-pub(crate) fn people(count: u64) -> String {
-    if count == 1 {
-        "1 person".to_owned()
-    } else {
-        format!("{count} people")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn nothing_printed_can_move_the_cursor() {
-        assert_eq!(printable("a\u{1b}[2Jb\n"), "a\\u{1b}[2Jb\\n");
-        assert_eq!(printable("张三"), "张三");
-    }
-
-    #[test]
-    fn a_path_in_a_command_is_one_word() {
-        for (path, word) in [
-            ("acme/node.toml", "acme/node.toml"),
-            ("my node/$x", "'my node/$x'"),
-        ] {
-            assert_eq!(quoted(Path::new(path)), word);
-        }
-    }
-
-    #[test]
-    fn one_is_singular() {
-        assert_eq!(counted(1u32, "flag"), "1 flag");
-        assert_eq!(counted(0u32, "flag"), "0 flags");
-        assert_eq!(counted(2u32, "journal entry"), "2 journal entries");
     }
 }

@@ -5,10 +5,9 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use interlock_admin::exit::Failure;
+use interlock_files::directory_of;
 use tempfile::NamedTempFile;
-
-use crate::exit::Failure;
-use crate::file::directory_of;
 
 /// A file under a temporary name, with mode 600. Dropping it removes it.
 #[derive(Debug)]

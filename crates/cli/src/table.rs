@@ -4,9 +4,9 @@ use std::fmt;
 use std::ops::Range;
 
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width, presets};
+use interlock_admin::wording::printable;
 use unicode_width::UnicodeWidthStr;
 
-use crate::output::printable;
 use crate::screen;
 
 /// What is between two columns.

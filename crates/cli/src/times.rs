@@ -6,6 +6,8 @@
 
 use std::fmt;
 
+use interlock_admin::clock::now;
+use interlock_admin::exit::Failure;
 use interlock_client::Client;
 use interlock_import::NodeContext;
 use interlock_record::{Span, Time};
@@ -15,8 +17,7 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::clock::now;
-use crate::exit::{Failure, say};
+use crate::exit::say;
 use crate::screen;
 
 /// What a duration and a day mean for an option.

@@ -1,11 +1,11 @@
 //! Acts at the node:  the act done once, and what holds afterwards shown.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::ActView;
 use interlock_client::{Borrower, Client, Error, random_key, v1};
 
 use super::{BorrowerArgs, NodeArgs, PersonArgs, warn_of_gap};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
 
@@ -39,7 +39,7 @@ impl ActArgs {
     /// Does the act and shows what holds afterwards.
     ///
     /// # Errors
-    /// [`crate::exit::Failure`] when the node refuses or cannot be reached.
+    /// [`interlock_admin::exit::Failure`] when the node refuses or cannot be reached.
     pub(crate) async fn act<Q>(
         self,
         output: &mut Output,

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
+use interlock_admin::exit::Failure;
 use interlock_client::Borrower;
 use interlock_client::view::SubjectView;
 use interlock_wire::v1;
@@ -9,7 +10,7 @@ use interlock_wire::v1;
 use super::connect::warn_once;
 use super::subjects::EXPECTED;
 use super::{Named, SubjectArgs};
-use crate::exit::{Failure, say};
+use crate::exit::say;
 use crate::view::remark;
 
 /// The person that a command is about.

@@ -1,19 +1,14 @@
 //! Connects with the token and certificates from the environment, and reports reconnections.
 
 use std::collections::BTreeSet;
-use std::env;
-use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use interlock_client::{Client, Error, Followed, Follower, NodeAddress, Options, Watch};
+use interlock_admin::connection;
+use interlock_admin::exit::Failure;
+use interlock_client::{Client, Followed, Follower, NodeAddress, Options, Watch};
 
-use crate::exit::{Failure, say, say_as_program};
-
-/// Holds the token: other users of this machine could read an argument.
-pub(super) const TOKEN_VARIABLE: &str = "INTERLOCK_TOKEN";
-/// Names a PEM file of trusted certificates.
-pub(super) const CA_VARIABLE: &str = "INTERLOCK_CA";
+use crate::exit::{say, say_as_program};
 
 /// Connects to the node at `address`; calls may take `timeout`.
 ///
@@ -62,37 +57,10 @@ pub(crate) async fn next_or_outage<W: Watch>(
     Ok(None)
 }
 
-/// Whether the environment has a token.
-pub(super) fn has_token() -> bool {
-    env::var_os(TOKEN_VARIABLE).is_some_and(|token| !token.is_empty())
-}
-
-/// The certificates that the environment trusts for this address.
-pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
-    if !address.is_tls() {
-        return Ok(None);
-    }
-
-    let read = |file: PathBuf| {
-        interlock_files::read(&file).map_err(|error| {
-            Failure::usage(format!(
-                "{CA_VARIABLE}: cannot read {}: {error}",
-                file.display()
-            ))
-        })
-    };
-    ca_file().map(read).transpose()
-}
-
 pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Failure> {
-    let ca_pem = ca_pem(address)?;
-    let token = env::var_os(TOKEN_VARIABLE).filter(|token| !token.is_empty());
-    let token = token.map(|token| token.into_string().map_err(|_| Error::InvalidToken));
     Ok(Options {
-        token: token.transpose()?,
-        ca_pem,
-        timeout,
         on_warning: Some(warn_once),
+        ..connection::options(address, timeout)?
     })
 }
 
@@ -106,10 +74,4 @@ pub(super) fn warn_once(warning: &str) {
     {
         say(&format!("warning: {warning}"));
     }
-}
-
-pub(super) fn ca_file() -> Option<PathBuf> {
-    env::var_os(CA_VARIABLE)
-        .filter(|file| !file.is_empty())
-        .map(PathBuf::from)
 }

@@ -2,10 +2,12 @@
 
 use std::fmt::{self, Display};
 
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use serde::Serialize;
 
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, printable};
+use crate::exit::say;
+use crate::output::Output;
 
 /// What became of an item that the node accepted.
 #[derive(Debug)]

@@ -5,6 +5,9 @@ use std::fmt;
 use std::path::Path;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_bytes;
+use interlock_admin::wording::counted;
 use interlock_i18n::msg;
 use interlock_record::{Country, IdType, NEWEST_RULES, normalise};
 use interlock_sim::events::FLAG_COLUMNS;
@@ -13,9 +16,7 @@ use interlock_tables::{
     OpenError, Remedy, Skip, Summary, read_list,
 };
 
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_bytes;
-use crate::output::counted;
+use crate::exit::say;
 
 const FILE: &str = "stdin";
 const HEADING: &str = "Table on stdin";

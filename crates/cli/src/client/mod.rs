@@ -1,4 +1,4 @@
-//! The command line's side of `interlock_client`: shared options, the environment, error advice.
+//! The command line's side of `interlock_client`: shared options and connections.
 
 mod act;
 mod borrower;
@@ -10,7 +10,6 @@ mod person;
 mod purpose;
 mod readiness;
 mod record_ref;
-mod refusal;
 mod subjects;
 mod usual;
 mod write;
@@ -31,12 +30,11 @@ pub(crate) use person::{OptionalPersonArgs, PersonArgs, ReasonArgs};
 pub(crate) use purpose::PurposeArgs;
 pub(crate) use readiness::ReadinessArgs;
 pub(crate) use record_ref::{RecordRef, id_bytes};
-pub(crate) use refusal::{with_advice, write_failure};
 pub(crate) use subjects::{Named, SubjectArgs, Subjects};
 pub(crate) use usual::{ask_by_default, connect_anonymously};
 pub(crate) use write::{OverQuota, ReasonedWriteArgs, WriteArgs, show_written};
 
-use crate::exit::Failure;
+use interlock_admin::exit::Failure;
 
 /// The option that names a node.
 pub(crate) const NODE_OPTION: &str = "node";
@@ -86,7 +84,7 @@ impl NodeArgs {
         };
         format!(
             " --node {}",
-            crate::output::quoted(address.to_string().as_ref())
+            interlock_admin::wording::quoted(address.to_string().as_ref())
         )
     }
 

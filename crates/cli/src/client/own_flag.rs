@@ -1,11 +1,11 @@
 //! What a statement is about, for people who are asked whether it may end.
 
+use interlock_admin::exit::Failure;
 use interlock_client::Client;
 use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
-use crate::exit::Failure;
 use crate::view::{short, time_or_dash};
 
 /// A sentence about the statement: a node tells only of its own member's flags.

@@ -1,11 +1,11 @@
 //! Who does something and why.
 
 use clap::Args;
+use interlock_admin::connection::has_token;
+use interlock_admin::exit::Failure;
 use interlock_client::{Client, Error, v1};
 
 use super::NodeArgs;
-use super::connect::has_token;
-use crate::exit::Failure;
 
 /// Who does it and why: both go into the node's audit log.
 #[derive(Debug, Clone, Args)]

@@ -1,10 +1,11 @@
 //! What commands do about an answer from a degraded node.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::{FreshnessView, ReadinessView};
 use interlock_report::Source;
 
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 
 #[derive(Debug, Args)]
 pub(crate) struct ReadinessArgs {

@@ -2,11 +2,11 @@
 
 use std::str::FromStr;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_record::{StatementId, hex};
 use interlock_wire::v1;
 
 use super::NodeArgs;
-use crate::exit::{Exit, Failure};
 
 /// The length of the reference in letters and in the console.
 const MIN_DIGITS: usize = 8;

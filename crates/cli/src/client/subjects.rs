@@ -2,12 +2,12 @@
 //! tag.
 
 use clap::Args;
+use interlock_admin::exit::Failure;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{Country, IdType, NEWEST_RULES, SubjectTag, normalise};
 use interlock_wire::v1::{self, subject::By};
 
 use super::list::{ListArgs, ListUse, Origin};
-use crate::exit::Failure;
 
 /// Where a value is this, the values are read from stdin, one a line.
 const STDIN: &str = "-";

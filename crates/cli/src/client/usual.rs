@@ -4,11 +4,12 @@ use std::env;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use interlock_admin::connection::ca_pem;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::service;
 use interlock_client::{Client, Error, NodeAddress, Options};
 
-use super::connect::{ca_pem, options};
-use crate::exit::{Exit, Failure};
-use crate::service;
+use super::connect::options;
 
 /// The variable that names a node.
 const VARIABLE: &str = "INTERLOCK_NODE";

@@ -1,12 +1,14 @@
 //! Writes: every one has a name of its own, so that trying again cannot write twice.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::refusal::write_failure;
 use interlock_client::view::{PublishView, StatementEffect};
 use interlock_client::{Client, Error, random_key};
 use interlock_wire::v1;
 
-use super::{NodeArgs, ReasonArgs, write_failure};
-use crate::exit::{Exit, Failure, say};
+use super::{NodeArgs, ReasonArgs};
+use crate::exit::say;
 use crate::output::Output;
 use crate::view::{Render, warnings};
 

@@ -5,12 +5,12 @@ use std::fmt::Write as _;
 
 use clap::builder::Styles;
 use clap::{Command, Subcommand};
+use interlock_admin::manual;
 
 use super::{
     GovernanceCommand, OperatorCommand, PlatformCommand, ProgramCommand, ReviewerCommand,
     SimulationCommand,
 };
-use crate::manual;
 
 /// The commands under one heading.
 struct Group {

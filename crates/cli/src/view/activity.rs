@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::wording::counted;
 use interlock_client::explanation::shared_counts;
 use interlock_client::view::{
     ActivityView, ExplanationView, LastCheckView, SeenView, SharedIdentifierView,
@@ -9,7 +10,6 @@ use interlock_client::view::{
 use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
-use crate::output::counted;
 use crate::table::Table;
 
 impl Render for SeenView {

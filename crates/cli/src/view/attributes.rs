@@ -141,7 +141,7 @@ impl Render for Scorecard {
             for window in windows {
                 row(
                     what,
-                    crate::output::counted(window.days, "day"),
+                    interlock_admin::wording::counted(window.days, "day"),
                     window.lenders,
                     [dash(), dash(), history(window.partial), dash()],
                 );

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use interlock_admin::manual;
 use interlock_client::view::{ClusterNodeView, ClusterView};
 
 use super::{Render, short};
-use crate::manual;
 use crate::table::Table;
 
 /// Microseconds as seconds, to a tenth.

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{people, printable};
 use interlock_client::Error;
 use interlock_client::view::{ChangeView, EffectView, EffectWarningView};
 
 use super::{Render, remark};
-use crate::output::{people, printable};
 
 /// The answer of `Client::effect_of`. A failed preview must not prevent a write, which may be urgent.
 pub(crate) fn previewed(effect: &Result<EffectView, Error>) -> String {

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
+use interlock_admin::wording::printable;
 use interlock_client::view::MoveView;
 
-use crate::output::printable;
 use crate::table::Table;
 
 /// A table of the moves between different measures, with at most `examples` names for each.

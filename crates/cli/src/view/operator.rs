@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, people, printable};
 use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, StatusView};
 use interlock_node::custody::peppers::FETCH_ADVICE;
 
 use super::{Render, remark, short, time_or_dash};
-use crate::output::{counted, people, printable};
 use crate::table::Table;
 use crate::times::LocalTime;
 

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{PeerView, PeersView, Withholding};
 
 use super::clock::signed_seconds;
 use super::{Render, or_dash, remark, time_or_dash};
-use crate::output::{counted, printable};
 use crate::table::Table;
 use crate::times::LocalTime;
 

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::wording::counted;
 use interlock_client::Remarks;
 use interlock_client::view::{OutcomeView, PublishView, QuotaView, StatementEffect};
 
 use super::{Render, remarks};
-use crate::output::counted;
 use crate::times::LocalTime;
 
 impl Render for QuotaView {

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use interlock_admin::wording::counted;
 use interlock_client::view::{DiskState, DiskView, LossView};
 
 use super::Render;
-use crate::output::counted;
 use crate::times::LocalTime;
 
 impl Render for LossView {

@@ -6,9 +6,9 @@ mod breaker;
 mod issuers;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands of the consortium's governance, in the order of `interlock --help`.

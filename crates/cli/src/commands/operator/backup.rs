@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Error;
 use interlock_record::hex;
 use interlock_wire::v1::make_backup_response::Kind;
@@ -17,7 +18,6 @@ use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
 /// What the file is called while it is not complete, behind the name that it will have.

@@ -4,6 +4,9 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::manual;
+use interlock_admin::wording::{counted, printable, quoted};
 use interlock_client::view::AuditView;
 use interlock_node::config::ConfigFile;
 use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
@@ -15,10 +18,9 @@ use super::node::{self, bad_input, materials, serve, warn_of_misspelled_variable
 use crate::cli::block_on;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 use crate::logging::{LogArgs, log_to_stderr};
-use crate::manual;
-use crate::output::{Output, counted, printable, quoted};
+use crate::output::Output;
 use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};
 

@@ -6,12 +6,12 @@ use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_admin::file::read_toml_text;
+use interlock_admin::secret::write_public;
+use interlock_files::directory_of;
 use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
-
-use crate::file::{directory_of, read_toml_text};
-use crate::secret::write_public;
 
 /// A path as the configuration file `config` spells it.
 pub(super) fn relative_to(config: &Path, path: &Path) -> String {

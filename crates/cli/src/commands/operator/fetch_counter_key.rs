@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::Secret;
+use interlock_files::directory_of;
 use interlock_node::config::secret;
 use interlock_node::peers::joining::JoinResponse;
 use interlock_node::{Config, CounterKey};
@@ -17,10 +20,7 @@ use super::config_args::ConfigArgs;
 use super::fetch_secret::{ask_for, save, signer};
 use super::node::bad_input;
 use crate::cli::block_on;
-use crate::exit::{Exit, Failure};
-use crate::file::directory_of;
 use crate::output::Output;
-use crate::secret::Secret;
 
 /// Fetch the counter key that the charter names from the other members.
 ///

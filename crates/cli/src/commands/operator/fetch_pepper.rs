@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::Secret;
+use interlock_files::directory_of;
 use interlock_node::Config;
 use interlock_node::config::secret;
 use interlock_node::custody::peppers::PepperKey;
@@ -19,10 +22,8 @@ use super::config_args::ConfigArgs;
 use super::config_edit::set_peppers;
 use super::fetch_secret::{ask_for, save, signer};
 use crate::cli::block_on;
-use crate::exit::{Exit, Failure, say};
-use crate::file::directory_of;
+use crate::exit::say;
 use crate::output::Output;
-use crate::secret::Secret;
 
 /// Fetch the peppers that the charter names and a node lacks from the other members.
 ///

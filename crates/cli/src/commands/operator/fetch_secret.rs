@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use interlock_admin::secret::{Secret, write_secret};
+use interlock_admin::wording::printable;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node::transport::Tcp;
@@ -11,8 +13,6 @@ use interlock_rules::charter::Charters;
 
 use super::config_edit::replace;
 use crate::exit::say;
-use crate::output::printable;
-use crate::secret::{Secret, write_secret};
 
 /// Opens the feed key. Call it outside the runtime, or Ctrl-C does not work at a passphrase prompt.
 pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {

@@ -4,14 +4,14 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::write_public;
 use interlock_record::{FeedId, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::secret::write_public;
 use crate::table::Table;
 use crate::term;
 

@@ -4,16 +4,15 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::{access_from_environment, encrypt, write_encrypted, write_secret};
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_record::SigningKey;
 use serde::Serialize;
 
 use crate::cli::block_on;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
-use crate::secret::{
-    PassphraseArgs, access_from_environment, encrypt, read_seed, write_encrypted, write_secret,
-};
+use crate::passphrase::{PassphraseArgs, read_seed};
 
 /// What can be done with a key file.
 #[derive(Debug, Subcommand)]
@@ -146,7 +145,7 @@ impl KeyCommand {
     }
 }
 
-fn plain(seed: &crate::secret::Secret) -> Shown {
+fn plain(seed: &interlock_admin::secret::Secret) -> Shown {
     let public_key = SigningKey::from_seed(**seed).public().to_string();
     Shown {
         public_key,

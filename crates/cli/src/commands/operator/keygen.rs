@@ -5,14 +5,15 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::Exit;
+use interlock_admin::secret::{
+    access_from_environment, encrypt, new_secret, write_encrypted, write_public, write_secret,
+};
+use interlock_admin::wording::quoted;
 use interlock_record::{Pepper, PublicKey, SigningKey};
 use serde::Serialize;
 
-use crate::exit::Exit;
-use crate::output::{Output, quoted};
-use crate::secret::{
-    access_from_environment, encrypt, new_secret, write_encrypted, write_public, write_secret,
-};
+use crate::output::Output;
 
 /// The name of a feed key's files in their directory.
 const FEED: &str = "feed";

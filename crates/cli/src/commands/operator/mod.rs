@@ -29,8 +29,9 @@ use clap::Subcommand;
 
 pub(in crate::commands) use membership::{JoinRequest, recommended_tables};
 
+use interlock_admin::exit::Exit;
+
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands of a node's operator, in the order of `interlock --help`.

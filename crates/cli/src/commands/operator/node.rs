@@ -4,6 +4,7 @@ use std::cell::Cell;
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_node::config::{ConfigFile, Environment};
 use interlock_node::runtime::service_manager;
 use interlock_node::system::hardening;
@@ -18,7 +19,7 @@ use super::{clock, doctor, forks, journal, peers, status, support_bundle};
 use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say_as_program};
+use crate::exit::say_as_program;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 

@@ -1,9 +1,9 @@
 //! `interlock node peers`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 
 use crate::client::NodeArgs;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
 

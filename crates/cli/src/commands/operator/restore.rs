@@ -4,6 +4,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
+use interlock_admin::clock::now;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::LossView;
 use interlock_node::RestoreOptions;
 use interlock_node::config::content_keys_beside;
@@ -11,8 +13,7 @@ use interlock_record::hex;
 use interlock_types::loss::LossRow;
 use serde::Serialize;
 
-use crate::clock::now;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::times::LocalTime;
 use crate::view::lost_data;

@@ -6,6 +6,7 @@ use std::sync::Mutex;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_node::custody::file_lock::KeyLock;
 use interlock_node::custody::guard::Guard;
 use interlock_node::custody::last_signed::{LastSigned, LastSignedError};
@@ -13,10 +14,9 @@ use interlock_node::custody::serve;
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, SigningKey};
 
 use super::node::ignore_hangups;
-use crate::exit::{Exit, Failure};
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
-use crate::secret::{PassphraseArgs, read_seed};
+use crate::passphrase::{PassphraseArgs, read_seed};
 
 /// Run a separate process that holds a node's key and signs for it.
 ///

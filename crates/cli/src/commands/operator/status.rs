@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::{AbsenceView, StatusView};
 use interlock_i18n::Language;
 use interlock_record::hex;
@@ -10,7 +11,6 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::times::LocalTime;
 use crate::view::{Render, or_dash, short, time};

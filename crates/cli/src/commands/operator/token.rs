@@ -4,13 +4,14 @@ use std::fmt;
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
 use crate::table::Table;

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::exit::Exit;
 use interlock_client::view::{
     ActivityView, ApplicantView, ApplicationView, FreshnessView, Hint, SeenView,
     SharedIdentifierView, Term,
@@ -12,7 +13,7 @@ use serde::Serialize;
 
 use super::lookup::NO_ATTRIBUTES;
 use crate::client::{ReadinessArgs, label, report_problems};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::view::{Render, Scorecard, SharedTables};
 

@@ -4,13 +4,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context as _;
+use interlock_admin::secret::{new_secret, read_secret, write_secret};
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
 use interlock_node::system::clock::Clock;
 use interlock_record::{SigningKey, Time};
 use interlock_rules::charter::CounterTerms;
-
-use crate::secret::{new_secret, read_secret, write_secret};
 
 /// High enough for a backend's load test.
 const DAILY_BUDGET: u64 = 1_000_000_000;

@@ -1,10 +1,10 @@
 //! The runtime of the sandbox and the demo, whose nodes run in this process.
 
 use anyhow::Context as _;
+use interlock_admin::exit::Exit;
 use interlock_node::system::{hardening, open_files};
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::exit::Exit;
 use crate::logging::log_to_stderr;
 
 /// Prepares the process for running nodes, and runs the command to its end.

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::{ApplicantView, FreshnessView, Hint, LookupView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
@@ -12,7 +13,6 @@ use crate::client::{
     BorrowerArgs, ListArgs, NodeArgs, Origin, PurposeArgs, ReadinessArgs, Subjects, label,
     report_problems,
 };
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;

@@ -16,9 +16,9 @@ mod lookup;
 mod watch;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands of platforms, in the order of `interlock --help`.

@@ -3,6 +3,8 @@
 use std::io;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term, Update};
 use interlock_client::{Start, decisions_from};
 use interlock_record::Measure;
@@ -11,8 +13,8 @@ use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
 use serde::Serialize;
 
 use crate::client::{NodeArgs, SubjectArgs, next_message};
-use crate::exit::{Exit, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::screen;
 use crate::term::{term, wire};
 use crate::times::LocalTime;

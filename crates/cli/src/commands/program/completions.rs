@@ -3,9 +3,9 @@
 use anyhow::Context as _;
 use clap::{Args, CommandFactory as _};
 use clap_complete::{Generator as _, Shell};
+use interlock_admin::exit::Exit;
 
 use crate::cli::Cli;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Print a shell completion script.

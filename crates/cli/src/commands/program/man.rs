@@ -7,10 +7,10 @@ use anyhow::Context as _;
 use clap::{Args, Command, CommandFactory as _};
 use clap_mangen::Man as Page;
 use clap_mangen::roff::{Roff, bold, roman};
+use interlock_admin::exit::Exit;
 
 use crate::cli::Cli;
 use crate::commands::{self, help};
-use crate::exit::Exit;
 
 /// The section of the manual for programs.
 const SECTION: &str = "1";

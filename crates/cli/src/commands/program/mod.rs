@@ -4,8 +4,8 @@ mod completions;
 mod man;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands about the program.

@@ -6,14 +6,15 @@ mod recompute;
 use std::fmt;
 
 use clap::{Args, Subcommand};
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{AuditVerdict, AuditView, EffectView};
 use interlock_record::hex;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::{Output, counted, printable};
+use crate::output::Output;
 use crate::screen;
 use crate::table::Table;
 use crate::times::stored_time;

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_text;
 use interlock_client::NodeAddress;
 use interlock_console::{Config, Error, Transport};
 use interlock_i18n::Language;
@@ -17,8 +19,6 @@ use serde::Serialize;
 
 use crate::client::{NODE_OPTION, connect_anonymously, duration};
 use crate::commands::operator::node::{harden, stop_signal};
-use crate::exit::{Exit, Failure};
-use crate::file::read_text;
 use crate::language;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;

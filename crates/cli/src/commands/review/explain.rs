@@ -5,19 +5,20 @@ mod staff;
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::printable;
 use interlock_client::explanation::{Explanation, check_notes};
 use interlock_client::view::{DecisionView, EndingView, ExplanationView, Notice, group_periods};
 use interlock_client::{Borrower, Remarks};
 use interlock_i18n::{Language, msg};
 use interlock_wire::{timestamp, v1};
 use jiff::tz::TimeZone;
-
 use staff::ForStaff;
 
 use crate::client::{BorrowerArgs, NodeArgs, warn_of_gap};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::language;
-use crate::output::{Output, printable};
+use crate::output::Output;
 use crate::screen;
 use crate::times::{self, Moment, TypedTime};
 use crate::view::{ActivityTable, Arithmetic, Render, remarks, standing_name, time_or_dash};

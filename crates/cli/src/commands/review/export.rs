@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand, ValueEnum};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_record::Measure;
 use interlock_report::Source;
 use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
@@ -14,8 +16,8 @@ use prost_types::Timestamp;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};

@@ -1,11 +1,11 @@
 //! `interlock review lift`.
 
 use clap::{Args, ValueEnum};
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_wire::v1;
 
 use crate::client::{ActArgs, ActFields};
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Lift an exemption, override, confirmation or refusal early.

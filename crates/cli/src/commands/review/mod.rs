@@ -12,9 +12,9 @@ mod queue;
 mod report;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands of reviewers, in the order of `interlock --help`.

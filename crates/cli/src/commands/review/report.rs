@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_i18n::Language;
 use interlock_report::exposure::ExposureReport;
 use interlock_report::month::MonthReport;
@@ -15,7 +16,7 @@ use serde::Serialize;
 
 use super::export::{ExposureArgs, PeriodArgs};
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs, ReadinessArgs};
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;

@@ -5,6 +5,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_record::{Measure, MemberId};
 use interlock_rules::policy::{Confirm, MeasurePolicy, Policy, Rule, Schedule};
 use interlock_sim::events::{Purpose, Reading};
@@ -15,8 +17,8 @@ use serde::Serialize;
 use crate::commands::simulation::policy::schedule;
 use crate::commands::simulation::replay::events::{SaidArgs, read_and_tell};
 use crate::commands::simulation::replay::log_evidence;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
 

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use interlock_admin::exit::Exit;
+use interlock_admin::file::read_bytes;
 use interlock_record::MemberId;
 use interlock_sim::delinquency;
 use interlock_sim::events::to_csv;
@@ -10,8 +12,6 @@ use interlock_sim::population::{self, Population};
 
 use super::{evaluate, replay};
 use crate::cli::block_on;
-use crate::exit::Exit;
-use crate::file::read_bytes;
 use crate::output::Output;
 use crate::times::{self, TypedTime};
 

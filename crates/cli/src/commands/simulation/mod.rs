@@ -8,8 +8,8 @@ pub(super) mod policy;
 mod sim;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// Commands that simulate, in the order of `interlock --help`.

@@ -1,14 +1,15 @@
 //! `interlock breaker accept`.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_client::Client;
 use interlock_record::FeedId;
 use interlock_wire::v1;
 
 use crate::client::ReasonedWriteArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::term;
 use crate::view::previewed;
 

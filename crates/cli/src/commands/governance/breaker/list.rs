@@ -3,12 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::HeldPage;
 use interlock_record::MemberId;
 use interlock_wire::v1;
 
 use crate::client::NodeArgs;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::view::Render;

@@ -8,7 +8,8 @@ use clap::Subcommand;
 pub(super) use accept::Accept;
 pub(super) use list::List;
 
-use crate::exit::Exit;
+use interlock_admin::exit::Exit;
+
 use crate::output::Output;
 
 /// What can be done about records that the breaker holds.

@@ -4,6 +4,10 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::Chain;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::manual::LEAVING;
+use interlock_admin::wording::quoted;
 use interlock_client::{Client, Error};
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
@@ -23,12 +27,10 @@ use super::warnings::{
     note_superseding, warn_if_cut_off, warn_of_competition, warn_of_departures, warn_of_discarded,
     warn_of_policy,
 };
-use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
-use crate::manual::LEAVING;
-use crate::output::{Output, quoted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::view::{Render as _, short};
 
 const WOULD_VOID: &str = "it would void acknowledged records";

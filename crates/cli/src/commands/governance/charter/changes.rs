@@ -2,11 +2,11 @@
 
 use std::str::FromStr;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::public_key;
 use interlock_record::{FeedId, MemberId, PublicKey, RecordId};
 
 use super::member::QuotaLine;
-use crate::exit::Failure;
-use crate::public_key;
 use crate::term;
 use crate::times::{self, TypedTime};
 

@@ -3,16 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::chain::CharterFile;
+use interlock_admin::exit::Failure;
+use interlock_admin::secret::read_secret;
+use interlock_admin::wording::printable;
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Time};
 use interlock_rules::charter::{COUNTER_RULES, Charter, CounterTerms};
 use interlock_wire::v1;
 
 use super::edit::NextDocument;
-use crate::chain::CharterFile;
-use crate::exit::{Failure, say};
-use crate::output::printable;
-use crate::secret::read_secret;
+use crate::exit::say;
 use crate::times::{self, LocalTime, Moment, TypedTime};
 
 /// The options of `charter propose` for the counter.

@@ -5,13 +5,14 @@ use std::ops::Deref;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::CharterFile;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::printable;
 use interlock_rules::charter::{Charter, KeyChange};
 use serde::Serialize;
 
 use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
-use crate::chain::CharterFile;
-use crate::exit::Exit;
-use crate::output::{Output, printable};
+use crate::output::Output;
 use crate::screen;
 use crate::times::LocalTime;
 

@@ -1,12 +1,13 @@
 //! The check that `publish`, `review` and `sign` run on a draft.
 
+use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::exit::Failure;
+use interlock_admin::public_key::check_new_keys;
 use interlock_rules::charter::Charter;
 
 use super::new_policy::check_next_policy;
 use super::warnings::warn_of_other_versions;
-use crate::chain::{Chain, CharterFile};
-use crate::exit::{Failure, say};
-use crate::public_key::check_new_keys;
+use crate::exit::say;
 
 /// Refuses a draft that no signatures would make the next version, or that contains a private key.
 /// Warns of its side effects.

@@ -4,9 +4,8 @@ use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
+use interlock_admin::draft_file::DraftFile;
 use interlock_rules::charter::Charter;
-
-use crate::draft_file::DraftFile;
 
 const MIN_DIGITS: usize = 4;
 const MAX_DIGITS: usize = 64;

@@ -1,6 +1,7 @@
 //! A charter's document as text that is changed in place: what is not touched stays as people wrote
 //! it, comments and all.
 
+use interlock_admin::exit::Failure;
 use interlock_record::{FeedId, MemberId};
 use interlock_rules::charter::Charter;
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
@@ -8,7 +9,6 @@ use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, val
 use super::changes::Last;
 use super::hints::without_admission_hint;
 use super::member::{MemberLine, QuotaLine};
-use crate::exit::Failure;
 
 /// Marks the end of a feed that its proposer chose. It is a comment because the charter's format
 /// has no key for it; the signatures cover it all the same.

@@ -4,12 +4,13 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::{Chain, write_charters};
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use serde::Serialize;
 
-use crate::chain::{Chain, write_charters};
 use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::{Output, counted};
+use crate::output::Output;
 
 /// Export all of a node's charter versions, with their signatures, to one file.
 ///

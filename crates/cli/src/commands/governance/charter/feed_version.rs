@@ -1,5 +1,7 @@
 //! Charter versions that add or retire a single feed.
 
+use interlock_admin::clock::now;
+use interlock_admin::exit::Failure;
 use interlock_record::FeedId;
 use interlock_rules::charter::{Charter, Feed, LastHead, Quota};
 use toml_edit::value;
@@ -8,8 +10,6 @@ use super::changes::Last;
 use super::edit::{NextDocument, last_item, quota_item};
 use super::member::QuotaLine;
 use super::schedule::earliest_after;
-use crate::clock::now;
-use crate::exit::Failure;
 use crate::times::Moment;
 
 /// The version after `previous` that retires a feed if `feed.last` is set, and otherwise adds it.

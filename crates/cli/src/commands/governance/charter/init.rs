@@ -5,6 +5,13 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::clock::now;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_policy_text;
+use interlock_admin::manual;
+use interlock_admin::public_key::check_new_keys;
+use interlock_admin::secret::{Secret, fill_random, read_secret, write_public};
+use interlock_admin::wording::quoted;
 use interlock_node::CounterKey;
 use interlock_record::{Digest, Pepper, Span};
 use interlock_rules::charter::{CHARTER_FORMAT, Charter, CounterTerms, NEWEST_CHARTER_RULES};
@@ -14,13 +21,8 @@ use super::counter::{read_key_check, table_of};
 use super::member::MemberLine;
 use super::new_policy::check_first_policy;
 use super::warnings::warn_founders;
-use crate::clock::now;
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_policy_text;
-use crate::manual;
-use crate::output::{Output, quoted};
-use crate::public_key::check_new_keys;
-use crate::secret::{Secret, fill_random, read_secret, write_public};
+use crate::exit::say;
+use crate::output::Output;
 
 const FIRST_VERSION: u32 = 1;
 const FIRST_EPOCH: u32 = 1;
@@ -261,11 +263,11 @@ impl fmt::Display for Written {
 mod tests {
     use std::fs;
 
+    use interlock_admin::secret::{new_secret, write_secret};
     use interlock_record::SigningKey;
 
     use super::*;
     use crate::commands::simulation::policy::show::Sample;
-    use crate::secret::{new_secret, write_secret};
 
     const POLICY: &str = "version = 1\n[reason.OVERDUE]\npoints = { LOW = 1, MEDIUM = 2, HIGH = 3, CRITICAL = 4 }\nmax_life = \"180d\"\nceiling = \"LOCK\"\n[[measure.LOCK.rule]]\npoints = 3\nissuers = 2\n";
 

@@ -1,12 +1,13 @@
 //! What is too late: a version whose time has come before it was signed or applied.
 
 use clap::Args;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Failure;
 use interlock_record::Time;
 use interlock_rules::charter::{Charter, NotASuccessor};
 
 use super::hints::claims_admission;
-use crate::clock::now;
-use crate::exit::{Failure, say};
+use crate::exit::say;
 use crate::times::LocalTime;
 
 /// Whether a version may be signed or applied although its time has come.

@@ -4,12 +4,11 @@ use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::file::{read_text, within_toml_limits};
+use interlock_admin::public_key;
 use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
-
-use crate::exit::Failure;
-use crate::file::{read_text, within_toml_limits};
-use crate::public_key;
 
 const FIRST_FEED: u32 = 1;
 const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW|none][,governance=KEY][,recovery=KEY]";

@@ -45,7 +45,8 @@ pub(in crate::commands) use proposed::file_steps;
 pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
 pub(in crate::commands) use warnings::warn_founders;
 
-use crate::exit::Exit;
+use interlock_admin::exit::Exit;
+
 use crate::output::Output;
 
 /// What can be done with a charter.

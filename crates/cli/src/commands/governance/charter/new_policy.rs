@@ -1,14 +1,14 @@
 //! What a policy needs in order to enter a charter. A stored policy is never checked in this way,
 //! because all members must go on reading it alike.
 
+use interlock_admin::chain::CharterFile;
+use interlock_admin::exit::Failure;
 use interlock_record::{IdType, Reason, Time};
 use interlock_rules::charter::Charter;
 use interlock_rules::policy::Policy;
 
 use super::schedule::scheduled;
 use super::warnings::policies_differ;
-use crate::chain::CharterFile;
-use crate::exit::Failure;
 
 /// Identifiers that several people use, or that pass from one to another.
 const SHARED_ID_TYPES: [IdType; 3] = [IdType::Device, IdType::Phone, IdType::BankCard];

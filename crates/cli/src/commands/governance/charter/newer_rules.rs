@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Failure;
 use interlock_client::{Client, KnownRules};
 use interlock_record::{ConsortiumId, MemberId};
 use interlock_rules::charter::Charter;
@@ -12,7 +13,6 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::counter;
-use crate::exit::Failure;
 use crate::times::LocalTime;
 use crate::view::or_dash;
 

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::wording::printable;
 use interlock_client::{Client, Error};
 use interlock_record::hex;
 use interlock_rules::charter::{Charter, Signers};
@@ -12,8 +14,7 @@ use serde::Serialize;
 use super::draft_name::HashPrefix;
 use super::late::late_option;
 use super::signers::abridged;
-use crate::exit::{Failure, say};
-use crate::output::printable;
+use crate::exit::say;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short, time};

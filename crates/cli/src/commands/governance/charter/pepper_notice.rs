@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
+use interlock_admin::clock::now;
+use interlock_admin::wording::quoted;
 use interlock_record::Time;
 use interlock_rules::charter::{Charter, Charters};
 
 use super::hints::claims_new_pepper;
-use crate::clock::now;
 use crate::exit::say;
-use crate::output::quoted;
 use crate::times::LocalTime;
 use crate::view::short;
 

@@ -4,6 +4,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::clock::now;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_policy_text;
+use interlock_admin::public_key::check_new_keys;
+use interlock_admin::secret::{read_secret, write_public};
 use interlock_record::{FeedId, FeedNumber, MemberId, Pepper, PublicKey, RecordId};
 use interlock_rules::charter::{Charter, Status};
 use interlock_rules::policy::Policy;
@@ -25,15 +31,9 @@ use super::proposed::Proposed;
 use super::publish::publish;
 use super::schedule;
 use super::warnings::{note_default_date, note_departure, warn_of_other_versions, warn_of_policy};
-use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
-use crate::clock::now;
 use crate::commands::operator::JoinRequest;
-use crate::exit::{Exit, Failure};
-use crate::file::read_policy_text;
 use crate::output::Output;
-use crate::public_key::check_new_keys;
-use crate::secret::{read_secret, write_public};
 use crate::times::{self, Moment, TypedTime};
 
 /// Draft the next charter version for the members to review and sign.

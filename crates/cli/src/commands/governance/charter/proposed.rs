@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
+use interlock_admin::clock::now;
+use interlock_admin::wording::{counted, quoted};
 use interlock_record::MemberId;
 use interlock_rules::charter::Charter;
 use serde::Serialize;
@@ -13,8 +15,6 @@ use super::late::late_option;
 use super::newer_rules::NewerRules;
 use super::publish::Publication;
 use super::signers::needed;
-use crate::clock::now;
-use crate::output::{counted, quoted};
 use crate::times::LocalTime;
 use crate::view::short;
 

@@ -3,6 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::draft_file::DraftFile;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_rules::charter::Charter;
 use interlock_wire::v1;
@@ -18,10 +21,8 @@ use super::proposed::Proposed;
 use super::schedule::{check_pepper, warn_if_distant};
 use super::signers::must_sign_beside;
 use super::warnings::warn_of_policy;
-use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
-use crate::draft_file::DraftFile;
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::view::short;
 

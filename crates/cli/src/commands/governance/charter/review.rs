@@ -5,6 +5,11 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::Chain;
+use interlock_admin::draft_file::DraftFile;
+use interlock_admin::exit::Exit;
+use interlock_admin::secret::write_public;
+use interlock_admin::wording::quoted;
 use interlock_client::view::CharterReviewView;
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, Signers};
@@ -22,13 +27,10 @@ use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
 use super::signature_file::with_swapped_line_endings;
 use super::warnings::warn_of_signed_rivals;
-use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::commands::operator::JoinRequest;
-use crate::draft_file::DraftFile;
-use crate::exit::{Exit, say};
-use crate::output::{Output, quoted};
-use crate::secret::write_public;
+use crate::exit::say;
+use crate::output::Output;
 use crate::times::LocalTime;
 use crate::view::{Render as _, short};
 

@@ -1,11 +1,12 @@
 //! When a version takes effect: later than the version before it, unless it supersedes that one.
 
+use interlock_admin::chain::CharterFile;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Failure;
 use interlock_record::{Digest, Span, Time};
 use interlock_rules::charter::{Charter, SUPERSEDE_RULES};
 
-use crate::chain::CharterFile;
-use crate::clock::now;
-use crate::exit::{Failure, say};
+use crate::exit::say;
 use crate::times::{LocalTime, Moment};
 
 /// The default time for signing a version, and for it to reach every member.

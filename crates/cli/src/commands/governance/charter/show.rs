@@ -5,14 +5,15 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, CounterTerms, LastHead, Member};
 use serde::Serialize;
 
-use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short};

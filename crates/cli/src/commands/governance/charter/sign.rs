@@ -4,6 +4,11 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::chain::Chain;
+use interlock_admin::draft_file::DraftFile;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::{read_secret, write_public};
+use interlock_admin::wording::quoted;
 use interlock_record::{MemberId, SigningKey};
 use interlock_rules::charter::{Charter, CharterSignature, Role, file::SignatureEntry};
 use serde::Serialize;
@@ -15,11 +20,8 @@ use super::pepper_notice::warn_of_early_pepper;
 use super::schedule::warn_if_distant;
 use super::signature_file::why_ignored;
 use super::warnings::warn_of_policy;
-use crate::chain::Chain;
-use crate::draft_file::DraftFile;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, quoted};
-use crate::secret::{read_secret, write_public};
+use crate::exit::say;
+use crate::output::Output;
 use crate::times::LocalTime;
 
 /// Sign a charter version with a member's governance key. Works offline, without a node.

@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::file::read_text;
 use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
-
-use crate::exit::Failure;
-use crate::file::read_text;
 
 pub(super) const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy with different line endings (CRLF or LF). Sign and apply an exact copy of the draft";
 

@@ -1,13 +1,14 @@
 //! Finds the version that `charter apply` names, and the signatures that the node has for it.
 
 use anyhow::Context as _;
+use interlock_admin::chain::Chain;
+use interlock_admin::exit::Failure;
 use interlock_client::{Client, Error};
 use interlock_rules::charter::{Charter, CharterSignature};
 
 use super::draft_name::{DraftName, HashPrefix};
 use super::open_drafts::{OpenDraft, OpenDrafts};
-use crate::chain::Chain;
-use crate::exit::{Failure, say};
+use crate::exit::say;
 
 /// A version with all its available signatures, which may be too few.
 #[derive(Debug)]

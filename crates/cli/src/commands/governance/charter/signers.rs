@@ -3,15 +3,15 @@
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
+use interlock_admin::clock::now;
+use interlock_admin::exit::Failure;
+use interlock_admin::wording::counted;
 use interlock_record::MemberId;
 use interlock_rules::charter::Charter;
 use toml_edit::value;
 
 use super::edit::NextDocument;
 use super::member::MemberLine;
-use crate::clock::now;
-use crate::exit::Failure;
-use crate::output::counted;
 use crate::screen;
 
 /// The longest list of members or groups that a terminal shows in full.

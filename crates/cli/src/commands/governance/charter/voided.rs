@@ -4,6 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::chain::Chain;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::{counted, people, printable};
 use interlock_client::view::{Term, VoidedRecordView};
 use interlock_client::{Client, Error};
 use interlock_record::{FeedId, Measure, hex};
@@ -12,10 +15,9 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::edit::is_deliberate_end;
-use crate::chain::Chain;
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted, people, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::view::{Render, time_or_dash};
 
 /// The most records that a message lists.

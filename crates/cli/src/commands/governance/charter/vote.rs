@@ -6,6 +6,8 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::chain::Chain;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_record::MemberId;
 use interlock_rules::charter::CharterSignature;
@@ -16,10 +18,8 @@ use super::open_drafts::{OpenDraft, OpenDrafts};
 use super::pepper_notice::warn_of_early_pepper;
 use super::signature_file::{DIFFERENT_LINE_ENDINGS, read_signature, with_swapped_line_endings};
 use super::warnings::warn_of_signed_rivals;
-use crate::chain::Chain;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
 

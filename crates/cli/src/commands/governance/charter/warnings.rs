@@ -1,5 +1,7 @@
 //! Warnings for those who draft, sign or apply a version. They go to standard error.
 
+use interlock_admin::chain::CharterFile;
+use interlock_admin::manual::LEAVING;
 use interlock_client::Client;
 use interlock_record::{MemberId, Time};
 use interlock_rules::charter::{Charter, Charters, SUPERSEDE_RULES, Status};
@@ -9,9 +11,7 @@ use super::diff::changes;
 use super::open_drafts::OpenDrafts;
 use super::schedule::scheduled;
 use super::signers::abridged;
-use crate::chain::CharterFile;
 use crate::exit::say;
-use crate::manual::LEAVING;
 use crate::times::LocalTime;
 use crate::view::{or_dash, short};
 

@@ -3,13 +3,13 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::draft_name::HashPrefix;
 use super::open_drafts::OpenDrafts;
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::short;
 

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
+use interlock_admin::wording::counted;
 use interlock_record::Span;
 use interlock_sim::independence::{self as rules, Chance, Finding, Report, Verdict};
 use serde::Serialize;
 
 use super::seen::Seen;
 use super::witnesses::LocksView;
-use crate::output::counted;
 use crate::table::Table;
 
 const DAY_MICROS: i64 = 86_400_000_000;

@@ -8,13 +8,13 @@ mod witnesses;
 use std::path::PathBuf;
 
 use clap::Args;
-
-use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::Output;
 use independence::IndependenceView;
+use interlock_admin::exit::Exit;
 use list::ListView;
 use seen::Seen;
+
+use crate::client::NodeArgs;
+use crate::output::Output;
 
 /// List members, or find members that copy each other's flags.
 ///

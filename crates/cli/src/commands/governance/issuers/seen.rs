@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_sim::events::{Events, Op, Purpose, Reading};
 use interlock_sim::independence::Observed;
@@ -11,7 +12,6 @@ use interlock_tables::Zone;
 use interlock_wire::v1;
 
 use crate::commands::simulation::replay::events;
-use crate::exit::{Exit, Failure};
 
 /// The most flags that are looked at; they are all kept in memory.
 const MAX_FLAGS: u64 = 20_000_000;

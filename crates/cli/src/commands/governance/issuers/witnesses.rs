@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use interlock_admin::exit::Failure;
 use interlock_record::MemberId;
 use interlock_sim::events::Events;
 use interlock_sim::independence::witnesses::{Group, locks};
 use serde::Serialize;
 
 use crate::commands::simulation::replay::log_evidence;
-use crate::exit::Failure;
 
 /// Locks with and without the groups.
 #[derive(Debug, Serialize)]

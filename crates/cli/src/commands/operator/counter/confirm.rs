@@ -3,11 +3,11 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_record::MemberId;
 use serde::Serialize;
 
 use super::CounterArgs;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
 /// Confirm a member's entries after a loss, if its node cannot.

@@ -3,12 +3,13 @@
 use std::fmt;
 
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::{counted, printable};
 use interlock_counter::report::{self, Borrower, Dispute, Entry, ReportError};
 use interlock_record::{Digest, Time};
 
 use super::CounterArgs;
-use crate::exit::{Exit, Failure};
-use crate::output::{Output, counted, printable};
+use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Render, or_dash, short};

@@ -2,6 +2,7 @@
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_counter::Counter;
 use interlock_node::StartFailureKind;
 use interlock_node::config::Environment;
@@ -11,7 +12,7 @@ use interlock_rules::charter::BadCharter;
 use super::CounterArgs;
 use crate::cli::block_on;
 use crate::commands::operator::node::{bad_input, harden, stop_signal};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 

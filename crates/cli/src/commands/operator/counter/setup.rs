@@ -5,6 +5,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::{new_secret, write_secret};
+use interlock_admin::wording::quoted;
 use interlock_counter::{Config, Options};
 use interlock_node::CounterKey;
 use interlock_node::config::{DEFAULT_COUNTER_PATH, secret};
@@ -14,9 +17,8 @@ use serde::Serialize;
 
 use super::CounterArgs;
 use crate::commands::operator::node::bad_input;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, quoted};
-use crate::secret::{new_secret, write_secret};
+use crate::exit::say;
+use crate::output::Output;
 
 /// Generate the lenders' counter key, or show its check value.
 ///

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use interlock_admin::manual;
+use interlock_admin::wording::quoted;
 use interlock_client::view::ClusterView;
 use interlock_i18n::{Message, msg};
 use interlock_node::cluster::{self, MembershipState};
@@ -11,8 +13,6 @@ use interlock_wire::v1;
 use super::database::{Database, check_settings};
 use super::finding::{Finding, State, see};
 use super::site::Site;
-use crate::manual;
-use crate::output::quoted;
 use crate::view::seconds;
 
 /// The alert `InterlockClusterLagging` has the same limit.

@@ -3,6 +3,9 @@
 use std::time::Duration;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::manual;
+use interlock_admin::wording::quoted;
 use interlock_counter::{Health, Limits};
 use interlock_i18n::{Language, Message, msg};
 use tokio::net::TcpStream;
@@ -13,9 +16,8 @@ use super::database::Database;
 use super::files::source;
 use super::finding::{Finding, see};
 use crate::commands::operator::counter::CounterArgs;
-use crate::exit::Exit;
-use crate::output::{Output, quoted};
-use crate::{language, manual};
+use crate::language;
+use crate::output::Output;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 

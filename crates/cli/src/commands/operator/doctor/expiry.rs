@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use interlock_admin::clock::now;
+use interlock_admin::manual;
+use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
 use interlock_node::protection::expiry_notice;
@@ -11,9 +14,6 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
-use crate::clock::now;
-use crate::manual;
-use crate::output::quoted;
 use crate::times::LocalTime;
 use crate::view::time;
 

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use interlock_admin::manual::Section;
+use interlock_admin::wording::printable;
 use interlock_client::Remark;
 use interlock_i18n::{Language, Message, msg};
 use interlock_node::protection;
@@ -9,8 +11,6 @@ use interlock_wire::v1;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::manual::Section;
-use crate::output::printable;
 use crate::table::padded;
 use crate::times::reader_zone;
 

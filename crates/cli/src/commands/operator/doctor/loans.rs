@@ -1,6 +1,10 @@
 //! Whether arrears are reported often enough, whether disputes keep reports from counting, and whether
 //! the policy allows `renew_every`.
 
+use interlock_admin::chain::Chain;
+use interlock_admin::clock::now;
+use interlock_admin::manual;
+use interlock_admin::wording::{printable, quoted};
 use interlock_client::Client;
 use interlock_engine::local::LoanSettings;
 use interlock_i18n::{Message, msg};
@@ -9,10 +13,6 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::Site;
-use crate::chain::Chain;
-use crate::clock::now;
-use crate::manual;
-use crate::output::{printable, quoted};
 use crate::view::time;
 
 /// How often the node is asked for the result of its scan. Each call waits up to three seconds.

@@ -40,14 +40,15 @@ pub(super) use self::counter_instance::CounterDoctor;
 use self::finding::{Finding, State};
 use self::site::Site;
 pub(super) use self::start_check::check_start;
+use interlock_admin::chain::Chain;
+use interlock_admin::exit::Exit;
+use interlock_admin::service;
+
 use self::users::Users;
 use super::membership::node_of;
-use crate::chain::Chain;
-use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
 use crate::screen;
-use crate::service;
 
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use interlock_admin::chain::Chain;
+use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::RequiredField;
@@ -9,9 +11,7 @@ use interlock_node::config::RequiredField;
 use super::finding::{Finding, State};
 use super::site::Site;
 use super::users::Users;
-use crate::chain::Chain;
 use crate::commands::operator::membership::{check_system, node_of};
-use crate::output::quoted;
 
 /// A key of `node.toml` that matters in production.
 struct Setting {

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::quoted;
 use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_node::config::{Environment, Inspection};
@@ -11,8 +13,8 @@ use super::site::Site;
 use super::users::Users;
 use super::{access, counter, country, files};
 use crate::commands::operator::node::bad_input;
-use crate::exit::{Exit, say, say_as_program};
-use crate::output::{Output, quoted};
+use crate::exit::{say, say_as_program};
+use crate::output::Output;
 
 pub(in crate::commands::operator) fn check_start(
     path: &Path,

@@ -1,12 +1,12 @@
 //! One journal entry as text: what people look for first stands first.
 
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::Scope;
 use interlock_wire::v1;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::output::{counted, printable};
 use crate::table::wrapped;
 use crate::times::{LocalTime, stored_time};
 use crate::view::{or_dash, short, time};

@@ -3,18 +3,19 @@
 mod line;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_client::view::is_statement_entry;
 use interlock_engine::replica::JournalEvent;
 use interlock_wire::v1;
+use line::Line;
 
 use crate::client::{NodeArgs, next_message};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, LocalTime, TypedTime};
 use crate::view::timestamp;
-use line::Line;
 
 /// Show a node's journal: decisions, disputes and manual actions.
 ///

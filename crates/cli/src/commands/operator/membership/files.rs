@@ -3,9 +3,9 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::exit::{Exit, Failure};
-use crate::output::quoted;
-use crate::service;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::service;
+use interlock_admin::wording::quoted;
 
 /// Where a node's files are.
 #[derive(Debug, Clone)]

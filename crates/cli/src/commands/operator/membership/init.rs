@@ -4,6 +4,13 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::chain::write_charters;
+use interlock_admin::clock::now;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_policy_text;
+use interlock_admin::manual;
+use interlock_admin::secret::{Secret, new_secret, read_secret, write_public, write_secret};
+use interlock_admin::wording::quoted;
 use interlock_node::CounterKey;
 use interlock_record::Country;
 use interlock_rules::charter::{CounterTerms, SignedCharter};
@@ -14,16 +21,11 @@ use super::join::{Join, charters};
 use super::new_member::MemberArgs;
 use super::questions::answer;
 use super::values;
-use crate::chain::write_charters;
-use crate::clock::now;
 use crate::commands::governance::charter::{FirstCharter, check_first_policy, warn_founders};
 use crate::commands::simulation::policy::show::Sample;
 use crate::consent::is_interactive;
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_policy_text;
-use crate::manual;
-use crate::output::{Output, quoted};
-use crate::secret::{Secret, new_secret, read_secret, write_public, write_secret};
+use crate::exit::say;
+use crate::output::Output;
 
 /// Create a node's directory, with keys and a configuration.
 ///

@@ -5,6 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
+use interlock_admin::chain::{Chain, CharterFile, write_charters};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::secret::write_public;
+use interlock_admin::wording::quoted;
 use interlock_record::{Signer, Span};
 use interlock_rules::charter::SignedCharter;
 use tokio::time::{Instant, sleep_until};
@@ -15,13 +19,11 @@ use super::newcomer::Newcomer;
 use super::questions::answer;
 use super::request::JoinRequest;
 use super::step::Step;
-use crate::chain::{Chain, CharterFile, write_charters};
 use crate::cli::block_on;
 use crate::client::duration;
 use crate::commands::governance::charter::{must_sign_beside, with_member};
-use crate::exit::{Exit, Failure, say_as_program};
-use crate::output::{Output, quoted};
-use crate::secret::write_public;
+use crate::exit::say_as_program;
+use crate::output::Output;
 
 /// How often the other members are asked again with --wait.
 const ASK_MEMBERS_EVERY: Duration = Duration::from_secs(5);

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use interlock_admin::wording::{counted, printable};
 use interlock_client::{Client, NodeAddress};
 use interlock_node::Config;
 use interlock_wire::v1;
@@ -10,7 +11,6 @@ use serde::Serialize;
 
 use super::files::NodeFiles;
 use crate::client::connect;
-use crate::output::{counted, printable};
 use crate::view::remark;
 
 /// How long the node may take to answer.

@@ -95,8 +95,9 @@ impl Drop for NewFiles {
 
 #[cfg(test)]
 mod tests {
+    use interlock_admin::secret::write_public;
+
     use super::*;
-    use crate::secret::write_public;
 
     #[test]
     fn of_files_that_are_not_kept_nothing_is_left() {

@@ -5,6 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::Failure;
+use interlock_admin::secret::{Secret, new_secret, write_public, write_secret};
+use interlock_admin::{manual, public_key};
 use interlock_import::loans::hourly_quota;
 use interlock_node::Config;
 use interlock_record::{Country, MemberId, PublicKey, SigningKey};
@@ -18,10 +21,6 @@ use super::owner::Owner;
 use super::questions::answer;
 use super::values;
 use crate::commands::governance::charter::{MemberLine, QuotaLine};
-use crate::exit::Failure;
-use crate::manual;
-use crate::public_key;
-use crate::secret::{Secret, new_secret, write_public, write_secret};
 
 /// The default address for metrics.
 const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7600);

@@ -5,11 +5,9 @@ use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_admin::exit::Failure;
+use interlock_admin::{manual, service};
 use nix::unistd::{User, geteuid};
-
-use crate::exit::Failure;
-use crate::manual;
-use crate::service;
 
 /// A user to whom root gives files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

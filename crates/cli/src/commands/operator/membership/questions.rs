@@ -1,7 +1,8 @@
 //! Questions to whoever sits at a terminal. In scripts, every answer is an option.
 
+use interlock_admin::exit::Failure;
+
 use crate::consent::{is_interactive, prompt_blocking};
-use crate::exit::Failure;
 
 /// The answer to a question, which is asked until it is a good one. `option` is how a script says it.
 ///

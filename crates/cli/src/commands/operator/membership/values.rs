@@ -2,13 +2,12 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
+use interlock_admin::manual;
 use interlock_record::MemberId;
 pub(super) use interlock_rules::charter::check_text as text;
 use interlock_rules::charter::{Charter, MAX_TEXT_BYTES};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-
-use crate::manual;
 
 /// An address to which the other members connect.
 pub(super) fn address(text: &str) -> Result<String, String> {

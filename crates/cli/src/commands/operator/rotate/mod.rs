@@ -7,6 +7,10 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::public_key;
+use interlock_admin::wording::quoted;
 use interlock_client::Client;
 use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
 use interlock_rules::charter::{Charter, Feed, LastHead};
@@ -15,12 +19,10 @@ use interlock_wire::v1;
 use self::files::{Files, Plan};
 use self::step::{ClusterSwitch, Draft, Progress, Step};
 use super::membership::node_of;
-use crate::chain::{Chain, CharterFile};
 use crate::client::NodeArgs;
 use crate::commands::governance::charter::{needed, with_feed};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, quoted};
-use crate::public_key;
+use crate::exit::say;
+use crate::output::Output;
 use crate::times::{self, LocalTime, Moment, TypedTime};
 use crate::view::remark;
 

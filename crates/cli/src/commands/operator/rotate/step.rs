@@ -3,11 +3,11 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use interlock_admin::clock::now;
+use interlock_admin::wording::{printable, quoted};
 use serde::Serialize;
 
-use crate::clock::now;
 use crate::commands::governance::charter::file_steps;
-use crate::output::{printable, quoted};
 use crate::times::LocalTime;
 
 #[derive(Debug, Serialize)]

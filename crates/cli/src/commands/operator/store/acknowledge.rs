@@ -3,13 +3,13 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::LossView;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::consent::Consent;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::{Render, lost_data};
 

@@ -4,13 +4,14 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_client::view::LossView;
 use interlock_node::StoreError;
 use serde::Serialize;
 
 use crate::commands::operator::config_args::ConfigArgs;
-use crate::exit::{Exit, Failure};
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::view::Render;
 
 /// Check a stopped node's entire store for damaged files.

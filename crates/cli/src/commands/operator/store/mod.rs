@@ -5,10 +5,10 @@ mod check;
 mod repair;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use super::{backup, restore};
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done with a node's store.

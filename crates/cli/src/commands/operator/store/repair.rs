@@ -4,11 +4,11 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::LossView;
 use serde::Serialize;
 
 use crate::commands::operator::config_args::ConfigArgs;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::view::Render;
 

@@ -13,6 +13,12 @@ use anyhow::{Context as _, anyhow};
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Exit;
+use interlock_admin::refusal::with_advice;
+use interlock_admin::secret::create_private_file;
+use interlock_admin::service;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
@@ -24,12 +30,8 @@ use serde_json::Value;
 
 use super::doctor::examine;
 use super::membership::node_of;
-use crate::client::with_advice;
-use crate::clock::now;
-use crate::exit::{Exit, say};
-use crate::output::{Output, counted, printable};
-use crate::secret::create_private_file;
-use crate::service;
+use crate::exit::say;
+use crate::output::Output;
 use crate::view::{short, time, timestamp};
 
 /// How long the metrics may take.

@@ -1,11 +1,11 @@
 //! `interlock activity check`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_wire::v1;
 
 use super::super::check_answer::AnswerOptions;
 use super::super::check_args::{ApplicantArgs, CheckArgs, ThresholdArgs};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::wire;
 

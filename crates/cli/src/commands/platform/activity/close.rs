@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::random_key;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_rules::evidence::is_mistake;
@@ -10,7 +11,6 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
-use crate::exit::Exit;
 use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};

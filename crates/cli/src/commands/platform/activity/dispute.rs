@@ -3,14 +3,16 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_client::random_key;
 use interlock_record::{ActivityKind, DisputeGround};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs};
-use crate::exit::{Exit, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::LocalTime;
 use crate::view::time;

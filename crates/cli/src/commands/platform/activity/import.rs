@@ -3,6 +3,8 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_import::activity::{Book, Changes, Plan};
 use interlock_import::{Kind, Map};
@@ -12,8 +14,6 @@ use serde::Serialize;
 
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, history};
 use crate::client::NodeArgs;
-use crate::clock::now;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::term;
 use crate::times::{self, TypedTime};

@@ -8,8 +8,8 @@ mod record;
 mod switch;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done about applications and loans.

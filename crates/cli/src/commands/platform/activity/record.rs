@@ -1,12 +1,12 @@
 //! `interlock activity record`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_record::{ActivityKind, IdType};
 use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, ReasonedWriteArgs};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};

@@ -3,11 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, ReasonArgs};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 
 /// Send your applications and loans from the feeds to the counter.

@@ -3,6 +3,8 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_client::Client;
 use interlock_import::customers::{Changes, CustomerList, Others, Plan};
 use interlock_import::{Kind, Map};
@@ -10,8 +12,8 @@ use serde::Serialize;
 
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::NodeArgs;
-use crate::exit::{Exit, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 
 /// Import this platform's customer list.
 ///

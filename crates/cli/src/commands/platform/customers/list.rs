@@ -3,11 +3,11 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::{CustomerPage, CustomerView};
 use interlock_wire::v1;
 
 use crate::client::{NodeArgs, PageArgs};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 use crate::view::Render;

@@ -5,8 +5,8 @@ mod list;
 mod remove;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done about customers.

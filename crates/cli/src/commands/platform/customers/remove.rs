@@ -3,12 +3,13 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_import::customers::remove;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, ReasonArgs};
-use crate::exit::Exit;
-use crate::output::{Output, counted};
+use crate::output::Output;
 
 /// Remove customers from the node's customer list.
 ///

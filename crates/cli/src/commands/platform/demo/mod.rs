@@ -9,14 +9,14 @@ mod story;
 use std::pin::pin;
 
 use clap::Args;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Exit;
 use interlock_i18n::Language;
 use interlock_node::system::clock::Clock;
 
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;
 use super::local_runtime::{self, stop_signal};
-use crate::clock::now;
-use crate::exit::Exit;
 use crate::language;
 use crate::output::Output;
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_admin::clock::now;
 use interlock_client::{Borrower, Client, identifier, timestamp};
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdType, Measure, Span, Time};
@@ -11,7 +12,6 @@ use tokio::time::{sleep, timeout};
 
 use super::consortium::{LENDERS, Members, REFERENCE};
 use super::story::{INDENT, event_column, measure_column};
-use crate::clock::now;
 use crate::output::Output;
 use crate::term::wire;
 

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use interlock_admin::clock::now;
 use interlock_client::{identifier, random_key};
 use interlock_wire::v1;
 use tokio::time::sleep;
@@ -9,7 +10,6 @@ use tokio::time::sleep;
 use super::flags::warn;
 use super::identifiers::Cause;
 use super::lenders::Lenders;
-use crate::clock::now;
 
 /// How often somebody applies again. The policy `fast` has rules that count only one day.
 const REPEAT_EVERY: Duration = Duration::from_secs(12 * 3_600);

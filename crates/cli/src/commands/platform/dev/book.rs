@@ -2,13 +2,13 @@
 //!
 //! Every loan is current and old, so that it changes no outcome that the sandbox promises.
 
+use interlock_admin::clock::now;
 use interlock_client::{Borrower, identifier};
 use interlock_record::{IdType, Span};
 use interlock_wire::{timestamp, v1};
 
 use super::home::{Home, OWN_MEMBER};
 use super::nodes::connect;
-use crate::clock::now;
 
 /// Older than any activity rule of the policy counts.
 const LOAN_AGE: Span = Span::from_days(200);

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use interlock_admin::clock::now;
 use interlock_client::{Borrower, identifier};
 use interlock_record::{IdType, Span};
 use interlock_wire::timestamp;
@@ -15,7 +16,6 @@ use super::flags::warn;
 use super::home::OWN_MEMBER;
 use super::identifiers::Cause;
 use super::lenders::{Lenders, REFERENCE};
-use crate::clock::now;
 
 /// The simulated lender that has the other loan.
 const LENDER: usize = 0;

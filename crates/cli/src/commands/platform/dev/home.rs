@@ -5,6 +5,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_admin::clock::now;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::within_toml_limits;
 use interlock_node::system::clock::Clock;
 use interlock_record::{Country, Span};
 use jiff::Timestamp;
@@ -15,12 +18,9 @@ use toml_edit::DocumentMut;
 
 use super::super::local_counter::LocalCounter;
 use super::identifiers::{Cause, Identifiers};
-use crate::clock::now;
 use crate::commands::FirstCharter;
 use crate::commands::operator::recommended_tables;
 use crate::commands::simulation::policy::show::Sample;
-use crate::exit::{Exit, Failure};
-use crate::file::within_toml_limits;
 use crate::founding::{configure, found};
 
 /// The member whose node the developer calls.

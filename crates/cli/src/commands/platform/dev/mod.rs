@@ -18,16 +18,17 @@ use std::pin::pin;
 
 use anyhow::anyhow;
 use clap::Args;
-use interlock_record::Country;
-
-use super::local_runtime::{self, stop_signal};
-use crate::exit::{Exit, say};
-use crate::founding::console;
-use crate::output::Output;
 use home::Home;
+use interlock_admin::exit::Exit;
+use interlock_record::Country;
 use lenders::Lenders;
 use report::Report;
 use tokens::Tokens;
+
+use super::local_runtime::{self, stop_signal};
+use crate::exit::say;
+use crate::founding::console;
+use crate::output::Output;
 
 const NO_COUNTER: &str = "warning: an earlier release created this sandbox without a counter. Its data is here, but the simulated lenders are idle, and checks fail with COUNTER_UNAVAILABLE. For a full sandbox, name a new directory";
 

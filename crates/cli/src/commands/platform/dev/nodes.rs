@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::secret::read_secret;
 use interlock_client::{Client, Options};
 use interlock_node::{Config, LoadedConfig, Sandbox};
 use interlock_record::{Country, Pepper, SubjectTag, normalise_in, tag};
 
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
-use crate::exit::Failure;
 use crate::founding::nodes::Nodes;
-use crate::secret::read_secret;
 
 /// How long a call may take while all nodes start at once.
 const CALL_LIMIT: Duration = Duration::from_secs(60);

@@ -1,12 +1,12 @@
 //! The other people who have used the devices and phones of the sandbox's ring and family.
 
+use interlock_admin::clock::now;
 use interlock_client::{Borrower, identifier};
 use interlock_record::IdType;
 use interlock_wire::{timestamp, v1};
 
 use super::identifiers::Cause;
 use super::lenders::{Lenders, REFERENCE};
-use crate::clock::now;
 
 impl Lenders {
     /// Has them apply at the simulated lenders in turn, and reports their defaults.

@@ -2,11 +2,11 @@
 
 use std::io::Write as _;
 
+use interlock_admin::secret::create_private_file;
 use interlock_wire::v1::{self, Role};
 
 use super::home::{Home, OWN_MEMBER};
 use super::nodes::connect;
-use crate::secret::create_private_file;
 
 /// Two people, so that one can approve the other's changes.
 const PEOPLE: [&str; 2] = ["li.na", "wang.fang"];

@@ -3,6 +3,8 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{DisputeView, Term, time};
 use interlock_client::{ActivityKind, Complaint, Time};
 use interlock_wire::v1;
@@ -10,8 +12,7 @@ use serde::Serialize;
 
 use super::other_cases_warning;
 use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::{Output, counted, printable};
+use crate::output::Output;
 use crate::table::Table;
 use crate::view::{or_dash, short, time_or_dash};
 

@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::DisputePage;
 use interlock_record::Reason;
 use interlock_wire::v1;
 
 use super::other_cases_warning;
 use crate::client::{NodeArgs, PageArgs, RecordRef};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;

@@ -7,9 +7,9 @@ mod resolve;
 mod selection;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 use interlock_client::view::DisputeView;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done about a disputed flag.

@@ -1,12 +1,12 @@
 //! `interlock dispute open`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_record::DisputeGround;
 use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, OptionalPersonArgs, RecordRef, WriteArgs};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 

@@ -1,6 +1,8 @@
 //! `interlock dispute resolve`.
 
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_client::Client;
 use interlock_record::{Outcome, StatementId, unhex};
 use interlock_wire::v1;
@@ -11,8 +13,7 @@ use super::other_cases_warning;
 use super::selection::Selection;
 use crate::client::{OptionalPersonArgs, RecordRef, Sent, WriteArgs, own_flag, send_each};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::term::{term, wire};
 use crate::view::{previewed, remarks, short};
 

@@ -1,11 +1,12 @@
 //! The disputes of a complaint that one answer is for.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_wire::v1;
 
 use crate::client::RecordRef;
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 
 /// A complaint, or a part of it.
 #[derive(Debug, Args)]

@@ -1,13 +1,13 @@
 //! `interlock flag erase`.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_record::{EraseGround, StatementId};
 use interlock_wire::v1;
 
 use crate::client::{ReasonedWriteArgs, RecordRef, own_flag};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
 

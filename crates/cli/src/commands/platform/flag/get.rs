@@ -3,6 +3,7 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Borrower;
 use interlock_client::view::FlagView;
 use interlock_wire::v1;
@@ -10,7 +11,6 @@ use serde::Serialize;
 
 use super::list::table;
 use crate::client::{BorrowerArgs, NodeArgs, RecordRef, id_bytes};
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
 /// Find this member's flags by id, case number or borrower.

@@ -3,11 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::{FlagPage, FlagView};
 use interlock_wire::v1;
 
 use crate::client::{NodeArgs, SubjectArgs};
-use crate::exit::{Exit, Failure, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::view::{Render, short, standing_name, time_or_dash};

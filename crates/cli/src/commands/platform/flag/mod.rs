@@ -11,8 +11,8 @@ mod receipt;
 mod withdraw;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done about this member's flags.

@@ -1,13 +1,14 @@
 //! `interlock flag protect`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_client::view::ExplanationView;
 use interlock_record::{IdType, Reason};
 use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, OptionalPersonArgs, WriteArgs};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::view::time_or_dash;

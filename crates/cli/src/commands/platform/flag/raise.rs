@@ -1,6 +1,7 @@
 //! `interlock flag raise`.
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Client;
 use interlock_record::{Digest, IdType, Measure, Reason, Severity};
 use interlock_wire::v1;
@@ -8,7 +9,6 @@ use interlock_wire::v1;
 use crate::client::{
     ListArgs, Named, OverQuota, ReasonedWriteArgs, RecordRef, SubjectArgs, id_bytes,
 };
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};

@@ -4,16 +4,19 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::refusal::write_failure;
+use interlock_admin::wording::counted;
 use interlock_client::view::{ChangeView, EffectView, RecallView};
 use interlock_client::{Client, RestoreCounts, RestoreOrder};
 use interlock_record::{Reason, WithdrawCause};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use crate::client::{OptionalPersonArgs, WriteArgs, show_written, write_failure};
+use crate::client::{OptionalPersonArgs, WriteArgs, show_written};
 use crate::consent::{Consent, is_interactive};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};

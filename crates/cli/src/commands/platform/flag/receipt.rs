@@ -1,12 +1,12 @@
 //! `interlock flag receipt`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_record::Measure;
 use interlock_wire::v1;
 
 use crate::client::{ReasonedWriteArgs, RecordRef, SubjectArgs, id_bytes};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 

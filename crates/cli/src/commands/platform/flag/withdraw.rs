@@ -1,13 +1,13 @@
 //! `interlock flag withdraw`.
 
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::FlagView;
 use interlock_client::{Borrower, Client};
 use interlock_record::{Reason, StatementId, WithdrawCause};
 use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, OptionalPersonArgs, RecordRef, WriteArgs};
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::term::{term, wire};
 

@@ -5,6 +5,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_bytes;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_client::view::{
     ChangeView, EffectView, EffectWarningView, ImportKind, ImportState, ImportView, UndoPreviewView,
@@ -15,9 +18,8 @@ use serde::Serialize;
 
 use crate::client::{NodeArgs, PageArgs, ReasonArgs};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_bytes;
-use crate::output::{Output, counted, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};

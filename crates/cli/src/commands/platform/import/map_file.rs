@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_toml_text;
+use interlock_admin::wording::{printable, quoted};
 use interlock_import::{Draft, Kind, Map, SavedMap, Source};
 
 use super::{failure, is_same, replace};
 use crate::consent::{confirm, prompt};
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_toml_text;
-use crate::output::{printable, quoted};
+use crate::exit::say;
 use crate::private_file::PrivateFile;
 
 /// Where a confirmed map is saved.

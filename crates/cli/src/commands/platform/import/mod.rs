@@ -22,12 +22,15 @@ use serde::Serialize;
 
 pub(super) use self::reading::Reading;
 pub(in crate::commands) use self::view::remarks;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::is_gzipped;
+use interlock_admin::wording::counted;
+
 use self::view::{Outcome, PlanView};
 use crate::client::ReasonArgs;
 use crate::consent::{self, Consent};
-use crate::exit::{Exit, Failure, say};
-use crate::file::is_gzipped;
-use crate::output::{Output, counted};
+use crate::exit::say;
+use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::view::Render as _;
 

@@ -1,5 +1,7 @@
 //! Reads an import's table. A person at a terminal confirms its map, and a script is told how to.
 
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_bytes;
 use interlock_client::Client;
 use interlock_import::loans::{Sharing, required_fields};
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, NodeContext, Source};
@@ -7,8 +9,7 @@ use interlock_import::{Draft, Error, Example, Input, Kind, Map, NodeContext, Sou
 use super::map_file::{self, Destination};
 use super::{ImportArgs, confirmation, failure, streamable};
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_bytes;
+use crate::exit::say;
 
 /// How one command reads a table.
 pub(in crate::commands::platform) struct Reading<R, T> {

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, printable};
 use interlock_import::{Counts, Input, Measures, Remark, RowOutcome};
 use interlock_tables::{Cause, CauseKind};
 use serde::Serialize;
 
 use super::Summary;
 use crate::language;
-use crate::output::{counted, printable};
 use crate::times::reader_zone;
 
 /// How many refused rows, and how many other causes, are named in text. JSON has all.

@@ -1,11 +1,12 @@
 //! `interlock loan check`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_wire::v1;
 
 use super::super::check_answer::AnswerOptions;
 use super::super::check_args::{ApplicantArgs, CheckArgs, ThresholdArgs};
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::term::wire;
 

@@ -3,6 +3,9 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::clock::now;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining, Sharing};
 use interlock_import::{Error, Kind, Map, Source};
@@ -12,9 +15,8 @@ use serde::Serialize;
 
 use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::{NodeArgs, duration};
-use crate::clock::now;
-use crate::exit::{Exit, say};
-use crate::output::{Output, counted, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::term::term;
 use crate::times::LocalTime;
 

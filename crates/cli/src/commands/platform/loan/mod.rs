@@ -9,8 +9,8 @@ mod show;
 mod standing;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// The subcommands of `interlock loan`.

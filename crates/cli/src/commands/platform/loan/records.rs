@@ -3,6 +3,8 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::printable;
 use interlock_client::view::{FlagView, Term, time};
 use interlock_client::{ActivityKind, Time};
 use interlock_record::hex;
@@ -11,8 +13,7 @@ use serde::Serialize;
 
 use super::show::flag_state;
 use crate::client::NodeArgs;
-use crate::exit::Exit;
-use crate::output::{Output, printable};
+use crate::output::Output;
 use crate::table::Table;
 use crate::view::time_or_dash;
 

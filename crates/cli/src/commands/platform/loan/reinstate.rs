@@ -4,6 +4,8 @@ use std::fmt;
 use std::time::Duration;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use interlock_client::view::{EffectView, LoanStandingView, LoanView};
 use interlock_client::{Client, PreviewLoans};
 use interlock_wire::v1;
@@ -14,8 +16,8 @@ use super::report::Reported;
 use super::standing::state_lines;
 use crate::client::NodeArgs;
 use crate::consent::{Consent, confirm};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::view::{Render as _, time_or_dash};
 
 /// How long the counter has to confirm that the loan counts again.

@@ -4,6 +4,8 @@ use std::fmt;
 
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
 use interlock_client::{PreviewLoans, Remarks};
 use interlock_record::{IdType, Measure, hex};
@@ -11,8 +13,8 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::{self, LocalTime, TypedTime};
 use crate::view::{remarks, timestamp};

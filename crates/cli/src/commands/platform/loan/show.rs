@@ -3,14 +3,16 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::standing::{remedy_lines, state_lines};
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::screen;
 use crate::view::time_or_dash;
 

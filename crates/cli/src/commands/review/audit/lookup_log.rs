@@ -4,13 +4,15 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::printable;
 use interlock_client::Borrower;
 use interlock_report::person::Lookup;
 use interlock_wire::{timestamp, v1};
 
 use crate::client::{BorrowerArgs, NodeArgs};
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::screen;
 use crate::times::{self, TypedTime};
 use crate::view::{Render, short, time_or_dash};

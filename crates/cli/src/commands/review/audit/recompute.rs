@@ -5,6 +5,9 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_text;
+use interlock_admin::wording::counted;
 use interlock_client::view::DiagnosticView;
 use interlock_engine::proof::Recomputed;
 use interlock_node::storage::audit::{self, ReplayError};
@@ -16,9 +19,7 @@ use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
 use crate::client::NodeArgs;
-use crate::exit::{Exit, Failure};
-use crate::file::read_text;
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::view::remark;
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits

@@ -6,12 +6,12 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_engine::proof::verify;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs};
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::view::short;

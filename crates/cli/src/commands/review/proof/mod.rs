@@ -5,8 +5,8 @@ mod verdict;
 mod verify;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done with the proof of a decision.

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
@@ -10,7 +11,6 @@ use interlock_rules::timeline::FlagScore;
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
-use crate::output::{counted, printable};
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Arithmetic, or_dash, short};

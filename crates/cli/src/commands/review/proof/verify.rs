@@ -4,6 +4,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::{read_bytes_within, read_text};
 use interlock_engine::proof::{VerifyError, verify};
 use interlock_record::ConsortiumId;
 use interlock_rules::charter::file as charter_file;
@@ -11,8 +13,6 @@ use interlock_types::proof::MAX_BUNDLE_BYTES;
 use serde::Serialize;
 
 use super::verdict::VerdictView;
-use crate::exit::{Exit, Failure};
-use crate::file::{read_bytes_within, read_text};
 use crate::output::Output;
 
 /// Verify the proof of a decision without a node. Exits with code 0 if it is valid, 1 if it is
@@ -80,7 +80,7 @@ impl fmt::Display for Refused {
         write!(
             f,
             "NOT VERIFIED: {}",
-            crate::output::printable(&self.reason)
+            interlock_admin::wording::printable(&self.reason)
         )
     }
 }

@@ -1,12 +1,12 @@
 //! `interlock review confirm` and `interlock review refuse`.
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Client;
 use interlock_record::Measure;
 use interlock_wire::v1;
 
 use crate::client::{ActArgs, ActFields};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};

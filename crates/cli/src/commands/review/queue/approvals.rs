@@ -3,6 +3,8 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{
     ActView, ApprovalView, ApprovedEffect, EffectView, PendingChangeView, PendingItemView,
     WithEffect,
@@ -13,8 +15,8 @@ use serde::Serialize;
 
 use crate::client::{NodeArgs, PageArgs, PersonArgs, Sent, send_each};
 use crate::consent;
-use crate::exit::{Exit, Failure, say};
-use crate::output::{Output, counted, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::table::Table;
 use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};

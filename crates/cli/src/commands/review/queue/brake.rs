@@ -3,14 +3,15 @@
 use std::fmt;
 
 use clap::{Args, ValueEnum};
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::people;
 use interlock_client::{Client, random_key};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, PersonArgs};
 use crate::consent::Consent;
-use crate::exit::Exit;
-use crate::output::{Output, people};
+use crate::output::Output;
 use crate::view::previewed;
 
 /// Apply or refuse all measures held by the brake.

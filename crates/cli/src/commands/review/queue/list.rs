@@ -3,12 +3,13 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::view::QueuePage;
 use interlock_record::Measure;
 use interlock_wire::v1;
 
 use crate::client::NodeArgs;
-use crate::exit::{Exit, say};
+use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
 use interlock_client::Borrower;
 use interlock_client::view::{LocalPage, LocalView};
 use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, NodeArgs, PageArgs};
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::view::Render;
 

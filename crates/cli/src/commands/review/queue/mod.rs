@@ -7,9 +7,9 @@ mod list;
 mod local;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use super::{exempt, lift, r#override};
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be done about measures that wait for a person.

@@ -9,6 +9,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::{read_bytes, read_evidence_text};
+use interlock_admin::wording::counted;
 use interlock_backtest::{
     Backtest, ListWarnings, ListsBuilder, Loans, MonthlyLists, Ranking, SubjectFormat, Summary,
     html,
@@ -26,11 +29,10 @@ use serde::Serialize;
 use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
 use crate::commands::platform::import::remarks;
-use crate::exit::{Exit, Failure, say};
-use crate::file::{read_bytes, read_evidence_text};
+use crate::exit::say;
 use crate::gain::laid_out;
 use crate::language;
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::screen;
 use crate::table::Table;

@@ -4,6 +4,8 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::wording::counted;
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity, Span};
 use interlock_rules::policy::{
     ActivityRule, Confirm, CurePolicy, CureScope, Policy, ReasonPolicy,
@@ -13,8 +15,7 @@ use serde::Serialize;
 
 use super::eval::read_policy;
 use crate::commands::governance::charter::check_complete;
-use crate::exit::Exit;
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::table::Table;
 
 /// Validate and summarise policy files, and warn about likely mistakes.

@@ -5,16 +5,18 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::clock;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::{read_evidence_text, read_policy_text};
+use interlock_admin::wording::printable;
 use interlock_record::{Measure, MemberId, Time};
 use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine, SubjectEvidence};
 use interlock_rules::policy::{Policy, Schedule};
 use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 use serde::Serialize;
 
-use crate::clock;
-use crate::exit::{Exit, Failure, say};
-use crate::file::{read_evidence_text, read_policy_text};
-use crate::output::{Format, Output, printable};
+use crate::exit::say;
+use crate::output::{Format, Output};
 use crate::table::Table;
 use crate::times::{self, Moment, TypedTime};
 

@@ -8,8 +8,8 @@ pub(in crate::commands) mod show;
 mod test;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
-use crate::exit::Exit;
 use crate::output::Output;
 pub(crate) use eval::schedule;
 

@@ -5,13 +5,15 @@ use std::path::PathBuf;
 
 use clap::Args;
 use indicatif::ProgressBar;
+use interlock_admin::exit::Exit;
+use interlock_admin::file::read_policy_text;
+use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{MoveTotals, PolicyEffectView};
 use interlock_rules::policy::Policy;
 
 use crate::client::NodeArgs;
-use crate::exit::{Exit, say};
-use crate::file::read_policy_text;
-use crate::output::{Output, counted, printable};
+use crate::exit::say;
+use crate::output::Output;
 use crate::view::moves::{write_kept, write_moves};
 use crate::view::{Render, remark, time_or_dash};
 

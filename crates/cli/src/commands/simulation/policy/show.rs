@@ -1,10 +1,10 @@
 //! `interlock policy show`: the sample policies, for those who have the program and no checkout.
 
 use clap::{Args, ValueEnum};
+use interlock_admin::exit::Exit;
 use serde::Serialize;
 use toml_edit::DocumentMut;
 
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 

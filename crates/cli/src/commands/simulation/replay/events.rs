@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use clap::Args;
+use interlock_admin::file::read_bytes;
 use interlock_record::{Measure, Reason, Severity};
 use interlock_sim::events::{self, EventFile, Events, FlagContent, Reading};
 use interlock_tables::UtcOffset;
 
 use crate::exit::say;
-use crate::file::read_bytes;
 use crate::term::term;
 
 /// What a flag says where its line does not.

@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::file::read_toml_text;
 use interlock_client::NodeAddress;
 use interlock_rules::text::parse_toml;
-
-use crate::exit::Failure;
-use crate::file::read_toml_text;
 
 /// The node of each issuer.
 pub(super) type NodeMap = BTreeMap<String, NodeAddress>;

@@ -16,23 +16,25 @@ use std::time::Duration;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_client::{Client, NodeAddress, random_key};
 use interlock_import::NodeContext;
 use interlock_record::{Country, IdType, Span, Time, WithdrawCause};
 use interlock_sim::events::{Events, Purpose, Reading};
 use interlock_tables::Zone;
-use tokio::task::JoinSet;
-use tokio::time::Instant;
-
-use crate::client::{connect, duration};
-use crate::exit::{Exit, Failure, say_as_program};
-use crate::output::{Output, counted};
-use crate::term::term;
 use observer::Observer;
 use player::{ObservedAt, Player, RunSettings, Sent};
 use report::Report;
 use settle::Settling;
 use speed::{Pace, Speed};
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+use crate::client::{connect, duration};
+use crate::exit::say_as_program;
+use crate::output::Output;
+use crate::term::term;
 
 /// The case number, notice, purpose and consent of everything that a replay sends. With a case
 /// number, a later flag can lower an earlier one.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::{Client, Follower, Start, decisions_from};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -12,7 +13,6 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use crate::client::{next_message, next_or_outage};
-use crate::exit::{Exit, Failure};
 use crate::term::wire;
 use crate::view;
 

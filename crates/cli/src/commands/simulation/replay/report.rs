@@ -3,13 +3,13 @@
 use std::fmt;
 use std::time::Duration;
 
+use interlock_admin::wording::counted;
 use interlock_record::Measure;
 use serde::Serialize;
 
 use super::observer::{LockKey, Locks};
 use super::player::Sent;
 use super::settle::Outcome;
-use crate::output::counted;
 
 /// What came of a replay.
 #[derive(Debug, Serialize)]

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::DecisionView;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{IdType, Measure, hex};
@@ -13,7 +14,6 @@ use tokio::time::Instant;
 
 use super::REFERENCE;
 use super::observer::Observer;
-use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
 use crate::view::{short, time_or_dash};
 

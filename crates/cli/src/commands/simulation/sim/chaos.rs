@@ -5,6 +5,8 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::counted;
 use interlock_record::Span;
 use interlock_trials::network::Trace;
 use interlock_trials::trial::{Outcome, Plan, State, Tally, Trial, TrialShape, Trials};
@@ -13,8 +15,7 @@ use serde::Serialize;
 use super::run::{Stopped, progress};
 use super::source::cores;
 use super::trials::Rows;
-use crate::exit::{Exit, Failure};
-use crate::output::{Output, counted};
+use crate::output::Output;
 use crate::table::Table;
 use crate::version::COMMIT;
 

@@ -1,9 +1,8 @@
 //! Which figures a sweep or a plot weighs: those that were named, or the scenario's defaults.
 
+use interlock_admin::exit::Failure;
 use interlock_sim::cascade::{Column, Scenario, Topic, column, known_columns};
 use serde::{Deserialize, Serialize};
-
-use crate::exit::Failure;
 
 /// The names of a benefit and of the cost that it is weighed against.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

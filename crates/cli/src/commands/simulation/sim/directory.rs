@@ -4,7 +4,10 @@ use std::fs::{self, File};
 use std::io::{BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
+#[cfg(not(feature = "parquet"))]
+use crate::exit::say_as_program;
 use anyhow::Context as _;
+use interlock_admin::exit::Failure;
 #[cfg(feature = "parquet")]
 use interlock_sim::cascade::output::write_parquet;
 use interlock_sim::cascade::output::{
@@ -12,10 +15,6 @@ use interlock_sim::cascade::output::{
     write_generations, write_header, write_lags, write_lent, write_rows,
 };
 use interlock_sim::cascade::{Run, Scenario, Topic, row_columns};
-
-use crate::exit::Failure;
-#[cfg(not(feature = "parquet"))]
-use crate::exit::say_as_program;
 
 /// One tidy row a run.
 pub(super) const ROWS: &str = "rows.csv";

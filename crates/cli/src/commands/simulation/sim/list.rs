@@ -5,10 +5,10 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::{SHIPPED, Shipped};
 use serde::Serialize;
 
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::table::Table;
 

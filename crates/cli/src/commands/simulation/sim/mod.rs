@@ -16,9 +16,9 @@ mod trials;
 mod validate;
 
 use clap::Subcommand;
+use interlock_admin::exit::Exit;
 
 use crate::cli::block_on;
-use crate::exit::Exit;
 use crate::output::Output;
 
 /// What can be simulated.

@@ -7,13 +7,12 @@ mod draw;
 use std::path::PathBuf;
 
 use clap::Args;
+#[cfg(not(feature = "plots"))]
+use interlock_admin::exit::{Exit, Failure};
 
 use super::columns::column_name;
 #[cfg(not(feature = "plots"))]
-use crate::{
-    exit::{Exit, Failure},
-    output::Output,
-};
+use crate::output::Output;
 
 /// Plot results as SVG files in their directory. For a run: locks over time and lags, or the amount
 /// lent in scenarios with loan applications. For a sweep: the phase diagram and frontier.

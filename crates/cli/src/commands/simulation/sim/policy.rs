@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use clap::ValueEnum as _;
+use interlock_admin::exit::Failure;
+use interlock_admin::file::read_policy_text;
 use interlock_sim::cascade::scenario::Setting;
 
 use crate::commands::simulation::policy::show::Sample;
-use crate::exit::Failure;
-use crate::file::read_policy_text;
 
 /// The name of the scenario's own policy.
 pub(super) const OWN: &str = "scenario";

@@ -4,13 +4,13 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::exit::Failure;
+use interlock_admin::file::{read_text_within, read_toml_text};
 use interlock_rules::text::FileError;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
 
 use super::policy::Replacement;
-use crate::exit::Failure;
-use crate::file::{read_text_within, read_toml_text};
 
 /// The name of a scenario's file in its directory.
 const SCENARIO_FILE: &str = "scenario.toml";

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use interlock_admin::wording::printable;
 use interlock_report::gain::FEW_EVENTS;
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Assumption;
@@ -10,7 +11,6 @@ use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, Summar
 use interlock_sim_report::{COMPARED, FigureMean, Outcome, PairedRuns};
 use serde::Serialize;
 
-use crate::output::printable;
 use crate::table::Table;
 
 /// What stands where no run has a value.

@@ -6,6 +6,7 @@ mod report;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
 use interlock_sim::cascade::{
@@ -21,7 +22,6 @@ use super::manifest::{Make, Manifest};
 use super::policy::{OWN, Replacement};
 use super::run::{Stopped, progress};
 use super::source::{RunArgs, Source};
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
 /// Run a scenario at every point of a grid of settings.

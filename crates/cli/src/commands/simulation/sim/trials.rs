@@ -5,11 +5,11 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_admin::exit::Failure;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 use serde::{Deserialize, Serialize};
 
 use super::directory::{MANIFEST, ROWS};
-use crate::exit::Failure;
 use crate::version::COMMIT;
 
 /// The columns before those of the states.

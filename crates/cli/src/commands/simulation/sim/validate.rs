@@ -6,6 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use indicatif::ProgressBar;
+use interlock_admin::exit::Exit;
 use interlock_sim::events::{Purpose, Reading};
 use interlock_sim::log_evidence::{Copying, LogEvidence};
 use interlock_sim::plain::SAID;
@@ -16,7 +17,6 @@ use serde::Serialize;
 use super::source::cores;
 use crate::commands::simulation::replay::events::read;
 use crate::commands::simulation::replay::log_evidence;
-use crate::exit::Exit;
 use crate::output::Output;
 use crate::table::Table;
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, ensure};
+use interlock_admin::clock::now;
 use interlock_client::{Client, Error, random_key, timestamp};
 use interlock_i18n::{Language, msg};
 use interlock_node::system::clock::SteppedClock;
@@ -14,7 +15,6 @@ use tokio::task::JoinSet;
 use super::cohorts::{Event, Party, RING_DEVICE};
 use super::people::{self, Person};
 use super::staff::Staff;
-use crate::clock::now;
 use crate::commands::platform::demo::consortium::{LENDERS, Members, REFERENCE, TIME_ZONE};
 
 /// When the consortium starts, in days ago: before every step of every cohort.

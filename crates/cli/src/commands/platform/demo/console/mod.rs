@@ -14,6 +14,7 @@ mod trickle;
 use std::convert::Infallible;
 use std::time::Duration;
 
+use interlock_admin::clock::now;
 use interlock_i18n::{Language, msg};
 use interlock_node::system::clock::{Clock, SteppedClock};
 use interlock_record::Time;
@@ -23,7 +24,6 @@ use self::history::History;
 use self::report::Report;
 use self::staff::Staff;
 use super::consortium::{Consortium, LENDERS, Members, PerLender};
-use crate::clock::now;
 use crate::founding::console;
 use crate::output::Output;
 

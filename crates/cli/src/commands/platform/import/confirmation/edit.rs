@@ -2,14 +2,15 @@
 
 use std::fmt::Write as _;
 
+use interlock_admin::exit::Failure;
+use interlock_admin::wording::printable;
 use interlock_i18n::Language::English;
 use interlock_i18n::msg;
 use interlock_import::{Choice, Control, Draft, Entry, Section, Source};
 
 use super::super::failure;
 use super::{numbered, read_line};
-use crate::exit::{Failure, say};
-use crate::output::printable;
+use crate::exit::say;
 
 /// What a person types for the last line of a menu, which leads to another menu.
 const ALL: &str = "all";

@@ -1,13 +1,13 @@
 //! The form of a loan list at a terminal: which column has each field.
 
+use interlock_admin::exit::Failure;
+use interlock_admin::wording::printable;
 use interlock_i18n::Language::English;
 use interlock_import::{Draft, Entry, Section};
 
 use super::edit::{Menu, answer};
 use super::view::{OPEN, SAMPLES, description, samples};
 use super::{numbered, read_line, stopped};
-use crate::exit::Failure;
-use crate::output::printable;
 use crate::table::Table;
 
 /// Shows the form until the person accepts it or chooses other sheets. The draft has to be refreshed afterwards.

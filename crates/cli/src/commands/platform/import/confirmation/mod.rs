@@ -8,14 +8,14 @@ mod view;
 
 use std::env;
 
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::quoted;
 use interlock_import::{Draft, Entry, Error, Example, Input, Map, Source};
 
 use self::edit::Menu;
 use self::view::{Scope, Screen};
 use super::failure;
 use crate::consent::{is_interactive, prompt};
-use crate::exit::{Exit, Failure};
-use crate::output::quoted;
 
 /// The table whose map is confirmed.
 pub(in crate::commands) struct List<'a> {

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use interlock_admin::wording::printable;
 use interlock_i18n::Language::English;
 use interlock_i18n::Message;
 use interlock_import::{Draft, Entry, Example, Section};
 
 use super::edit::question;
-use crate::output::printable;
 use crate::table::Table;
 use crate::times::reader_zone;
 

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use interlock_admin::wording::printable;
 use interlock_client::explanation::{Body, Column, ColumnKind, Explanation, Section};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::output::printable;
 use crate::screen;
 use crate::table::{Table, padded, wrapped};
 

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::file::read_bytes;
 use interlock_import::loans::{LoanList, Options, Sharing};
 use interlock_import::{Draft, Error, Guesses, Kind, Map, NodeContext, Source};
 use interlock_record::{Measure, MemberId, Time};
@@ -12,8 +14,7 @@ use interlock_tables::{Zone, moment};
 use crate::commands::platform::import::map_file::{self, Destination};
 use crate::commands::platform::import::{confirmation, failure};
 use crate::consent::Consent;
-use crate::exit::{Exit, Failure, say};
-use crate::file::read_bytes;
+use crate::exit::say;
 use crate::screen;
 
 #[derive(Debug, Args)]

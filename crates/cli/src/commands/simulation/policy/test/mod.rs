@@ -9,14 +9,15 @@ mod source;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::exit::Exit;
+use interlock_admin::file::read_text;
 use interlock_record::MemberId;
-
-use super::eval::{distinct, schedule};
-use crate::exit::{Exit, say};
-use crate::file::read_text;
-use crate::output::Output;
 use outcome::outcome;
 use report::Report;
+
+use super::eval::{distinct, schedule};
+use crate::exit::say;
+use crate::output::Output;
 
 /// Test policies against cases: a borrower's history and the measures expected at given times.
 ///

@@ -1,5 +1,6 @@
 //! What policies make of a case, and why where that is not what was expected.
 
+use interlock_admin::wording::counted;
 use interlock_record::{Measure, MemberId, Time};
 use interlock_rules::evidence::jsonl::SubjectEvidence;
 use interlock_rules::policy::Schedule;
@@ -10,7 +11,6 @@ use interlock_rules::timeline::{
 use serde::Serialize;
 
 use super::file::{Case, Expectation, Stage};
-use crate::output::counted;
 
 /// The most flags whose points are listed.
 const MAX_FLAGS: usize = 12;

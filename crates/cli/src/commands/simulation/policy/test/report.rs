@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, printable};
 use interlock_record::Measure;
 
 use super::outcome::{CaseOutcome, Finding};
-use crate::output::{counted, printable};
 use crate::table::Table;
 
 /// What is printed of a file.

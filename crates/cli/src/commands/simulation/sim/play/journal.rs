@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::{Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsRequest};
 
 use crate::client::next_message;
-use crate::exit::{Exit, Failure};
 use crate::term::from_wire;
 use crate::view::time;
 

@@ -14,20 +14,20 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use founding::found;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::scenario::{Follows, Lenders, Setting};
 use interlock_sim::cascade::{Play, Scenario};
-
-use super::policy::{OWN, Replacement};
-use super::run::progress;
-use super::source::Source;
-use crate::exit::{Exit, Failure};
-use crate::output::Output;
-use founding::found;
 use journal::Journal;
 use narration::Narration;
 use nodes::Nodes;
 use report::Report;
 use stage::{Published, Stage};
+
+use super::policy::{OWN, Replacement};
+use super::run::progress;
+use super::source::Source;
+use crate::output::Output;
 
 /// The most nodes on one machine.
 const MAX_NODES: u32 = 64;

@@ -5,6 +5,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::{Client, Error, NodeAddress};
 use tokio::process::Child;
 use tokio::task::JoinSet;
@@ -13,7 +14,6 @@ use tokio::time::Instant;
 use super::founding::Member;
 use super::journal::{Journal, begin, read};
 use crate::client::connect;
-use crate::exit::{Exit, Failure};
 use crate::founding::program;
 
 /// How long nodes may take until all reach each other and sign.

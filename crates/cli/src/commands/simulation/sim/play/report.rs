@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use interlock_admin::wording::counted;
 use interlock_sim::cascade::{Change, Decided, Play, Scenario, tag};
 use serde::Serialize;
 
 use super::journal::{Account, Journal, Step};
 use super::stage::Published;
-use crate::output::counted;
 use crate::table::Table;
 
 /// So many differences are shown as text.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use interlock_admin::exit::{Exit, Failure};
 use interlock_client::view::ErrorReason;
 use interlock_client::{Client, Error};
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
@@ -12,7 +13,6 @@ use tokio::task::JoinSet;
 use tonic::Status;
 
 use super::nodes::Nodes;
-use crate::exit::{Exit, Failure};
 use crate::term::{from_wire, wire};
 use crate::times::LocalTime;
 use crate::view::{time, timestamp};

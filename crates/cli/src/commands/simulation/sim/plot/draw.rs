@@ -6,6 +6,7 @@ use std::io::{BufReader, ErrorKind};
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
 use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent, phase};
@@ -15,7 +16,6 @@ use super::Plot;
 use crate::commands::simulation::sim::columns::{TradeOff, require};
 use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS, SHARING};
 use crate::commands::simulation::sim::manifest::Manifest;
-use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
 fn read_series(path: &Path) -> anyhow::Result<String> {

@@ -6,12 +6,12 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_admin::exit::Failure;
 use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
 use interlock_sim::cascade::{Column, Scenario, SweepRows, row_columns, scenario_columns};
 
 use super::super::directory::{ROWS, SHARING, check_unused};
 use super::super::manifest::Manifest;
-use crate::exit::Failure;
 
 /// The files that have every figure, in the order of the fields of [`SweepRows`].
 const COMPARED: [&str; 4] = [

@@ -9,11 +9,12 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
+use interlock_files::directory_of;
 use interlock_record::{BadKey, Pepper, PublicKey, SigningKey};
 use interlock_rules::charter::{Charter, Member};
 
 use crate::exit::Failure;
-use crate::file::{directory_of, read_text};
+use crate::file::read_text;
 
 /// The permissions of the group and of others.
 const SHARED_MODE: u32 = 0o077;
@@ -22,7 +23,10 @@ const EXPECTED: &str = "expected a public key (.pub)";
 
 /// Parses a public key as `interlock key generate` prints it. Errors do not quote the text, which
 /// may be a secret.
-pub(crate) fn parse(text: &str) -> Result<PublicKey, String> {
+///
+/// # Errors
+/// When it is not a valid public key.
+pub fn parse(text: &str) -> Result<PublicKey, String> {
     text.parse().map_err(|error| match error {
         BadKey::Length => error.to_string(),
         BadKey::NotCanonical | BadKey::Weak => {
@@ -32,7 +36,10 @@ pub(crate) fn parse(text: &str) -> Result<PublicKey, String> {
 }
 
 /// Reads a file with a public key.
-pub(crate) fn read(file: &Path) -> anyhow::Result<PublicKey> {
+///
+/// # Errors
+/// When the file cannot be read, or may hold a private key.
+pub fn read(file: &Path) -> anyhow::Result<PublicKey> {
     let refuse = |why: &str| Failure::bad_input(format!("{}: {why}", file.display()));
     let target = fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
     if has_extension(file, "key") || has_extension(&target, "key") {
@@ -57,7 +64,10 @@ pub(crate) fn read(file: &Path) -> anyhow::Result<PublicKey> {
 
 /// Refuses a charter version that would publish a private key or the pepper, or that adds a key whose
 /// private half `previous` has. Keys that `previous` has are accepted, so that a version can replace them.
-pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Result<(), Failure> {
+///
+/// # Errors
+/// When a new key is such a secret.
+pub fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Result<(), Failure> {
     let published: BTreeSet<PublicKey> = previous.into_iter().flat_map(keys_of).collect();
     for (id, member) in &next.members {
         for key in keys_of_member(member).filter(|key| !published.contains(key)) {
@@ -76,7 +86,10 @@ pub(crate) fn check_new_keys(next: &Charter, previous: Option<&Charter>) -> Resu
 }
 
 /// Refuses the private half of one of a charter's keys, and its pepper.
-pub(crate) fn check_key(key: PublicKey, charter: &Charter) -> Result<(), String> {
+///
+/// # Errors
+/// When `key` is one of these.
+pub fn check_key(key: PublicKey, charter: &Charter) -> Result<(), String> {
     let public = public_half(key);
     if keys_of(charter).any(|it| it == public) {
         return Err(format!("{EXPECTED}, got a private key"));

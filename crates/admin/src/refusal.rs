@@ -3,7 +3,7 @@
 use interlock_client::Error;
 use interlock_client::view::ErrorReason;
 
-use super::connect::{CA_VARIABLE, TOKEN_VARIABLE, ca_file};
+use crate::connection::{CA_VARIABLE, TOKEN_VARIABLE, ca_file};
 use crate::exit::{Exit, Failure};
 use crate::manual;
 
@@ -62,7 +62,7 @@ impl From<Error> for Failure {
 }
 
 /// The failure of a command that takes `--idempotency-key`.
-pub(crate) fn write_failure(error: Error) -> Failure {
+pub fn write_failure(error: Error) -> Failure {
     let Error::Unconfirmed { key, cause } = error else {
         return error.into();
     };
@@ -72,7 +72,7 @@ pub(crate) fn write_failure(error: Error) -> Failure {
 }
 
 /// Replaces a client error in the chain by its [`Failure`], keeping the context around it.
-pub(crate) fn with_advice(error: anyhow::Error) -> anyhow::Error {
+pub fn with_advice(error: anyhow::Error) -> anyhow::Error {
     let Some(cause) = error.root_cause().downcast_ref::<Error>() else {
         return error;
     };

@@ -15,7 +15,7 @@ use crate::secret::write_public;
 
 /// Every version that is known, verified from the first to the last.
 #[derive(Debug, Clone)]
-pub(crate) struct Chain {
+pub struct Chain {
     /// What holds.
     pub charters: Charters,
     /// The versions as they are passed around, the first one, which nobody signs, first.
@@ -25,7 +25,7 @@ pub(crate) struct Chain {
 /// What a charter file is.
 #[derive(Debug, Clone)]
 #[expect(clippy::large_enum_variant, reason = "a command reads one or two")]
-pub(crate) enum CharterFile {
+pub enum CharterFile {
     /// One version's document; who signed it is not in it.
     Document(Box<Charter>),
     /// The chain of versions.
@@ -37,7 +37,7 @@ impl Chain {
     ///
     /// # Errors
     /// When the node is unavailable, or its charters do not verify.
-    pub(crate) async fn fetch(node: &Client) -> anyhow::Result<Self> {
+    pub async fn fetch(node: &Client) -> anyhow::Result<Self> {
         let name = format!("the charters of the node at {}", node.address());
         Self::verify(&name, node.charters().await?)
     }
@@ -46,7 +46,7 @@ impl Chain {
     ///
     /// # Errors
     /// When it is malformed, or as [`Self::verify`].
-    pub(crate) fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
+    pub fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
         let (first, later) = file::read(name, text)?;
         let first = SignedCharter {
             document: first.text,
@@ -59,7 +59,7 @@ impl Chain {
     ///
     /// # Errors
     /// When there is none, or one does not follow from those before it.
-    pub(crate) fn verify(name: &str, signed: Vec<SignedCharter>) -> anyhow::Result<Self> {
+    pub fn verify(name: &str, signed: Vec<SignedCharter>) -> anyhow::Result<Self> {
         let first = signed
             .first()
             .ok_or_else(|| Failure::bad_input(format!("{name}: expected at least one charter")))?;
@@ -73,7 +73,7 @@ impl Chain {
     }
 
     /// A version by its hash.
-    pub(crate) fn version(&self, id: Digest) -> Option<&Charter> {
+    pub fn version(&self, id: Digest) -> Option<&Charter> {
         self.charters
             .known()
             .find(|charter| charter.id() == id)
@@ -81,7 +81,7 @@ impl Chain {
     }
 
     /// The groups that have signed a version, of those of the version before it and of its own.
-    pub(crate) fn signed_by(&self, charter: &Charter) -> Option<[BTreeSet<String>; 2]> {
+    pub fn signed_by(&self, charter: &Charter) -> Option<[BTreeSet<String>; 2]> {
         let previous = self.version(charter.previous?)?;
         let signed = self
             .signed
@@ -95,7 +95,7 @@ impl Chain {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub(crate) fn write_charters(path: &Path, charters: &[SignedCharter]) -> anyhow::Result<()> {
+pub fn write_charters(path: &Path, charters: &[SignedCharter]) -> anyhow::Result<()> {
     let text = serde_json::to_string_pretty(&file::ChainFile::of(charters))?;
     write_public(path, &format!("{text}\n"))
 }
@@ -105,7 +105,7 @@ impl CharterFile {
     ///
     /// # Errors
     /// When it cannot be read, is none of these, or does not verify.
-    pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
+    pub fn read(path: &Path) -> anyhow::Result<Self> {
         let name = path.display().to_string();
         let text = read_text(path)?;
         if !text.trim_start().starts_with('{') || DraftFile::has_chain(&text) {
@@ -117,7 +117,7 @@ impl CharterFile {
     }
 
     /// The consortium; a later version's document alone does not tell it.
-    pub(crate) fn consortium(&self) -> Option<ConsortiumId> {
+    pub fn consortium(&self) -> Option<ConsortiumId> {
         match self {
             Self::Chain(chain) => Some(chain.charters.consortium()),
             Self::Document(charter) => (charter.version == 1).then(|| ConsortiumId(charter.id().0)),
@@ -125,7 +125,7 @@ impl CharterFile {
     }
 
     /// The version that holds, or the document itself.
-    pub(crate) fn newest(&self) -> &Charter {
+    pub fn newest(&self) -> &Charter {
         match self {
             Self::Document(charter) => charter,
             Self::Chain(chain) => chain.charters.newest(),

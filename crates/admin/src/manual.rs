@@ -5,14 +5,16 @@ use std::path::{Path, PathBuf};
 
 /// A section of the manual.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Section {
+pub struct Section {
     page: &'static str,
+    /// Its heading.
     pub heading: &'static str,
 }
 
 macro_rules! sections {
     ($($name:ident = $page:literal, $heading:literal;)+) => {
-        $(pub(crate) const $name: Section = Section { page: $page, heading: $heading };)+
+        $(#[doc = $heading]
+        pub const $name: Section = Section { page: $page, heading: $heading };)+
 
         #[cfg(test)]
         const ALL: &[Section] = &[$($name),+];
@@ -68,7 +70,7 @@ sections! {
 
 impl Section {
     /// The file that has it.
-    pub(crate) fn file(self) -> PathBuf {
+    pub fn file(self) -> PathBuf {
         directory().join(self.page)
     }
 }

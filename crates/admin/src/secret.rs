@@ -7,8 +7,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use clap::Args;
-use interlock_files::sync_parent;
+use interlock_files::{directory_of, sync_parent};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
 use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
@@ -16,7 +15,7 @@ use interlock_record::{PublicKey, hex, unhex};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::exit::{Exit, Failure};
-use crate::file::{directory_of, read_text};
+use crate::file::read_text;
 
 /// Who may read a secret: its owner.
 const SECRET_MODE: u32 = 0o600;
@@ -24,35 +23,10 @@ const SECRET_MODE: u32 = 0o600;
 const PUBLIC_MODE: u32 = 0o644;
 
 /// 32 secret bytes; wiped from memory when dropped.
-pub(crate) type Secret = Zeroizing<[u8; 32]>;
-
-/// Where the passphrase of an encrypted key is. Without either it is asked for at the terminal.
-#[derive(Debug, Args)]
-pub(crate) struct PassphraseArgs {
-    /// A file containing the key's passphrase; must be readable only by its owner.
-    #[arg(long, value_name = "FILE", conflicts_with = "passphrase_env")]
-    passphrase_file: Option<PathBuf>,
-    /// The environment variable containing the key's passphrase.
-    #[arg(long, value_name = "NAME")]
-    passphrase_env: Option<String>,
-    /// Accept key and passphrase files that their group can use, such as mode 0440 or 0660.
-    #[arg(long)]
-    allow_group_secrets: bool,
-}
-
-impl PassphraseArgs {
-    /// Who may use the key and passphrase files.
-    pub(crate) fn access(&self) -> SecretAccess {
-        if self.allow_group_secrets {
-            SecretAccess::Group
-        } else {
-            access_from_environment()
-        }
-    }
-}
+pub type Secret = Zeroizing<[u8; 32]>;
 
 /// Who may use the secret files of a command that reads no configuration.
-pub(crate) fn access_from_environment() -> SecretAccess {
+pub fn access_from_environment() -> SecretAccess {
     match std::env::var("INTERLOCK__ALLOW_GROUP_SECRETS").as_deref() {
         Ok("true") => SecretAccess::Group,
         _ => SecretAccess::Owner,
@@ -63,21 +37,15 @@ pub(crate) fn access_from_environment() -> SecretAccess {
 ///
 /// # Errors
 /// When the file or the passphrase is not what it should be.
-pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Result<Secret> {
-    let access = passphrase.access();
+pub fn read_seed(
+    path: &Path,
+    passphrase: PassphraseConfig,
+    access: SecretAccess,
+) -> anyhow::Result<Secret> {
     let read = || match KeyFile::read(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
-            let PassphraseArgs {
-                passphrase_file: file,
-                passphrase_env: env,
-                ..
-            } = passphrase;
-            let config = PassphraseConfig {
-                file: file.clone(),
-                env: env.clone(),
-            };
-            let passphrase = PassphraseSource::try_from(config)?.get(access)?;
+            let passphrase = PassphraseSource::try_from(passphrase)?.get(access)?;
             key.open(&passphrase)
                 .with_context(|| path.display().to_string())
         }
@@ -89,7 +57,7 @@ pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Res
 ///
 /// # Errors
 /// When there is no good passphrase, or the system has no randomness.
-pub(crate) fn encrypt(
+pub fn encrypt(
     seed: &Secret,
     passphrase: Option<PathBuf>,
     access: SecretAccess,
@@ -112,7 +80,7 @@ pub(crate) fn encrypt(
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub(crate) fn write_encrypted(path: &Path, key: &EncryptedKey) -> anyhow::Result<()> {
+pub fn write_encrypted(path: &Path, key: &EncryptedKey) -> anyhow::Result<()> {
     write_new(path, key.to_text().as_bytes(), SECRET_MODE)
 }
 
@@ -121,7 +89,7 @@ pub(crate) fn write_encrypted(path: &Path, key: &EncryptedKey) -> anyhow::Result
 ///
 /// # Errors
 /// When the system has none.
-pub(crate) fn new_secret() -> Result<Secret, Failure> {
+pub fn new_secret() -> Result<Secret, Failure> {
     let mut secret = Zeroizing::new([0; 32]);
     loop {
         fill_random(secret.as_mut())?;
@@ -135,7 +103,7 @@ pub(crate) fn new_secret() -> Result<Secret, Failure> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub(crate) fn write_secret(path: &Path, secret: &Secret) -> anyhow::Result<()> {
+pub fn write_secret(path: &Path, secret: &Secret) -> anyhow::Result<()> {
     let mut line = Zeroizing::new(hex(secret.as_ref()));
     line.push('\n');
     write_new(path, line.as_bytes(), SECRET_MODE)
@@ -145,7 +113,7 @@ pub(crate) fn write_secret(path: &Path, secret: &Secret) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub(crate) fn write_public(path: &Path, text: &str) -> anyhow::Result<()> {
+pub fn write_public(path: &Path, text: &str) -> anyhow::Result<()> {
     write_new(path, text.as_bytes(), PUBLIC_MODE)
 }
 
@@ -153,7 +121,7 @@ pub(crate) fn write_public(path: &Path, text: &str) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be made.
-pub(crate) fn create_private_file(path: &Path) -> anyhow::Result<File> {
+pub fn create_private_file(path: &Path) -> anyhow::Result<File> {
     create_new(path, SECRET_MODE)
 }
 
@@ -185,7 +153,7 @@ fn write_new(path: &Path, bytes: &[u8], mode: u32) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When it cannot be read, others may read it, or it is not 64 hexadecimal digits.
-pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
+pub fn read_secret(path: &Path) -> anyhow::Result<Secret> {
     let name = path.display();
     let mut text = Zeroizing::new(read_text(path)?);
     access_from_environment()
@@ -207,7 +175,7 @@ pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
 ///
 /// # Errors
 /// [`Failure`] when the system has none.
-pub(crate) fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
+pub fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
     getrandom::fill(bytes)
         .map_err(|error| Failure::new(Exit::Failed, format!("cannot get random bytes: {error}")))
 }

@@ -7,7 +7,6 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
-pub(crate) use interlock_files::directory_of;
 use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
 use interlock_record::Country;
 use interlock_rules::limits::MAX_POLICY_BYTES;
@@ -20,44 +19,68 @@ use crate::exit::Failure;
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// The bytes of a table.
-pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
+///
+/// # Errors
+/// When the file cannot be read or is too large.
+pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
     read_bytes_within(path, MAX_BYTES)
 }
 
 /// The bytes of a file that has at most `limit` after decompression.
-pub(crate) fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
+///
+/// # Errors
+/// When the file cannot be read or is too large.
+pub fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
     read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
 }
 
 /// The text of a TOML or JSON document, or of a key. It may be in UTF-8, UTF-16 or GB18030, and
 /// loses its byte-order mark.
-pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
+///
+/// # Errors
+/// When the file cannot be read, is too large or is not text.
+pub fn read_text(path: &Path) -> anyhow::Result<String> {
     decode_text(path, &read_bytes_within(path, MAX_DOCUMENT_BYTES)?)
 }
 
 /// As [`read_text`], for evidence, which may be as large as a table.
-pub(crate) fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
+///
+/// # Errors
+/// When the file cannot be read, is too large or is not text.
+pub fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
     decode_text(path, &read_bytes(path)?)
 }
 
 /// As [`read_text`], for a file that can only be TOML.
-pub(crate) fn read_toml_text(path: &Path) -> anyhow::Result<String> {
+///
+/// # Errors
+/// As [`read_text`] and [`within_toml_limits`].
+pub fn read_toml_text(path: &Path) -> anyhow::Result<String> {
     within_toml_limits(path, read_text(path)?)
 }
 
 /// Returns the text of a file, if it is safe to give to a TOML parser.
-pub(crate) fn within_toml_limits(path: &Path, text: String) -> anyhow::Result<String> {
+///
+/// # Errors
+/// When it exceeds a limit of the parser.
+pub fn within_toml_limits(path: &Path, text: String) -> anyhow::Result<String> {
     check_toml_limits(&path.display().to_string(), &text)?;
     Ok(text)
 }
 
 /// The text of a policy.
-pub(crate) fn read_policy_text(path: &Path) -> anyhow::Result<String> {
+///
+/// # Errors
+/// When the file cannot be read, is too large or is not text.
+pub fn read_policy_text(path: &Path) -> anyhow::Result<String> {
     read_text_within(path, MAX_POLICY_BYTES)
 }
 
 /// As [`read_text`], for a text of at most `limit` bytes in UTF-8.
-pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
+///
+/// # Errors
+/// When the file cannot be read, is too large or is not text.
+pub fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
     let limit = limit as u64;
     // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
     let bytes =
@@ -71,7 +94,7 @@ pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<Stri
 }
 
 /// Whether a regular file is gzipped.
-pub(crate) fn is_gzipped(file: &File) -> bool {
+pub fn is_gzipped(file: &File) -> bool {
     let mut start = [0; 2];
     file.read_exact_at(&mut start, 0).is_ok() && start == GZIP_MAGIC
 }

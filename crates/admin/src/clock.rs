@@ -5,7 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use interlock_record::Time;
 
 /// Now, as far as the clock shows a time that can be written.
-pub(crate) fn now() -> Time {
+pub fn now() -> Time {
     let since = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();

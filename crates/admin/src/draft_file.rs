@@ -14,7 +14,8 @@ const KIND: &str = "interlock charter draft 1";
 
 /// The contents of a draft's file.
 #[derive(Debug)]
-pub(crate) struct DraftFile {
+pub struct DraftFile {
+    /// The proposed version.
     pub draft: Charter,
     /// The verified versions that were saved with it, if any.
     pub chain: Option<Chain>,
@@ -36,12 +37,15 @@ impl DraftFile {
     ///
     /// # Errors
     /// When the file cannot be read or is not a draft, or its chain does not verify.
-    pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
+    pub fn read(path: &Path) -> anyhow::Result<Self> {
         Self::parse(&path.display().to_string(), &read_text(path)?)
     }
 
     /// As [`Self::read`], given the file's name and text.
-    pub(crate) fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// When it is not a draft, or its chain does not verify.
+    pub fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
         let invalid = |cause: String| {
             Failure::bad_input(format!(
                 "{name}: expected a draft from `charter propose` or `charter review`: {cause}"
@@ -75,12 +79,15 @@ impl DraftFile {
     }
 
     /// Whether a file's text is a draft with its chain.
-    pub(crate) fn has_chain(text: &str) -> bool {
+    pub fn has_chain(text: &str) -> bool {
         serde_json::from_str::<serde_json::Value>(text).is_ok_and(|json| json["kind"] == KIND)
     }
 
     /// The text of a file that has a draft and its chain.
-    pub(crate) fn encode(draft: &Charter, chain: &Chain) -> serde_json::Result<String> {
+    ///
+    /// # Errors
+    /// When it cannot be written as JSON.
+    pub fn encode(draft: &Charter, chain: &Chain) -> serde_json::Result<String> {
         let saved = DraftWithChain {
             kind: KIND.to_owned(),
             hash: draft.id().to_string(),

@@ -1,0 +1,19 @@
+//! The administration of a consortium and its nodes: charters, keys, joining, rotation and diagnosis.
+//!
+//! Functions here take values and return values. Arguments, questions and output belong to the
+//! command line. An error that decides the exit code is an [`exit::Failure`].
+
+pub mod exit;
+pub mod manual;
+pub mod service;
+pub mod wording;
+
+pub mod clock;
+pub mod connection;
+pub mod file;
+pub mod public_key;
+pub mod refusal;
+pub mod secret;
+
+pub mod chain;
+pub mod draft_file;

@@ -5,7 +5,7 @@ pub const USER: &str = "interlock";
 /// Configuration and keys.
 pub const DIRECTORY: &str = "/etc/interlock";
 /// The node's configuration.
-pub const CONFIG: &str = interlock_node::config::DEFAULT_PATH;
+pub const CONFIG: &str = interlock_node_transport::config::DEFAULT_PATH;
 /// What the node writes.
 pub const STATE: &str = "/var/lib/interlock";
 /// It is there while the service runs.

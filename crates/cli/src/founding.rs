@@ -118,7 +118,7 @@ pub(crate) fn program() -> anyhow::Result<Command> {
     let path = std::env::current_exe().context("cannot tell where this program is")?;
     let mut command = Command::new(path);
     // They configure this machine's real node, whose data a simulation must not open.
-    for name in interlock_node::config::Environment::of_process().names() {
+    for name in interlock_node_transport::config::Environment::of_process().names() {
         command.env_remove(name);
     }
     command

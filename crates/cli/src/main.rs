@@ -34,7 +34,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> ExitCode {
     // Identifiers on their way to a node are in this process, too. A system that cannot forbid
     // dumps is no reason not to work.
-    let _ = interlock_node::system::hardening::forbid_core_dumps();
+    let _ = interlock_node_transport::system::hardening::forbid_core_dumps();
     let exit = match Cli::read(std::env::args_os()) {
         Ok(cli) => cli
             .run()

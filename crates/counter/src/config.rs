@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
 use interlock_counter_core::limits::Limits;
+use interlock_files::SecretAccess;
 use interlock_node::CounterKey;
-use interlock_node::config::{
+use interlock_node_transport::config::{
     ConfigFile, DatabaseConfig, Environment, MetricsConfig, RetiredKeys, required_host_and_port,
     secret,
 };
-use interlock_node::custody::SecretAccess;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Digest, MemberId, SigningKey, Span};
 use interlock_rules::charter::Charters;
 use serde::Deserialize;

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use interlock_node::metrics::{Endpoint, Labels, MetricsBuilder, Probe, durations};
+use interlock_node_transport::metrics::{Endpoint, Labels, MetricsBuilder, Probe, durations};
 use interlock_record::MemberId;
 use interlock_wire::counter::CallResponse;
 use interlock_wire::counter::call_request::Operation;

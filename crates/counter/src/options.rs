@@ -7,7 +7,7 @@ use interlock_counter_core::limits::Limits;
 use interlock_counter_core::recovery;
 use interlock_counter_core::store::{HISTORY_SCHEMA, Query, Settings};
 use interlock_counter_core::transaction::{Consortium, Transaction};
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Digest, MemberId, Signer};
 use interlock_rules::charter::{Charters, file};
 use interlock_wire::counter::Recovery;

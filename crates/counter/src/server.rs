@@ -12,9 +12,9 @@ use interlock_counter_core::operations::{Call, offer};
 use interlock_counter_core::proof::ProofKey;
 use interlock_counter_core::transaction::Consortium;
 use interlock_counter_core::validate;
-use interlock_node::config::MetricsConfig;
-use interlock_node::custody::TransportKeys;
-use interlock_node::transport::{
+use interlock_node_transport::config::MetricsConfig;
+use interlock_node_transport::connection::TransportKeys;
+use interlock_node_transport::connection::{
     API_CONNECTION_WINDOW, API_MAX_STREAMS, Credentials, Network, PeerConnection, PeerIdentity,
     Refusals, RefusedConnection, Roster, Tcp, Transport, with_limits,
 };
@@ -257,7 +257,7 @@ impl Counter {
             let listener = Tcp.listen(&listen.to_string()).await;
             let listener =
                 listener.with_context(|| format!("cannot listen at {listen} for metrics"))?;
-            self.tasks.spawn(interlock_node::metrics::serve(
+            self.tasks.spawn(interlock_node_transport::metrics::serve(
                 listener,
                 monitor.clone(),
                 std::future::pending(),

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
+use interlock_node_transport::connection::Roster;
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
 use interlock_rules::charter::Charters;
 use tokio::sync::watch;
-
-use crate::transport::Roster;
 
 /// The current charters, and a signal when they change. Cheap to clone.
 #[derive(Debug, Clone)]

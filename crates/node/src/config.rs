@@ -1,12 +1,9 @@
 //! The node's configuration file.
 
-mod address;
 mod api;
 mod cluster;
 mod counter;
 mod country;
-mod database;
-mod environment;
 mod files;
 mod inspection;
 mod keyholder;
@@ -15,16 +12,17 @@ mod local;
 mod materials;
 mod problems;
 mod retention;
-mod retired;
 pub(crate) mod sandbox;
-mod settings;
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::{bail, ensure};
+use interlock_node_transport::config::{
+    Environment, MetricsConfig, RetiredKeys, accept, host_and_port,
+};
+use interlock_node_transport::system::clock::ClockConfig;
 use interlock_record::{Country, MemberId, Span};
 use interlock_store::{DEFAULT_CACHE_BYTES, Store};
 use jiff::tz::TimeZone;
@@ -34,24 +32,19 @@ use serde::{Deserialize, Deserializer};
 pub use crate::access::sso_config::{RoleName, SsoConfig};
 use crate::custody::passphrase::{PassphraseConfig, PassphraseSource};
 pub use crate::storage::lookup_log::{LookupsConfig, RequiredField};
-use crate::system::clock::ClockConfig;
 
-pub use address::required_host_and_port;
 pub use api::ApiConfig;
 pub use cluster::{ClusterConfig, Reads};
 pub(crate) use counter::create_counter_marker;
 pub use counter::{CounterConfig, LACKS_COUNTER, MISSING_COUNTER};
-pub use database::DatabaseConfig;
-pub use environment::{DEFAULT_COUNTER_PATH, DEFAULT_PATH, Environment};
 pub use files::{FileUse, UsedFile};
 pub use inspection::Inspection;
 pub use keyholder::SignerConfig;
 pub use loans::{Amount, LoansConfig};
 pub use local::{BrakeConfig, LocalConfig};
-pub use materials::{LoadedConfig, secret};
+pub use materials::LoadedConfig;
 pub use problems::{Problem, Requirement, find_program};
 pub use retention::RetentionConfig;
-pub use retired::{ConfigFile, RetiredKeys};
 
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
@@ -106,7 +99,7 @@ pub struct Config {
     #[serde(default)]
     pub allow_group_secrets: bool,
     /// Where it listens for other members, `host:port`. Default: the charter's address.
-    #[serde(default, deserialize_with = "address::host_and_port")]
+    #[serde(default, deserialize_with = "host_and_port")]
     pub listen: Option<String>,
     /// Where the platform's backend reaches it.
     #[serde(default)]
@@ -157,18 +150,6 @@ pub enum PepperFiles {
     One(PathBuf),
     /// One file for each epoch.
     Epochs(BTreeMap<String, PathBuf>),
-}
-
-/// Where Prometheus reaches the node.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct MetricsConfig {
-    /// A loopback address, unless `allow_remote` is set.
-    #[serde(deserialize_with = "address::ip_and_port")]
-    pub listen: SocketAddr,
-    /// Whether `listen` may be any address, although there is no access control.
-    #[serde(default)]
-    pub allow_remote: bool,
 }
 
 /// The file that remembers which record was signed last.
@@ -234,7 +215,7 @@ impl Config {
 
     fn load_with(path: &Path, environment: &Environment) -> anyhow::Result<Self> {
         let (config, settings) = inspection::read(path, environment)?;
-        settings::accept(config, &settings.faults)
+        accept(config, &settings.faults)
     }
 
     /// Makes paths whole, and fills in those whose defaults depend on others.
@@ -309,7 +290,7 @@ impl Config {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
         Ok(Store::open_with_cache(
             &self.data,
-            crate::system::clock::random()?,
+            interlock_node_transport::system::clock::random()?,
             cache_bytes,
         )?)
     }
@@ -385,53 +366,6 @@ impl Config {
     }
 }
 
-impl MetricsConfig {
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// When the address is open to the network without `allow_remote`.
-    pub fn check(&self) -> anyhow::Result<()> {
-        if let Self {
-            listen,
-            allow_remote: false,
-        } = self
-            && !listen.ip().is_loopback()
-        {
-            bail!(
-                "metrics.listen: expected a loopback address such as 127.0.0.1:7600, got {listen}: there is no access control; set metrics.allow_remote if the network is trusted"
-            );
-        }
-        Ok(())
-    }
-}
-
-/// Names the file, line and setting of an error.
-fn locate(error: &toml::de::Error, path: &Path, text: &str) -> String {
-    let offset = error.span().map_or(0, |span| span.start);
-    let line = text[..offset].matches('\n').count() + 1;
-    let setting = setting_before(&text[..offset]);
-    let setting = setting.map_or_else(String::new, |setting| format!("{setting}: "));
-    let message = error.message().replace('\n', ", ");
-    format!("{}:{line}: {setting}{message}", path.display())
-}
-
-/// The setting whose value begins behind this text, such as `api.listen`; none: no value begins there.
-fn setting_before(text: &str) -> Option<String> {
-    let (above, line) = text.rsplit_once('\n').unwrap_or(("", text));
-    let key = line
-        .trim_end()
-        .strip_suffix('=')?
-        .rsplit(['{', ','])
-        .next()?
-        .trim();
-    let header = |line: &str| {
-        let (table, _) = line.trim_start().strip_prefix('[')?.split_once(']')?;
-        Some(table.to_owned())
-    };
-    let table = above.lines().rev().find_map(header);
-    Some(table.map_or_else(|| key.to_owned(), |table| format!("{table}.{key}")))
-}
-
 /// The default directory of the content keys for a data directory.
 pub fn content_keys_beside(data: &Path) -> PathBuf {
     data.with_file_name("content-keys")
@@ -439,6 +373,8 @@ pub fn content_keys_beside(data: &Path) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
+    mod environment;
+
     use super::*;
 
     const REQUIRED: &str = "charter = 'c'\nmember = 'acme'\nfeed_key = 'keys/f'\npepper = 'p'\ndata = 'state/d'\n\

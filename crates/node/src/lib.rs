@@ -19,8 +19,6 @@ pub mod runtime;
 mod sentences;
 mod services;
 pub mod storage;
-pub mod system;
-pub mod transport;
 pub mod writer;
 
 pub use charter_watch::CharterWatch;

@@ -7,9 +7,7 @@ use std::path::{Path, PathBuf};
 /// The layers, the lowest first. A module may import its own layer and those before it.
 /// A submodule is in its parent's layer, unless it is listed.
 const LAYERS: &[&[&str]] = &[
-    &["system"],
     &["sentences"],
-    &["transport"],
     &["charter_watch"],
     &["custody"],
     &["access"],
@@ -127,7 +125,7 @@ fn planning_a_write_for_the_counter_needs_no_running_node() {
             "async",
             "tokio",
             "CounterContext",
-            "crate::system",
+            "interlock_node_transport",
             "interlock_store",
         ] {
             assert!(

@@ -86,7 +86,7 @@ fn short_tag() -> v1::Subject {
 }
 
 fn future() -> prost_types::Timestamp {
-    timestamp(interlock_node::system::clock::now().plus(Span::from_secs(3_600)))
+    timestamp(interlock_node_transport::system::clock::now().plus(Span::from_secs(3_600)))
 }
 
 fn bad_flags() -> Vec<Case> {

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::Span;
 use interlock_test_support::ports::HOST;
 use interlock_wire::v1::{self, Severity};

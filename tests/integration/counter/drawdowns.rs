@@ -1,8 +1,8 @@
 //! Drawdown checks: who may be asked about, what is counted, and what the node keeps.
 
 use futures_util::future::join_all;
-use interlock_node::metrics::Endpoint as _;
-use interlock_node::system::clock::now;
+use interlock_node_transport::metrics::Endpoint as _;
+use interlock_node_transport::system::clock::now;
 use interlock_record::hex;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;

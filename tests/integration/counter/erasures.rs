@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::CopyKey;
 use interlock_engine::ledger::{Column, Ledger as _, Row};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_store::Store;
 use interlock_wire::v1;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_engine::ledger::Changes;
 use interlock_engine::replica::{ReplicaConfig, SigningPrecondition};
-use interlock_node::system::clock::{Clock, now};
 use interlock_node::{Config, CounterKey};
+use interlock_node_transport::system::clock::{Clock, now};
 use interlock_record::{
     Activity, ActivityKind, IdType, Signer, SigningKey, Statement, SubjectTag, Time,
 };

@@ -64,7 +64,7 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     store(&mut rig, 0, &[2, 3, 4, 5, 6, 7].map(loan)).await;
     let acme = rig.node(0);
     report(acme, 4, "CURRENT");
-    let before_close = interlock_node::system::clock::now();
+    let before_close = interlock_node_transport::system::clock::now();
     report(acme, 3, "SETTLED");
     about(acme, 4, "activity close --case-ref L-4");
     report(acme, 7, "SETTLED");
@@ -268,7 +268,7 @@ async fn assert_list_repays_recorded_loan(rig: &Rig) {
     let file = acme.path("list.csv");
     std::fs::write(&file, format!("loan,id_number,status\n{}", rows.concat()))
         .expect("it is writable");
-    let as_of = interlock_node::system::clock::now();
+    let as_of = interlock_node_transport::system::clock::now();
     for option in [" --dry-run", ""] {
         let done = acme
             .ask(&format!(
@@ -319,7 +319,7 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
                 .map(|it| if it == 'p' { &*passport } else { &*number });
             let (named, now) = (
                 named.collect::<Vec<_>>().join(" "),
-                interlock_node::system::clock::now(),
+                interlock_node_transport::system::clock::now(),
             );
             let was_running = is_running().await;
             let listed = [" --dry-run", ""].map(|option| {
@@ -423,7 +423,7 @@ mod ci {
         about(acme, 1, "activity record --kind GRANTED --case-ref L-1");
         report(acme, 2, "CURRENT");
         stall(&rig);
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         about(
             acme,
             2,

@@ -1,6 +1,6 @@
 //! A counter gives the answers that the feeds of 0.6.0 give, and shows competitors nothing.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_wire::timestamp;
 use interlock_wire::v1::{self, ActivityKind, IdType, LoanStatus, Outcome, WithdrawCause};

@@ -1,6 +1,6 @@
 //! A refused report has the same code in JSON as over gRPC.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use serde_json::json;
 
 use super::{Backing, Rig, found};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Time, hex};
 
 use super::{Backing, Rig, about, application, check, found, stores, try_check};

@@ -1,6 +1,6 @@
 //! What a loan report says about the loan's entry at the counter, and about its upheld disputes.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_wire::v1::{self, DiagnosticCode, Outcome};
 
 use super::{Backing, Rig, about, all_sent, check, found, open_disputes, report, resolve};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use interlock_counter::{Memory, Store};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{SigningKey, hex};
 use interlock_wire::v1::{self, IdType, Outcome};
 

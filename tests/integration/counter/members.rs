@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use interlock_node::CounterKey;
 use interlock_node::custody::SecretAccess;
-use interlock_node::custody::TransportKeys;
 use interlock_node::custody::key_file::KeyFile;
-use interlock_node::system::clock::Clock;
-use interlock_node::transport::{
+use interlock_node_transport::connection::TransportKeys;
+use interlock_node_transport::connection::{
     Credentials, Dial as _, Dialled, Refusals, Roster, Tcp, Transport,
 };
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, PublicKey, Signer, SigningKey, hex};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_client::CounterClient;

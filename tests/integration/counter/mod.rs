@@ -37,7 +37,7 @@ use std::path::{Path, PathBuf};
 
 use interlock_cluster::{Database, Settings};
 use interlock_counter::{Counter, Memory, Options, Store};
-use interlock_node::system::clock::{Clock, now};
+use interlock_node_transport::system::clock::{Clock, now};
 use interlock_record::{Span, hex};
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process::{Process, run};

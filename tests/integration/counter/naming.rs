@@ -3,7 +3,7 @@
 use std::os::unix::fs::PermissionsExt as _;
 use std::time::Duration;
 
-use interlock_node::transport::Dial as _;
+use interlock_node_transport::connection::Dial as _;
 use interlock_record::hex;
 use interlock_wire::counter::List;
 use interlock_wire::counter::call_request::Operation;

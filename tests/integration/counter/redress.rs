@@ -55,7 +55,7 @@ async fn a_letter_follows_a_blocked_loan_until_it_is_reinstated(backing: Backing
         "loan report L-1 --id-number {} --as-of {} --status OVERDUE --days-overdue 40 \
          --applied-measure LOCK --notice-ref N-1",
         crate::importing::person(1),
-        interlock_node::system::clock::now(),
+        interlock_node_transport::system::clock::now(),
     ));
     let blocked = letter(acme);
     assert!(blocked.contains("This is our own decision"), "{blocked}");
@@ -415,7 +415,7 @@ async fn upholding_the_dispute_of_a_loan_needs_approval_and_bars_its_flag(backin
 
     let (person, now) = (
         crate::importing::person(1),
-        interlock_node::system::clock::now(),
+        interlock_node_transport::system::clock::now(),
     );
     let overdue = acme.ask(&format!("loan report L-1 --id-number {person} --as-of {now} --status WRITTEN_OFF --applied-measure LOCK --notice-ref N-1"));
     assert!(

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::{timestamp, v1};

@@ -1,6 +1,6 @@
 //! New and resent writes at a restored node. `crates/node/tests/simulated` replays every short history.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
 

@@ -1,7 +1,7 @@
 //! The evidence on a ring keeps its dates, and survives disputes, growth and pepper rotations.
 
 use interlock_node::CounterKey;
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Digest, Span, SubjectTag, Time, hex};
 use interlock_wire::v1::{self, IdType, Measure, Outcome};
 use interlock_wire::{WARNING_CODE_HEADER, timestamp};

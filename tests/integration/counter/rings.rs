@@ -1,6 +1,6 @@
 //! Shared phones, cards and devices.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, hex};
 use interlock_wire::timestamp;
 use interlock_wire::v1::{self, IdType, Measure, Outcome};

@@ -5,9 +5,9 @@ use std::fs;
 use std::sync::Arc;
 
 use interlock_node::CounterKey;
-use interlock_node::config::secret;
 use interlock_node::custody::SecretAccess;
-use interlock_node::transport::{Dial as _, Roster, Transport};
+use interlock_node_transport::config::secret;
+use interlock_node_transport::connection::{Dial as _, Roster, Transport};
 use interlock_record::{ConsortiumId, FeedId, PublicKey, SigningKey, hex};
 use interlock_test_support::postgres::{Postgres, Replication};
 use interlock_wire::counter::counter_client::CounterClient;

@@ -285,7 +285,7 @@ async fn a_one_time_allowance_lets_a_backlog_pass_and_no_more() {
     let from = consortium.amend(bolt, &words, &members[..2]);
     all_at(&[acme, bolt, cato], 2).await;
     eventually("the allowance has begun", async || {
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         (now >= from).then_some(()).ok_or_else(|| now.to_string())
     })
     .await;

@@ -1,6 +1,6 @@
 //! A flag or cure is refused if what it leaves out would cause a wrong result.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::Span;
 use interlock_wire::timestamp;
 use interlock_wire::v1::preview_action_request::Action;

@@ -72,7 +72,7 @@ fn overriding(tag: SubjectTag, until: Time) -> v1::OverrideRequest {
 }
 
 fn in_seconds(seconds: u32) -> Time {
-    interlock_node::system::clock::now().plus(Span::from_secs(seconds))
+    interlock_node_transport::system::clock::now().plus(Span::from_secs(seconds))
 }
 
 #[tokio::test]
@@ -242,7 +242,7 @@ async fn overrides_end_by_themselves_and_writes_by_people_are_in_the_log_with_th
         .expect("it may");
     consortium.nodes[0].kill();
     eventually("the end has come", async || {
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         if now > until {
             Ok(())
         } else {

@@ -12,7 +12,8 @@ use crate::support::node::Node;
 
 fn expiring(number: u8, after: Duration) -> (v1::FlagDraft, Time) {
     let after = i64::try_from(after.as_micros()).expect("seconds");
-    let at = interlock_node::system::clock::now().plus(Span::from_micros(after).expect("seconds"));
+    let at = interlock_node_transport::system::clock::now()
+        .plus(Span::from_micros(after).expect("seconds"));
     let draft = flag(tag(number), Severity::Critical);
     (
         v1::FlagDraft {

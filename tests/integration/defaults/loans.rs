@@ -1,7 +1,7 @@
 //! Loan reports and imports.
 
 use interlock_client::{Borrower, IdType, identifier};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time, hex};
 use interlock_wire::timestamp;
 use interlock_wire::v1::loans_client::LoansClient;

@@ -1,6 +1,6 @@
 //! A retired node learns of it, and of nothing else.
 
-use interlock_node::transport::Dial as _;
+use interlock_node_transport::connection::Dial as _;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest, PullRequest};
 use interlock_wire::v1::{DegradedReason, Severity};

@@ -1,7 +1,7 @@
 //! Charter versions that come about with the program and change real nodes: who must sign, from when
 //! they hold, who catches up, what becomes of rivals, and how a governance key is recovered.
 
-use interlock_node::transport::Dial as _;
+use interlock_node_transport::connection::Dial as _;
 use interlock_test_support::program::complete_policy;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use interlock_wire::peer::{FetchChartersResponse, OfferChartersRequest};

@@ -1,6 +1,6 @@
 //! A quorum that colludes: what it can do, and what it cannot do or hide.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{FeedNumber, Span};
 use interlock_test_support::program::complete_policy;
 use interlock_wire::v1::{self, DecisionChange, Measure, Severity};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use interlock_client::view::ErrorReason;
-use interlock_node::transport::Dial as _;
+use interlock_node_transport::connection::Dial as _;
 use interlock_rules::charter::{
     Charter, CharterSignature, MAX_CHARTER_BYTES, MAX_SIGNATURES, file::SignatureEntry,
 };

@@ -5,7 +5,7 @@ mod fetching;
 
 use std::collections::BTreeSet;
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{IdType, Pepper, SubjectTag, Time, normalise, tag, unhex};
 use interlock_wire::v1::{self, Measure, Severity, subject::By};
 use tonic::Code;

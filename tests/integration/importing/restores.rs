@@ -1,6 +1,6 @@
 //! A list that is first imported after a restore.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 
 use super::{LIST, POLICY, counts, import, person};
 use crate::support::backups::{back_up, start_from_backup};

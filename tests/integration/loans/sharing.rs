@@ -1,7 +1,7 @@
 //! A new loan is shared or private by its lender's choice.
 
 use interlock_client::{Borrower, IdType, PreviewLoans, identifier};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_test_support::program::without_activity_rules;
 use interlock_wire::{timestamp, v1};
 

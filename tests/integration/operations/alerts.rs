@@ -1,6 +1,6 @@
 //! What a node tells Prometheus about work that waits for people.
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_wire::v1::{DecisionChange::Applied, Measure, Severity};
 

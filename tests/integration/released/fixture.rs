@@ -149,7 +149,7 @@ pub(super) fn program_under_test(release: &Release) -> PathBuf {
 pub(super) fn wrong_clock(dir: &Path, now: Time) -> WrongClock {
     let library = ClockLibrary::compile(dir).expect("there is a C compiler");
     let clock = WrongClock::new(library, dir.join("clock")).expect("it is writable");
-    let ahead_micros = now.micros() - interlock_node::system::clock::now().micros();
+    let ahead_micros = now.micros() - interlock_node_transport::system::clock::now().micros();
     clock
         .set(ClockError::Ahead(ahead_micros / 1_000))
         .expect("it is writable");

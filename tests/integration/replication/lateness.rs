@@ -1,7 +1,7 @@
 //! A member that spreads invented times over its own silence: journaled, counted, and an alarm.
 
 use interlock_engine::replica::{LATE_AFTER, LATE_BURST_FLAGS};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{FeedHead, SealContext, Span, VerifiedRecord};
 use interlock_wire::peer::{self, push_frame};
 use interlock_wire::v1::Measure;

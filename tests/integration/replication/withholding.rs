@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use interlock_node::transport::Refusals;
+use interlock_node_transport::connection::Refusals;
 use interlock_record::FeedHead;
 use interlock_wire::peer::gossip_server::{Gossip, GossipServer};
 use interlock_wire::peer::{self, push_frame, reply_frame};

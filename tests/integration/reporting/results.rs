@@ -360,7 +360,7 @@ async fn an_import_sends_usable_application_numbers_and_refuses_no_row_for_the_o
     let by_phone = format!("activity check --phone 13912340071 --case-ref A-1 {CONSENT}");
     text(acme, &by_phone);
     text(acme, &format!("{by_phone} {}", who(1)));
-    let (now, identifier) = (interlock_node::system::clock::now(), person(3));
+    let (now, identifier) = (interlock_node_transport::system::clock::now(), person(3));
     let too_long = "A".repeat(129);
     // Only the second loan gets a number that was never checked.
     let rows = [

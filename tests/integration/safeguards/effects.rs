@@ -3,7 +3,7 @@
 use interlock_client::view::ErrorReason;
 use interlock_import::loans::{LoanList, Options};
 use interlock_import::{Error, Map, NodeContext, Source};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_wire::v1::{self, Measure};
 use serde_json::{Value, json};
 

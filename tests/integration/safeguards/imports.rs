@@ -2,7 +2,7 @@
 
 use interlock_client::view::ErrorReason;
 use interlock_client::{Borrower, IdType, identifier};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::{self, Measure};

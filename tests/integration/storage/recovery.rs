@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Activity, ActivityKind, IdType, Statement};
 use interlock_trials::random_statements::hard_flag;
 use interlock_wire::v1;

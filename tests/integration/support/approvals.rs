@@ -27,7 +27,7 @@ pub(crate) fn overriding(borrower: v1::Borrower, measure: Measure) -> v1::Overri
         borrower: Some(borrower),
         measure: measure.into(),
         until: Some(timestamp(
-            interlock_node::system::clock::now().plus(Span::from_days(30)),
+            interlock_node_transport::system::clock::now().plus(Span::from_days(30)),
         )),
         by: "clerk".to_owned(),
         why: "case 7".to_owned(),

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use interlock_node::transport::Dial as _;
+use interlock_node_transport::connection::Dial as _;
 use interlock_record::{FeedId, Time};
 use interlock_rules::charter::{CharterSignature, SignedCharter, file::SignatureEntry};
 use interlock_wire::peer::OfferChartersRequest;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use interlock_node::system::clock::{Clock, now};
-use interlock_node::transport::{
+use interlock_node_transport::connection::{
     Binding, Credentials, Dial as _, DialError, Tcp, Transport, TransportIdentity,
 };
+use interlock_node_transport::system::clock::{Clock, now};
 use interlock_record::{
     ConsortiumId, FeedHead, FeedId, FeedNumber, Flag, IdType, Measure, Reason, SealContext,
     Severity, SigningKey, Span, Statement, SubjectTag, TAG_SCHEME, Time, VerifiedRecord, seal,

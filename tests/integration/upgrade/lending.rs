@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use futures_util::future::join_all;
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_torture::callers::{is_degraded, is_transient};
 use interlock_torture::consent::{NOTICE, check_request, lookup_request};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use interlock_cluster::{Database, Settings};
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{SigningKey, Span, Time, hex, unhex};
 use interlock_test_support::postgres::Postgres;
 use interlock_test_support::process;

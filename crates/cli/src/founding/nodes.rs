@@ -1,8 +1,8 @@
 //! The nodes of a whole consortium in this process.
 
 use anyhow::{Context as _, anyhow};
-use interlock_node::transport::Tcp;
 use interlock_node::{FirstSignature, LoadedConfig};
+use interlock_node_transport::connection::Tcp;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 

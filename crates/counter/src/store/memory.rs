@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use interlock_counter_core::store::{Query, Snapshot, StampClock};
 use interlock_counter_core::tables::Tables;
-use interlock_node::system::clock::{self, Clock};
+use interlock_node_transport::system::clock::{self, Clock};
 
 use super::StoreError;
 

@@ -7,7 +7,7 @@ use interlock_cluster::DatabaseChecks;
 use interlock_counter_core::store::{
     Commit, Marks, Query, Question, Settings, Snapshot, StampClock,
 };
-use interlock_node::system::clock::random;
+use interlock_node_transport::system::clock::random;
 
 pub use self::memory::Memory;
 pub use self::postgres::Postgres;

@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use hyper::HeaderMap;
 use hyper::body::{Bytes, Frame, SizeHint};
+use interlock_node_transport::system::clock::Clock;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
 use super::{AdmittedCall, CountedCall, OpenStream, Token};
-use crate::system::clock::Clock;
 
 /// How often it is checked whether a token has expired, which the node's clock says.
 const CHECK_EVERY: Duration = Duration::from_secs(1);

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, ensure};
+use interlock_node_transport::system::clock::random;
 use interlock_record::{Time, hex};
 use interlock_wire::v1::{self, Role};
 use sha2::{Digest as _, Sha256};
@@ -15,7 +16,6 @@ use tokio::sync::watch;
 use super::rate::Rate;
 use super::token_file::{self, Holder, TokenRow};
 use crate::custody::SecretAccess;
-use crate::system::clock::random;
 
 /// How the text of a token begins, so that people and scanners know what they found.
 const PREFIX: &str = "ilk_";

@@ -9,6 +9,8 @@ use interlock_cluster::{Database, Error, Head, Keys, LEASE};
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_engine::replica::{SigningPrecondition, has_unqueued_destruction, head_of};
+use interlock_node_transport::connection::{Credentials, Tcp};
+use interlock_node_transport::system::clock::random;
 use interlock_record::{Time, hex};
 use interlock_store::Store;
 use interlock_types::loss::LossRow;
@@ -29,8 +31,6 @@ use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::runtime::start_fault::is_wrong_password;
 use crate::runtime::startup::Node;
 use crate::storage::destroyer::{Scope, destroy};
-use crate::system::clock::random;
-use crate::transport::{Credentials, Tcp};
 
 /// How often the head is read to find out whether its leader is alive.
 const POLL_EVERY: Duration = Duration::from_millis(100);

@@ -6,6 +6,7 @@ use std::time::Duration;
 use interlock_engine::ledger::rows::CheckRow;
 use interlock_engine::local::Actor;
 use interlock_engine::replica::Input;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Digest, SubjectTag};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::submit_request::Input as Submitted;
@@ -17,7 +18,6 @@ use tokio::time::{sleep, timeout};
 use super::local_copy::SharedCopy;
 use super::{Cluster, Leader};
 use crate::services::BACKUP_ACT;
-use crate::system::threads::run_blocking;
 use crate::writer::{Delegated, MirrorQueue};
 
 /// How many inputs are on their way to the leader at most. Beyond it, look-ups are dropped: the

@@ -5,6 +5,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use interlock_cluster::{Error, Fetched, Head, LEASE, Lease, Position};
+use interlock_node_transport::connection::{Credentials, Network};
+use interlock_node_transport::system::threads::run_blocking;
 use tokio_util::sync::CancellationToken;
 
 use interlock_store::StoreError;
@@ -25,8 +27,6 @@ use crate::metrics::WriterMeters;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::startup::Node;
-use crate::system::threads::run_blocking;
-use crate::transport::{Credentials, Network};
 
 /// How often a standby reads the log when no call waits for it.
 const POLL_EVERY: Duration = Duration::from_millis(50);

@@ -16,6 +16,7 @@ use interlock_engine::ledger::rows::{
 use interlock_engine::ledger::{
     CUSTOMER_CHANGES, Column, LOANS, Ledger as _, MetaKey, PURGES, Row, number_key,
 };
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::Time;
 use interlock_store::Store;
 use interlock_types::audit::{AuditHeadRow, AuditRow};
@@ -23,7 +24,6 @@ use interlock_wire::sibling::Step;
 use prost::Message;
 
 use super::step::ungroup;
-use crate::system::threads::run_blocking;
 
 /// How many of the latest entries of the journal, of the audit log and of the loans are looked at.
 const MAX_TAIL: usize = 50_000;

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use interlock_cluster::Position;
 use interlock_engine::ledger::{Column, MetaKey, PURGES};
 use interlock_engine::replica::with_stored_charters;
+use interlock_node_transport::system::clock::Clock;
 use interlock_rules::charter::Charters;
 
 use interlock_store::Store;
@@ -20,7 +21,6 @@ use super::step::{Applied, ungroup};
 use crate::access::Access;
 use crate::custody::last_commit::LastCommitFile;
 use crate::storage::destroyer::PurgeHandle;
-use crate::system::clock::Clock;
 use crate::writer::{Mirror, Report};
 
 /// The copy, shared by the task that follows the log and the leader's commit thread.

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, anyhow, ensure};
 use interlock_cluster::{Database, Node};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::v1;
 use interlock_wire::v1::cluster_client::ClusterClient;
@@ -24,7 +25,6 @@ use super::{Cluster, Leader};
 use crate::config::ClusterConfig;
 use crate::readiness::cluster::ClusterNode as _;
 use crate::runtime::handles::NodeHandles;
-use crate::system::threads::run_blocking;
 
 /// How often a node registers.
 const REGISTER_EVERY: Duration = Duration::from_secs(1);

@@ -10,6 +10,7 @@ use hyper::header::{CONTENT_TYPE, HeaderValue, TE};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Request, Response};
 use interlock_engine::replica::is_replaying;
+use interlock_node_transport::connection::DialError;
 use interlock_wire::methods::{Method, Placement};
 use interlock_wire::v1::DiagnosticCode;
 use interlock_wire::{ErrorReason, REASON_HEADER};
@@ -26,7 +27,6 @@ use super::{Cluster, Leader, no_leader};
 use crate::access::{Caller, SystemUser};
 use crate::readiness::cluster::ClusterNode as _;
 use crate::services::warning;
-use crate::transport::DialError;
 
 /// How long a call waits for an election.
 const ELECTION_WAIT: Duration = Duration::from_secs(5);

@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
 use interlock_engine::replica::with_stored_charters;
+use interlock_node_transport::connection::{Credentials, Network};
 use interlock_rules::charter::Charters;
 use interlock_wire::sibling::LeaderState;
 use tokio::sync::watch;
@@ -33,7 +34,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::startup::{Node, spawn_local_tasks};
 use crate::storage::destroyer::{PurgeHandle, Scope};
-use crate::transport::{Credentials, Network};
 use crate::writer::{self, Report, WriterSide};
 
 /// How long a starting node waits to be current and to hear a leader before it opens its API.

@@ -3,11 +3,11 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use interlock_node_transport::connection::{Credentials, Network, Roster, Transport};
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use tonic::transport::Channel;
 
 use crate::runtime::startup::Node;
-use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// Admits this node's own key and no other. The charter has no say: other members can add a feed to
 /// it, and must not gain access to this member's customers that way.
@@ -72,9 +72,9 @@ mod tests {
     use interlock_trials::consortium::feed;
 
     use super::*;
-    use crate::custody::TransportKeys;
-    use crate::system::clock::Clock;
-    use crate::transport::verify_certificate;
+    use interlock_node_transport::connection::TransportKeys;
+    use interlock_node_transport::connection::verify_certificate;
+    use interlock_node_transport::system::clock::Clock;
 
     #[test]
     fn only_a_holder_of_the_same_feed_key_is_a_sibling() {

@@ -7,6 +7,8 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use interlock_cluster::{Database, Keys};
 use interlock_engine::ledger::{Column, MetaKey};
+use interlock_node_transport::system::clock::random;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::Store;
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{CopyStoreRequest, CopyStoreResponse};
@@ -26,8 +28,6 @@ use crate::config::ClusterConfig;
 use crate::custody::last_signed::LastSigned;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::runtime::startup::Node;
-use crate::system::clock::random;
-use crate::system::threads::run_blocking;
 
 /// The size from which a part is sent, in bytes.
 const PART_BYTES: usize = 2 * 1_024 * 1_024;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use interlock_cluster::{Database, Error, Keys};
+use interlock_node_transport::connection::{Credentials, Tcp};
 use tokio::time::sleep;
 
 use super::admin::{adopt, complete, generate_keys, is_blank};
@@ -17,7 +18,6 @@ use crate::custody::last_commit::LastCommitFile;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::startup::Node;
-use crate::transport::{Credentials, Tcp};
 
 /// The pause while the database or the other nodes are not there yet.
 const RETRY_AFTER: Duration = Duration::from_millis(500);

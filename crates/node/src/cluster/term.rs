@@ -7,6 +7,8 @@ use anyhow::Context as _;
 use interlock_cluster::Lease;
 use interlock_engine::ledger::MetaKey;
 use interlock_engine::replica::{SigningPrecondition, destruction_begun, head_of};
+use interlock_node_transport::connection::Network;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::StoreError;
 use interlock_wire::sibling::LeaderState;
 use interlock_wire::v1::DegradedReason;
@@ -29,8 +31,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::startup::{Writing, start_of};
 use crate::services::ReadState;
-use crate::system::threads::run_blocking;
-use crate::transport::Network;
 use crate::writer::WriterHandle;
 
 /// How long running calls may take when the leader hands over.

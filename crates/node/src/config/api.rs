@@ -4,19 +4,19 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, bail, ensure};
+use interlock_node_transport::config::ip_and_port;
+use interlock_node_transport::system::private_socket;
 use interlock_record::Span;
 use serde::Deserialize;
 
-use super::address;
 use crate::listeners::encrypted::ApiTlsFiles;
-use crate::system::private_socket;
 
 /// Where the platform's backend reaches the node.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApiConfig {
     /// A loopback address, or any address if connections are encrypted. Callers need a token.
-    #[serde(default, deserialize_with = "address::ip_and_port")]
+    #[serde(default, deserialize_with = "ip_and_port")]
     pub listen: Option<SocketAddr>,
     /// A Unix socket, which its owner only may use. Default: `interlock.sock` beside `last_signed`.
     #[serde(default)]

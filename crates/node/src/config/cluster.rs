@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use interlock_cluster::{Database, Settings};
+use interlock_node_transport::config::{DatabaseConfig, host_and_port, required_host_and_port};
 use interlock_record::Span;
 use serde::Deserialize;
 
-use super::{Config, DatabaseConfig, address};
+use super::Config;
 use crate::custody::SecretAccess;
 
 /// The default of [`ClusterConfig::read_timeout`].
@@ -33,10 +34,10 @@ pub struct ClusterConfig {
     /// The certificates to trust for the database, in PEM.
     pub ca_file: Option<PathBuf>,
     /// Where this node listens for the other nodes, `host:port`.
-    #[serde(deserialize_with = "address::required_host_and_port")]
+    #[serde(deserialize_with = "required_host_and_port")]
     pub listen: String,
     /// Where they reach it. Default: `listen`.
-    #[serde(default, deserialize_with = "address::host_and_port")]
+    #[serde(default, deserialize_with = "host_and_port")]
     pub advertise: Option<String>,
     /// Whether a look-up waits for the latest writes.
     #[serde(default)]

@@ -7,6 +7,7 @@ use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
 use interlock_engine::local::CounterUse;
 use interlock_engine::replica::lacks_counter;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{PublicKey, Span};
 use interlock_rules::charter::Charters;
 use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
@@ -14,7 +15,6 @@ use interlock_wire::v1::{IdType, SharedIdentifier};
 use serde::Deserialize;
 
 use super::{Config, NeedsOperator};
-use crate::system::clock::now;
 
 /// Clients try another node after 300 ms.
 const TIMEOUT: Duration = Duration::from_millis(200);

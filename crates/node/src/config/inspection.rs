@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use super::settings::Settings;
-use super::{Config, ConfigFile, Environment};
+use interlock_node_transport::config::{ConfigFile, Environment, Settings};
+
+use super::Config;
 
 /// The keys that are required whatever holds the feed's key, and what to write.
 const REQUIRED: [(&str, &str); 6] = [

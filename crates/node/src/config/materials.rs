@@ -4,19 +4,18 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 use interlock_engine::local::LocalSettings;
-use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, Time, unhex};
+use interlock_node_transport::config::secret;
+use interlock_node_transport::system::clock::Clock;
+use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, Time};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
-use zeroize::{Zeroize as _, Zeroizing};
 
 use super::{Config, PepperFiles};
 use crate::config::sandbox::Sandbox;
 use crate::counter::keys::CounterKey;
-use crate::custody::SecretAccess;
 use crate::custody::external::ExternalSigner;
 use crate::custody::peppers::{MissingPepper, PepperKey, Peppers};
-use crate::system::clock::Clock;
 
 /// Everything that the configuration names, read and checked.
 #[derive(Debug)]
@@ -255,21 +254,4 @@ impl Config {
                 .collect(),
         }
     }
-}
-
-/// The 32 bytes of a secret file.
-///
-/// # Errors
-/// When it cannot be read, has a wider mode than `access`, or is not 64 hexadecimal digits.
-pub fn secret(path: &Path, access: SecretAccess) -> anyhow::Result<Zeroizing<[u8; 32]>> {
-    let what = || format!("cannot read the secret {}", path.display());
-    access.check(path).with_context(what)?;
-    let text = Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
-    let mut bytes = unhex(text.trim()).unwrap_or_default();
-    let secret = <[u8; 32]>::try_from(bytes.as_slice());
-    bytes.zeroize();
-    let Ok(secret) = secret else {
-        bail!("{}: expected 64 hexadecimal digits", path.display());
-    };
-    Ok(Zeroizing::new(secret))
 }

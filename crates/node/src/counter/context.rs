@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use interlock_engine::local::LocalSettings;
+use interlock_node_transport::system::clock::Clock;
+use interlock_node_transport::system::shared::Shared;
 use interlock_record::{MemberId, Time};
 use interlock_store::Store;
 use tokio_util::sync::CancellationToken;
@@ -12,8 +14,6 @@ use super::monitor::CounterMonitor;
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::readiness::cluster::ClusterNode;
-use crate::system::clock::Clock;
-use crate::system::shared::Shared;
 use crate::writer::WriterView;
 
 /// Read access to the node for this module. A node without `[counter]` has one too. Cheap to clone.

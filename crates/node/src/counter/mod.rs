@@ -31,6 +31,8 @@ use std::time::Duration;
 
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::Mode;
+use interlock_node_transport::connection::{Credentials, Network, Roster, Transport};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{ConsortiumId, FeedId, PublicKey};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
@@ -55,8 +57,6 @@ pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 pub(crate) use self::updates::decode_update;
 use crate::config::CounterConfig;
-use crate::system::clock::Clock;
-use crate::transport::{Credentials, Network, Roster, Transport};
 
 /// How long a call that no applicant waits for may take.
 const SLOW_TIMEOUT: Duration = Duration::from_secs(4);

@@ -12,12 +12,12 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use interlock_node_transport::system::service_manager;
 use interlock_record::{Domain, PendingRequest, PublicKey, Signature, Signer, SigningFailed};
 use interlock_wire::signer::{SignerRequest, SignerResponse, read_line};
 
 use super::pending_request::PendingRequestFile;
 use super::signer_health::{SignerHealth, cause_of};
-use crate::system::service_manager;
 
 /// How long a signer may take to respond; then the request is sent once more. The writer is blocked
 /// meanwhile.

@@ -1,12 +1,12 @@
 //! The checks of `interlock key signer`: it signs only the headers of its feed's records, never two
 //! different ones with one sequence number, and bindings of transport keys to its feed.
 
+use interlock_node_transport::connection::Binding;
 use interlock_record::{ConsortiumId, Domain, FeedId, Header, SigningKey, Span, record_id};
 use interlock_types::claims::SignedHead;
 use interlock_wire::signer::{SignerRequest, SignerResponse};
 
 use super::last_signed::LastSigned;
-use crate::transport::Binding;
 
 /// The longest validity of a transport key's binding.
 pub const MAX_BINDING: Span = Span::from_days(100);

@@ -18,14 +18,14 @@ use std::time::Duration;
 
 use interlock_engine::ledger::rows::{CountersRow, StoredRow};
 use interlock_engine::ledger::{Changes, Column, MetaKey};
+use interlock_node_transport::system::clock::{Clock, random};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{LastCommit, Store, StoreError};
 use sha2::{Digest as _, Sha256};
 use tokio_util::sync::CancellationToken;
 
 use crate::custody::salts::Salts;
-use crate::system::clock::{Clock, random};
-use crate::system::threads::run_blocking;
 
 /// The file has two places of this size, written in turn: one of them is whole whenever a write
 /// breaks off.

@@ -14,7 +14,6 @@ pub mod salts;
 pub mod serve;
 mod signer_health;
 mod signer_monitor;
-mod transport_keys;
 pub mod unconfirmed;
 
 use std::fs::DirBuilder;
@@ -26,7 +25,6 @@ use interlock_files::sync_parent;
 
 pub use interlock_files::SecretAccess;
 pub(crate) use signer_monitor::monitor_signer;
-pub use transport_keys::TransportKeys;
 
 /// Makes the directory of a file, for its owner only, if there is none.
 ///

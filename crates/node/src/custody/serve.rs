@@ -8,7 +8,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use interlock_wire::signer::read_line;
 
 use super::guard::Guard;
-pub use crate::system::private_socket::bind;
 
 /// How many connections are served at once: one is the node's, others are an operator's tests.
 pub const MAX_CONNECTIONS: usize = 8;

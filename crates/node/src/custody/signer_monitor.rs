@@ -4,13 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use backon::{BackoffBuilder as _, ExponentialBuilder};
+use interlock_node_transport::connection::{Credentials, TransportKeys};
+use interlock_node_transport::system::threads::run_blocking;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::TransportKeys;
 use super::external::ExternalSigner;
-use crate::system::threads::run_blocking;
-use crate::transport::Credentials;
 
 const POLL_EVERY: Duration = Duration::from_secs(5);
 /// The pauses in an outage.

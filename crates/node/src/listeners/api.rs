@@ -3,6 +3,9 @@
 use std::sync::Arc;
 
 use anyhow::Context as _;
+use interlock_node_transport::connection::{Connections, Network};
+use interlock_node_transport::system::open_files::OpenFiles;
+use interlock_node_transport::system::private_socket::{self, SocketFile};
 use interlock_wire::v1::cluster_server::ClusterServer;
 use tokio::net::UnixListener;
 use tokio::task::JoinSet;
@@ -20,9 +23,6 @@ use crate::config::ApiConfig;
 use crate::readiness::clock_watch::watch_clock;
 use crate::readiness::probes;
 use crate::runtime::handles::NodeHandles;
-use crate::system::open_files::OpenFiles;
-use crate::system::private_socket::{self, SocketFile};
-use crate::transport::{Connections, Network};
 
 /// Serves the platform's API at its Unix socket, and at an address if one is configured.
 ///

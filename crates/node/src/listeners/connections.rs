@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_node_transport::connection::AcceptFailures;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::Notify;
@@ -28,7 +29,6 @@ use super::json::JsonGateway;
 use super::server::{builder, serve_one};
 use crate::peers::Links;
 use crate::readiness::probes::VerdictSource;
-use crate::transport::AcceptFailures;
 
 /// How long a connection has had no call before it may be closed to make room for another.
 const IDLE_AFTER: Duration = Duration::from_secs(10);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use hyper::{Request, Response};
+use interlock_node_transport::system::clock::Clock;
 use tonic::Status;
 use tonic::body::Body;
 use tonic::service::Routes;
@@ -16,7 +17,6 @@ use super::connections::Connection;
 use crate::access::{Access, CallBody, Caller};
 use crate::cluster::{Cluster, router};
 use crate::services::warning;
-use crate::system::clock::Clock;
 
 type Answer = Pin<Box<dyn Future<Output = Result<Response<Body>, Infallible>> + Send>>;
 

@@ -10,6 +10,8 @@ use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_node_transport::connection::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
+use interlock_node_transport::system::open_files::OpenFiles;
 use interlock_record::Time;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::pem::{self, PemObject as _};
@@ -25,9 +27,6 @@ use tokio_rustls::server::TlsStream;
 use tokio_stream::Stream;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::prelude::FromDer as _;
-
-use crate::system::open_files::OpenFiles;
-use crate::transport::{ALPN, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES};
 
 /// The shortest interval between warnings about client certificates.
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);

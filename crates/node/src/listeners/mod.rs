@@ -18,14 +18,15 @@ pub use encrypted::certificate_end;
 pub(crate) use siblings::open as open_siblings;
 
 use anyhow::Context as _;
+use interlock_node_transport::config::MetricsConfig;
+use interlock_node_transport::connection::{Network, Transport};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use crate::config::{Config, MetricsConfig};
+use crate::config::Config;
 use crate::metrics;
 use crate::peers::PeerContext;
 use crate::runtime::handles::NodeHandles;
-use crate::transport::{Network, Transport};
 
 /// Opens the listeners for the API and for metrics.
 ///
@@ -77,7 +78,7 @@ async fn serve_metrics(
         .listen(&listen.to_string())
         .await
         .with_context(|| format!("cannot listen at {listen} for metrics"))?;
-    listeners.spawn(metrics::serve(
+    listeners.spawn(interlock_node_transport::metrics::serve(
         listener,
         source,
         shutdown.clone().cancelled_owned(),

@@ -45,5 +45,5 @@ impl<S: AsyncRead + Unpin> AsyncRead for PathAuthority<S> {
 }
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for PathAuthority<S> {
-    crate::transport::delegate_writes!(stream);
+    interlock_node_transport::delegate_writes!(stream);
 }

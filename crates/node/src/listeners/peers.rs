@@ -8,6 +8,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use interlock_node_transport::connection::{
+    Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
+};
+use interlock_node_transport::system::open_files::OpenFiles;
 use interlock_wire::Diagnose as _;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -23,10 +27,6 @@ use crate::peers::link_error::NotListening;
 use crate::peers::retired::IncludingRetired;
 use crate::peers::{Links, PeerContext, PeerService, PepperService};
 use crate::sentences::sentence;
-use crate::system::open_files::OpenFiles;
-use crate::transport::{
-    Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
-};
 
 /// How long this node still listens at the address that it had before the charter moved it, for
 /// members that do not know that version yet.

@@ -12,6 +12,10 @@ use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
+use interlock_node_transport::connection::{
+    API_CONNECTION_WINDOW, API_MAX_STREAMS, API_STREAM_WINDOW, KEEP_ALIVE_INTERVAL,
+    KEEP_ALIVE_TIMEOUT, MAX_HEADER_LIST,
+};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tonic::body::Body;
 use tonic::transport::server::Connected;
@@ -20,10 +24,6 @@ use tower::{Service, ServiceExt as _};
 
 use super::json::{grpc_timeout, is_grpc};
 use super::silent_stream::RefusesSilence;
-use crate::transport::{
-    API_CONNECTION_WINDOW, API_MAX_STREAMS, API_STREAM_WINDOW, KEEP_ALIVE_INTERVAL,
-    KEEP_ALIVE_TIMEOUT, MAX_HEADER_LIST,
-};
 
 /// How long an HTTP/1.1 client may take to send the headers of its first request.
 const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(30);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use anyhow::Context as _;
 use hyper::{Request, Response};
+use interlock_node_transport::connection::{Network, Refusals, Transport};
 use interlock_wire::sibling::sibling_server::SiblingServer;
 use interlock_wire::v1::cluster_server::ClusterServer;
 use tokio::sync::mpsc;
@@ -21,7 +22,6 @@ use crate::cluster::router::run_forwarded;
 use crate::cluster::{Cluster, ClusterService, SiblingService};
 use crate::runtime::handles::NodeHandles;
 use crate::services::warning;
-use crate::transport::{Network, Refusals, Transport};
 
 /// How many refused connections wait to be logged.
 const MAX_WAITING_REFUSALS: usize = 16;

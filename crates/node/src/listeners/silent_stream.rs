@@ -1,6 +1,6 @@
 //! Gives up a client that connects and then says nothing, and one that reads nothing of its answers. One of HTTP/2 is
 //! pinged too, and given up when it does not answer
-//! ([`KEEP_ALIVE_INTERVAL`](crate::transport::KEEP_ALIVE_INTERVAL)). HTTP/1.1 has no pings; `server.rs` has its timeouts.
+//! ([`KEEP_ALIVE_INTERVAL`](interlock_node_transport::connection::KEEP_ALIVE_INTERVAL)). HTTP/1.1 has no pings; `server.rs` has its timeouts.
 
 use std::io;
 use std::pin::Pin;

@@ -3,10 +3,9 @@
 use std::iter::once;
 use std::time::Duration;
 
+use interlock_node_transport::metrics::{Labels, MetricsBuilder};
 use interlock_record::hex;
 use interlock_wire::v1::{ClusterNode, ClusterStatus};
-
-use super::builder::{Labels, MetricsBuilder};
 
 /// A node registers every second. After this long, it counts as absent.
 const ABSENT_AFTER: Duration = Duration::from_secs(10);

@@ -1,8 +1,7 @@
 //! The metrics of a node that uses a counter.
 
+use interlock_node_transport::metrics::MetricsBuilder;
 use interlock_wire::v1::CounterStatus;
-
-use super::builder::MetricsBuilder;
 
 pub(super) fn register(status: &CounterStatus, to: &mut MetricsBuilder) {
     let is_up = status.problem.is_empty();

@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use interlock_node_transport::metrics::{Endpoint, MetricsBuilder, Probe};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::Time;
 use interlock_wire::v1::{ClusterStatus, CounterStatus, DegradedReason};
 
-use super::builder::MetricsBuilder;
 use super::leader::LeaderScrape;
-use super::{Endpoint, Probe, WriterMeters, cluster, counter};
+use super::{WriterMeters, cluster, counter};
 use crate::access::CallDurations;
 use crate::checks::CheckCounts;
 use crate::readiness::cluster::ClusterNode as _;
@@ -17,7 +18,6 @@ use crate::readiness::{Verdict, probes, reason_name};
 use crate::runtime::handles::NodeHandles;
 use crate::services::last_backup_at;
 use crate::storage::lookup_log::LookupLogState;
-use crate::system::threads::run_blocking;
 use crate::writer::Report;
 
 /// Timers that are due are counted up to this.

@@ -7,19 +7,19 @@ use std::time::Duration;
 
 use interlock_engine::ledger::{Column, Ledger as _, timer_key, timer_subjects, timers_through};
 use interlock_engine::replica::{PeerView, QuotaUse, WithholdingSign};
+use interlock_node_transport::metrics::{Labels, MetricsBuilder};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Measure, MemberId, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_wire::v1::{Absence, ReportingStatus, Token, UnprotectedCondition};
 
 use super::MAX_DUE_COUNTED;
-use super::builder::{Labels, MetricsBuilder};
 use super::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
 use crate::peers::withholding::lag_seconds;
 use crate::protection;
 use crate::readiness::absence::absence;
 use crate::runtime::handles::NodeHandles;
-use crate::system::threads::run_blocking;
 use crate::writer::Report;
 
 /// The values of one scrape of a single node, or of a cluster's leader.

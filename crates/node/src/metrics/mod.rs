@@ -3,17 +3,13 @@
 //! Labels are members, names of tokens, and stable names that are fixed in the program, so no metric can name a
 //! subject. Everything except durations and the results of the background scan is read for each scrape.
 
-mod builder;
 mod cluster;
 mod counter;
 mod export;
 mod leader;
 mod review_backlog;
-mod serve;
 
-pub use builder::{Labels, MetricsBuilder};
 pub use export::{MAX_DUE_COUNTED, Source};
 pub use review_backlog::MAX_BACKLOG_COUNTED;
-pub use serve::{Endpoint, MAX_SCRAPES, Probe, serve};
 
-pub use crate::writer::meters::{WriterMeters, durations};
+pub use crate::writer::meters::WriterMeters;

@@ -6,6 +6,9 @@
 use std::pin::Pin;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use interlock_node_transport::connection::{
+    CONNECT_TIMEOUT, DialError, Dialled, HANDSHAKE_TIMEOUT, HandshakeError, PeerConnection,
+};
 use interlock_record::{FeedId, MemberId};
 use interlock_wire::peer::{Callback, CallbackRequest, reply_frame};
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -13,9 +16,6 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
 use super::Links;
-use crate::transport::{
-    CONNECT_TIMEOUT, DialError, Dialled, HANDSHAKE_TIMEOUT, HandshakeError, PeerConnection,
-};
 
 /// How many requests from peers are queued at most.
 const MAX_WAITING_REQUESTS: usize = 1_024;

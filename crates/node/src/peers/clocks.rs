@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::replica::{ClockSample, Input, LastFrames};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{FeedId, FeedNumber};
 use interlock_wire::peer::{self, push_frame};
-
-use crate::system::clock::Clock;
 
 /// Puts times into frames, and reads those of peers.
 #[derive(Debug)]

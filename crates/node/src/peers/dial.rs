@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use interlock_engine::replica::Input;
+use interlock_node_transport::connection::Dialled;
 use interlock_record::{FeedId, MemberId};
 use interlock_wire::Diagnose as _;
 use interlock_wire::peer::gossip_client::GossipClient;
@@ -26,7 +27,6 @@ use super::retired::confirm_retirement;
 use super::timeouts::HELLO_TIMEOUT;
 use super::{MAX_MESSAGE_BYTES, PeerContext};
 use crate::sentences::sentence;
-use crate::transport::Dialled;
 
 /// The first back-off before a peer is dialled again; it doubles with each failure.
 const BACK_OFF: Duration = Duration::from_millis(250);

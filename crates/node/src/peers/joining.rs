@@ -4,6 +4,11 @@
 
 use std::sync::Arc;
 
+use interlock_node_transport::connection::TransportKeys;
+use interlock_node_transport::connection::{
+    Credentials, Dial as _, Dialled, IdentityError, Network, Roster, Transport,
+};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{ConsortiumId, FeedId, MemberId, Pepper, PublicKey, Signer};
 use interlock_rules::charter::{Charters, SignedCharter};
 use interlock_wire::peer::gossip_client::GossipClient;
@@ -11,12 +16,7 @@ use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
 
 use crate::counter::keys::CounterKey;
-use crate::custody::TransportKeys;
 use crate::peers::MAX_CHARTER_MESSAGE_BYTES;
-use crate::system::clock::Clock;
-use crate::transport::{
-    Credentials, Dial as _, Dialled, IdentityError, Network, Roster, Transport,
-};
 
 /// What a member tells a new one.
 #[derive(Debug)]

@@ -1,10 +1,10 @@
 //! Connection failures, as the operator API reports them.
 
+use interlock_node_transport::connection::DialError;
 use interlock_wire::Diagnose;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 
 use super::verify_frames::FrameRefused;
-use crate::transport::DialError;
 
 /// Why there is no stream to a peer.
 #[derive(Debug, Clone)]

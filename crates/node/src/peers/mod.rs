@@ -30,6 +30,7 @@ pub(crate) mod withholding;
 use std::sync::Arc;
 
 use interlock_engine::replica::BatchLimits;
+use interlock_node_transport::connection::{Dial, DialError, Dialled, Roster};
 use interlock_record::{ConsortiumId, FeedId, MemberId};
 use interlock_store::Store;
 use interlock_wire::peer::Hello;
@@ -45,7 +46,6 @@ pub use service::{PeerServer, PeerService};
 use crate::charter_watch::CharterWatch;
 use crate::counter::keys::CounterKey;
 use crate::readiness::disk_space::DiskWatch;
-use crate::transport::{Dial, DialError, Dialled, Roster};
 use crate::writer::WriterHandle;
 
 /// The largest frame between nodes, in bytes.

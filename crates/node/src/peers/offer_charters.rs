@@ -2,6 +2,7 @@
 //! the version that names a member's new address may be known to that member alone.
 
 use interlock_engine::replica::{CharterReader, Input};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::MemberId;
 use interlock_rules::charter::{BadCharter, SignedCharter};
 use interlock_store::Store;
@@ -16,7 +17,6 @@ use super::budget::Cost;
 use super::service::PeerService;
 use super::timeouts::{OFFER_TIMEOUT, TransferTimeout};
 use super::{MAX_CHARTER_MESSAGE_BYTES, PeerContext};
-use crate::system::threads::run_blocking;
 
 /// How many versions are offered at once. The peer then names what it has, and is offered the rest.
 const MAX_OFFERED: usize = 16;

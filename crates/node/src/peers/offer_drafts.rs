@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use interlock_engine::mailbox::Mailbox;
 use interlock_engine::replica::Input;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::FeedId;
 use interlock_rules::charter::MAX_CHARTER_BYTES;
 use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE};
@@ -21,7 +22,6 @@ use tonic::{Request, Response, Status, Streaming};
 use super::service::PeerService;
 use super::timeouts::OFFER_TIMEOUT;
 use super::{Links, MAX_MESSAGE_BYTES, PeerContext};
-use crate::system::threads::run_blocking;
 
 /// The largest offer: its documents, and room for signers and votes.
 const MAX_OFFER_BYTES: usize = MAX_DRAFTS_PER_NODE * MAX_CHARTER_BYTES + MAX_MESSAGE_BYTES;

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use interlock_engine::replica::CharterReader;
+use interlock_node_transport::connection::{PeerIdentity, Roster};
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
 use interlock_rules::charter::Charter;
 use interlock_store::Store;
@@ -20,7 +21,6 @@ use super::route::Route;
 use super::serve_pull::{ChunkStream, Chunks, stream_chunks};
 use super::service::PeerService;
 use crate::charter_watch::CharterWatch;
-use crate::transport::{PeerIdentity, Roster};
 
 /// The connections that a member's retired keys may have open together.
 const MAX_RETIRED_CONNECTIONS: usize = 4;

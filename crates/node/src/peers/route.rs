@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use interlock_node_transport::connection::{DialError, Dialled};
 use interlock_record::{FeedId, MemberId};
 use interlock_types::claims::RequestedRange;
 use interlock_wire::peer::Callback;
 
 use super::{Links, PeerContext};
-use crate::transport::{DialError, Dialled};
 
 /// A way to connect to one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

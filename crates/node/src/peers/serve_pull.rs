@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use interlock_engine::replica::{CharterReader, PullReader};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::Store;
 use interlock_wire::peer::{FetchChartersResponse, PullResponse};
 use prost::Message;
@@ -16,7 +17,6 @@ use tonic::Status;
 
 use super::admission::Permit;
 use super::timeouts::TransferTimeout;
-use crate::system::threads::run_blocking;
 
 /// How many chunks are queued for a peer, beside the one that is being sent.
 const MAX_WAITING_CHUNKS: usize = 1;

@@ -4,6 +4,7 @@
 use std::pin::Pin;
 
 use interlock_engine::replica::{Input, PullReader};
+use interlock_node_transport::connection::PeerIdentity;
 use interlock_record::MemberId;
 use interlock_types::claims::RequestedRange;
 use interlock_wire::peer::gossip_server::Gossip;
@@ -24,7 +25,6 @@ use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
 use super::{MAX_FRAME_BYTES, PROTOCOL, PeerCapabilities, PeerContext};
-use crate::transport::PeerIdentity;
 
 /// How many replies are queued for a peer.
 const MAX_WAITING_REPLIES: usize = 64;

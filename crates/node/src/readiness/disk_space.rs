@@ -9,12 +9,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tonic::Status;
-
-use crate::system::threads::run_blocking;
 
 /// From this use of the disk on, in percent, the node warns.
 pub const WARN_FROM_PERCENT: u64 = 90;

@@ -15,6 +15,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use interlock_engine::replica::ClockState;
+use interlock_node_transport::connection::Credentials;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{FeedId, Span};
 use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, DegradedReason};
@@ -31,8 +33,6 @@ use crate::custody::peppers::Peppers;
 use crate::peers::Links;
 use crate::readiness::disk_space::DiskWatch;
 use crate::sentences::sentence;
-use crate::system::clock::Clock;
-use crate::transport::Credentials;
 use crate::writer::{Freshness, WriterHandle, WriterSide};
 
 /// How often the verdict is published to those who wait for it to change.

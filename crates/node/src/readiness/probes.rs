@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use http_body_util::Full;
 use hyper::body::Bytes;
-use hyper::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
-use hyper::{Method, Response, StatusCode};
+use hyper::{Method, Response};
+use interlock_node_transport::metrics::{Probe, answer_probe};
 use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -36,9 +36,6 @@ pub(crate) const OPERATOR_SERVICES: [&str; 5] = [
     "interlock.v1.Cluster",
 ];
 
-/// Whether a probe passes, and the body of its response.
-pub type Probe = (bool, serde_json::Value);
-
 /// Returns the current verdict.
 pub(crate) type VerdictSource = Arc<dyn Fn() -> Verdict + Send + Sync>;
 
@@ -48,7 +45,7 @@ pub(crate) fn http(
     path: &str,
     verdict: impl Fn() -> Verdict,
 ) -> Option<Response<Full<Bytes>>> {
-    respond(method, path, |path| of_node(path, verdict))
+    answer_probe(method, path, |path| of_node(path, verdict))
 }
 
 /// The probes that depend on a node's verdict.
@@ -68,37 +65,6 @@ pub(crate) fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe
         }
         _ => None,
     }
-}
-
-/// Answers `/healthz`, and the paths that `probe` knows.
-pub(crate) fn respond(
-    method: &Method,
-    path: &str,
-    probe: impl FnOnce(&str) -> Option<Probe>,
-) -> Option<Response<Full<Bytes>>> {
-    let (passes, body) = match (method, path) {
-        (&Method::GET | &Method::HEAD, "/healthz") => (true, json!({ "alive": true })),
-        (&Method::GET | &Method::HEAD, path) => probe(path)?,
-        _ => return None,
-    };
-    let body = if method == Method::HEAD {
-        String::new()
-    } else {
-        format!("{body}\n")
-    };
-    let mut response = Response::new(Full::from(body));
-    *response.status_mut() = if passes {
-        StatusCode::OK
-    } else {
-        StatusCode::SERVICE_UNAVAILABLE
-    };
-    response
-        .headers_mut()
-        .insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    response
-        .headers_mut()
-        .insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    Some(response)
 }
 
 /// Sets the gRPC health of every service, and of the whole node, whose name is empty.

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_engine::replica::has_unqueued_destruction;
+use interlock_node_transport::connection::Network;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -18,7 +19,6 @@ use crate::runtime::handles::NodeHandles;
 use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
 use crate::services::ReadContext;
 use crate::storage::destroyer::{PurgeHandle, Scope};
-use crate::transport::Network;
 use crate::writer::WriterHandle;
 use crate::writer::commit::StoreDisk;
 use crate::{cluster, listeners};

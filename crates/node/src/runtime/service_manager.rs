@@ -11,6 +11,8 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_node_transport::system::service_manager::SOCKET;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::Diagnose as _;
 use sd_notify::NotifyState;
 use tokio::time::Instant;
@@ -23,8 +25,6 @@ use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::runtime::handles::NodeHandles;
 use crate::sentences::sentence;
-use crate::system::service_manager::SOCKET;
-use crate::system::threads::run_blocking;
 use crate::writer::{Report, WriterHandle};
 
 /// How often the node looks whether there is something to tell.

@@ -1,11 +1,11 @@
 //! Checks and repairs the files of a node's store, while no node uses it.
 
 use anyhow::Context as _;
+use interlock_node_transport::system::clock::{Clock, random};
 use interlock_store::{Checked, Repaired, StoreError};
 
 use crate::config::Config;
 use crate::custody::last_commit::LastCommitFile;
-use crate::system::clock::{Clock, random};
 
 /// Reads the whole store, and changes nothing.
 ///

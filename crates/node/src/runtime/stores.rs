@@ -2,13 +2,13 @@
 
 use anyhow::{anyhow, ensure};
 use interlock_engine::ledger::MetaKey;
+use interlock_node_transport::system::clock::{Clock, random};
 use interlock_record::ConsortiumId;
 use interlock_store::{ContentKeys, Store};
 
 use crate::config::{Config, NeedsOperator};
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::salts::Salts;
-use crate::system::clock::{Clock, random};
 
 /// Opens the store and the content keys, two databases, at the same time. New content keys are made
 /// only after the store has been opened and checked.

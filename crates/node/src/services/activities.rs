@@ -18,6 +18,7 @@ use std::pin::pin;
 
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, StatementOutcome};
+use interlock_node_transport::system::threads::run_batch;
 use interlock_record::{Activity, ActivityKind, Time};
 use interlock_wire::v1::activities_server::Activities;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
@@ -34,7 +35,6 @@ use self::sharing::ActivityDispute;
 use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::common::person;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
-use crate::system::threads::run_batch;
 
 /// The `Activities` service.
 #[derive(Clone)]

@@ -12,6 +12,7 @@ use interlock_engine::ledger::{
 };
 use interlock_engine::local::{Actor, RegistrationKind};
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged, Write};
+use interlock_node_transport::system::threads::run_batch;
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
@@ -27,7 +28,6 @@ use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 use crate::sentences::sentence_and_code;
-use crate::system::threads::run_batch;
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;

@@ -20,6 +20,7 @@ use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
+use interlock_node_transport::system::threads::run_batch;
 use interlock_record::{Span, Time};
 use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
@@ -38,7 +39,6 @@ use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed
 use crate::access::Caller;
 use crate::config::Amount;
 use crate::sentences;
-use crate::system::threads::run_batch;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;

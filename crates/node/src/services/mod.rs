@@ -28,6 +28,7 @@ mod write;
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, KEYS_END, Ledger as _, LedgerError, Row, end_of_prefix};
 use interlock_engine::replica::Seed;
+use interlock_node_transport::system::clock::random;
 use interlock_store::Store;
 use interlock_wire::{ErrorReason, refusal};
 use tonic::{Response, Status};
@@ -36,7 +37,6 @@ use crate::access::Caller;
 use crate::storage::reads::{
     BoxedRead, BoxedValue, CALLS, STREAMS, read_for_stream, read_store_in, shutting_down, turn,
 };
-use crate::system::clock::random;
 
 pub(crate) use access::AccessService;
 pub(crate) use activities::ActivitiesService;

@@ -21,6 +21,7 @@ use std::pin::{Pin, pin};
 use std::sync::OnceLock;
 
 use interlock_engine::replica::Repeated;
+use interlock_node_transport::system::threads::run_batch;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Diagnose as _, Violations, time, v1};
@@ -40,7 +41,6 @@ use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 use crate::sentences;
-use crate::system::threads::run_batch;
 
 /// How many flags a listing has by default, and at most.
 const FLAGS_LISTED: requests::PageSize = (100, 1_000);

@@ -7,6 +7,8 @@ use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Ledger as _, LedgerError};
 use interlock_engine::local::LocalSettings;
 use interlock_engine::replica::EvidenceReader;
+use interlock_node_transport::system::clock::Clock;
+use interlock_node_transport::system::shared::Shared;
 use interlock_record::{Country, FeedId, MemberId, Placeholders, Span, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_store::Store;
@@ -31,8 +33,6 @@ use crate::peers::Links;
 use crate::readiness::cluster::ClusterNode;
 use crate::readiness::{Readiness, SigningProblem};
 use crate::storage::lookup_log::LookupLog;
-use crate::system::clock::Clock;
-use crate::system::shared::Shared;
 use crate::writer::{Freshness, Report, WriterView};
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use interlock_node_transport::system::clock::SteppedClock;
 use interlock_record::{FeedId, FeedNumber, Time};
 use interlock_wire::v1::stepping_server::Stepping;
 use interlock_wire::{Violations, time, v1};
@@ -10,7 +11,6 @@ use tonic::{Request, Response, Status};
 
 use super::shutting_down;
 use crate::access::Caller;
-use crate::system::clock::SteppedClock;
 use crate::writer::{WriterGone, WriterView};
 
 /// The most records for which a step waits.

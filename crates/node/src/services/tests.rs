@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::replica::{Replica, SigningPrecondition};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Country, Signer, SubjectTag};
 use interlock_rules::charter::Charters;
 use interlock_store::{ContentKeys, Store};
@@ -38,7 +39,6 @@ use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::storage::destroyer::PurgeHandle;
 use crate::storage::lookup_log::{LookupLog, LookupsConfig};
-use crate::system::clock::Clock;
 use crate::writer::commit::StoreDisk;
 use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
 

@@ -9,6 +9,8 @@ use interlock_engine::ledger::rows::{OutboxRow, RefusedReports};
 use interlock_engine::local::{Actor, AuditDetail};
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
+use interlock_node_transport::system::shared::Shared;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Digest, StatementId, SubjectTag, Time};
 use interlock_rules::charter::SignedCharter;
 use interlock_wire::methods::{Audit, Effect, Method};
@@ -24,8 +26,6 @@ use crate::custody::salts::Salts;
 use crate::peers::Links;
 use crate::readiness::check_charter;
 use crate::readiness::disk_space::DiskWatch;
-use crate::system::shared::Shared;
-use crate::system::threads::run_blocking;
 use crate::writer::{CharterResult, NotQueued, WriterHandle};
 
 /// Write access to the node. Cheap to clone.

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
 use interlock_engine::proof::{Recomputed, Scratch, recompute};
+use interlock_node_transport::system::clock::{now, random};
 use interlock_record::{ConsortiumId, Time};
 use interlock_rules::charter::Charter;
 use interlock_store::{ScratchLedger, Store, StoreError};
 use tokio_util::sync::CancellationToken;
 
 use crate::readiness::disk_space::{DiskSpace, DiskState};
-use crate::system::clock::{now, random};
 
 /// A replay stops when less than this many times the node's reserve is free, so that it never makes
 /// the node refuse writes.

@@ -5,9 +5,8 @@ use std::io::BufReader;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
+use interlock_node_transport::system::clock::random;
 use interlock_store::{ContentKeys, Restored};
-
-use crate::system::clock::random;
 
 /// What to restore, and where.
 #[derive(Debug, Clone)]

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use interlock_engine::replica::{Input, destruction_begun};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::{ContentKeys, Store, StoreError};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 pub use crate::writer::purge::{PurgeHandle, Scope};
 

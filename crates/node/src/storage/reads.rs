@@ -3,11 +3,11 @@
 use std::any::Any;
 
 use interlock_engine::ledger::LedgerError;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::Status;
 
-use crate::system::threads::run_blocking;
 use crate::writer::WriterGone;
 
 /// How many calls read the store at once. Each does so on a thread, which keeps about a MiB of

@@ -5,13 +5,13 @@
 use std::time::Duration;
 
 use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
+use interlock_node_transport::system::clock::{Clock, random};
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Erase, EraseGround, FeedId, Statement, StatementId};
 use interlock_store::Store;
 use tokio_util::sync::CancellationToken;
 
 use crate::charter_watch::CharterWatch;
-use crate::system::clock::{Clock, random};
-use crate::system::threads::run_blocking;
 use crate::writer::WriterHandle;
 
 /// The default interval between rounds.

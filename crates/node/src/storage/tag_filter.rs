@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::{Store, TagFilterBuilder};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
-
-use crate::system::threads::run_blocking;
 
 /// How often to check whether the filter is full.
 const CHECK_EVERY: Duration = Duration::from_secs(1);

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use interlock_engine::ledger::{Changes, Layers, Ledger};
+use interlock_node_transport::system::threads;
 use interlock_store::{Store, StoreError};
 use interlock_types::claims::SignedHead;
 use tokio::sync::{mpsc, oneshot};
@@ -16,7 +17,6 @@ use tokio_util::sync::CancellationToken;
 use super::meters::WriterMeters;
 use crate::custody::last_commit::LastCommitFile;
 use crate::custody::last_signed::LastSigned;
-use crate::system::threads;
 use crate::writer::Progress;
 
 /// How many steps may be uncommitted when the next one is taken.

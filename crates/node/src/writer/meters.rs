@@ -2,12 +2,8 @@
 
 use std::time::Duration;
 
-use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
-
-/// Seconds: 50 µs and twice as much each time, up to 1.6 s.
-pub fn durations() -> Histogram {
-    Histogram::new(exponential_buckets(0.000_05, 2.0, 16))
-}
+use interlock_node_transport::metrics::durations;
+use prometheus_client::metrics::histogram::Histogram;
 
 /// The writer's durations. All clones share them.
 #[derive(Debug, Clone)]

@@ -27,6 +27,8 @@ use anyhow::Context as _;
 use interlock_engine::ledger::{Changes, Column, timer_due};
 use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse};
+use interlock_node_transport::system::clock::{Clock, random};
+use interlock_node_transport::system::threads;
 use interlock_record::{Span, Time};
 use interlock_store::Store;
 use tokio::sync::{oneshot, watch};
@@ -37,8 +39,6 @@ use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::peers::withholding::WithholdingLog;
 use crate::peers::{Links, PeerEffects};
 use crate::readiness::sync::SyncTracker;
-use crate::system::clock::{Clock, random};
-use crate::system::threads;
 
 pub use after_commit::AfterCommit;
 use after_commit::{Action, EffectRunner};

@@ -5,6 +5,7 @@ use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow, MeasureCoun
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Replica, Withholding,
 };
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Digest, FeedHead, FeedId, Measure, MemberId, Span, Time};
 use interlock_rules::charter::UnreadableCharter;
 use interlock_store::Store;
@@ -13,7 +14,6 @@ use interlock_types::loss::LossRow;
 use interlock_types::not_signing::NotSigning;
 
 use crate::readiness::sync::{Observation, SyncStatus};
-use crate::system::clock::Clock;
 
 /// After how long without a frame a member counts as unheard: it may know more than this node.
 const UNHEARD_AFTER: Span = Span::from_secs(5);

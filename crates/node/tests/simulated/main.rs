@@ -5,7 +5,7 @@
 //! Each node is on a host of its own in a network that turmoil simulates. All of a node is real,
 //! but for three things, each exchanged at a place that costs nothing in production:
 //!
-//! - `transport::Network`: the simulated TCP, which can also read slowly;
+//! - `connection::Network`: the simulated TCP, which can also read slowly;
 //! - `clock::Clock`: virtual time, each member's clock off by up to 0.4 s;
 //! - `threads`: work that blocks is done in its turn, not on threads of its own.
 //!

@@ -12,8 +12,8 @@ use std::time::Duration;
 
 use interlock_engine::local::LocalSettings;
 use interlock_node::custody::peppers::Peppers;
-use interlock_node::system::clock::Clock;
 use interlock_node::{Config, FirstSignature, LoadedConfig, RestoreOptions, Sandbox, restore};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Pepper, Placeholders, Span, Time, hex};
 use interlock_store::{ContentKeys, Restored, Store};
 use interlock_trials::consortium::{self, Consortium};

@@ -8,7 +8,7 @@ use anyhow::Context as _;
 use clap::Args;
 use interlock_engine::replica::{Input, SaltedDraft};
 use interlock_node::custody::last_signed::LastSigned;
-use interlock_node::system::clock::{now, random};
+use interlock_node_transport::system::clock::{now, random};
 use interlock_record::{Statement, SubjectTag};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 

@@ -113,7 +113,7 @@ impl Results {
         let epoch = materials.first.pepper_epoch;
         let pepper = materials.peppers.of(epoch);
         let pepper = pepper.context("expected the charter's pepper")?;
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         for first in (0..self.subjects).step_by(LOANS_PER_COMMIT.into()) {
             let mut draft = Draft::new(&store);
             for number in (first..self.subjects).take(LOANS_PER_COMMIT.into()) {

@@ -76,7 +76,7 @@ pub(crate) fn fill(
     let mut done = subjects.start;
     let mut records = Vec::new();
     while done < subjects.end {
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         let some = FLAGS_A_STEP.min(subjects.end - done);
         let statements = (done..done + some).map(|number| {
             let id = normalise(IdType::Device, &identifier(number), 1)?;
@@ -91,7 +91,7 @@ pub(crate) fn fill(
                 applied_measure: Measure::Freeze,
                 ..hard_flag(tag(&pepper, &id), now)
             };
-            let salt = interlock_node::system::clock::random()?;
+            let salt = interlock_node_transport::system::clock::random()?;
             Ok(SaltedDraft::new(salt, Statement::Flag(flag)))
         });
         let statements = statements.collect::<anyhow::Result<_>>()?;
@@ -120,7 +120,7 @@ pub(crate) fn fill(
     // What was announced comes into force: else the node is busy with that while it is measured.
     std::thread::sleep(NOTICE);
     loop {
-        let now = interlock_node::system::clock::now();
+        let now = interlock_node_transport::system::clock::now();
         let step = replica.step(&store, now, vec![Input::Tick])?;
         store.commit(&step.changes)?;
         if replica.next_due(&store)?.is_none_or(|due| due > now) {

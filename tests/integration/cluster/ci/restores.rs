@@ -36,7 +36,10 @@ async fn restore_without_a(cluster: &mut Cluster, writes: &[&str]) -> Time {
         cluster.nodes[index].terminate().await;
     }
     cluster.settled(&[0]).await;
-    let (dump, before) = (cluster.dump(), interlock_node::system::clock::now());
+    let (dump, before) = (
+        cluster.dump(),
+        interlock_node_transport::system::clock::now(),
+    );
     let a = &mut cluster.nodes[0];
     for write in writes {
         a.ask(write).success();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use interlock_client::{Client, Rpc};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_trials::dice::Dice;
 use interlock_wire::counter::MIN_PEOPLE;

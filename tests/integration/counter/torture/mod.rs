@@ -16,8 +16,8 @@ use futures_util::future::join_all;
 use interlock_client::Client;
 use interlock_counter::Monitor;
 use interlock_node::CounterKey;
-use interlock_node::metrics::Endpoint as _;
-use interlock_node::system::clock::now;
+use interlock_node_transport::metrics::Endpoint as _;
+use interlock_node_transport::system::clock::now;
 use interlock_record::SubjectTag;
 use interlock_trials::dice::Dice;
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use interlock_cluster::Settings;
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::SigningKey;
 use interlock_torture::cluster::database::Database;
 use interlock_torture::cluster::deployment::Network;

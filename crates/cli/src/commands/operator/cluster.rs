@@ -8,8 +8,8 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::manual;
 use interlock_admin::wording::{counted, printable, quoted};
 use interlock_client::view::AuditView;
-use interlock_node::config::ConfigFile;
 use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
+use interlock_node_transport::config::ConfigFile;
 use interlock_record::Time;
 use serde::Serialize;
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_node::config::{DEFAULT_PATH, Environment};
+use interlock_node_transport::config::{DEFAULT_PATH, Environment};
 
 #[derive(Debug, Args)]
 pub(super) struct ConfigArgs {

@@ -7,7 +7,7 @@ use interlock_admin::secret::{Secret, write_secret};
 use interlock_admin::wording::printable;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
-use interlock_node::transport::Tcp;
+use interlock_node_transport::connection::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer};
 use interlock_rules::charter::Charters;
 

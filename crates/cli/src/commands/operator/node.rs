@@ -5,12 +5,12 @@ use std::cell::Cell;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_node::config::{ConfigFile, Environment};
 use interlock_node::runtime::service_manager;
-use interlock_node::system::hardening;
-use interlock_node::system::open_files;
-use interlock_node::transport::Tcp;
 use interlock_node::{Config, FirstSignature, LoadedConfig, StartFailureKind};
+use interlock_node_transport::config::{ConfigFile, Environment};
+use interlock_node_transport::connection::Tcp;
+use interlock_node_transport::system::hardening;
+use interlock_node_transport::system::open_files;
 use serde::de::DeserializeOwned;
 use tokio::signal::unix::{SignalKind, signal};
 

@@ -7,7 +7,7 @@ use anyhow::Context as _;
 use interlock_admin::secret::{new_secret, read_secret, write_secret};
 use interlock_counter::{Counter, Limits, Memory, Options, Store};
 use interlock_node::CounterKey;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{SigningKey, Time};
 use interlock_rules::charter::CounterTerms;
 

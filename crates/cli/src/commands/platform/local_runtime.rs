@@ -2,7 +2,7 @@
 
 use anyhow::Context as _;
 use interlock_admin::exit::Exit;
-use interlock_node::system::{hardening, open_files};
+use interlock_node_transport::system::{hardening, open_files};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::logging::log_to_stderr;

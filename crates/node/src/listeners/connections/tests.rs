@@ -3,6 +3,7 @@
 use std::sync::atomic::AtomicU32;
 
 use hyper_util::rt::TokioIo;
+use interlock_node_transport::system::clock::Clock;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream, duplex};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -17,7 +18,6 @@ use super::*;
 use crate::access::Access;
 use crate::custody::SecretAccess;
 use crate::listeners::silent_stream::{PREFACE_TIMEOUT, RefusesSilence, WRITE_TIMEOUT};
-use crate::system::clock::Clock;
 
 /// A listener to which tests connect through memory.
 struct TestListener {

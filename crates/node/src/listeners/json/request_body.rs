@@ -10,13 +10,12 @@ use hyper::Version;
 use hyper::body::{Body as _, Bytes};
 use hyper::header::{CONTENT_ENCODING, EXPECT};
 use hyper::http::request::Parts;
+use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use tonic::Status;
 use tonic::body::Body;
-
-use crate::system::threads::run_blocking;
 
 /// The largest body, before and after decompression: as much as gRPC accepts in a message.
 const MAX_BYTES: usize = 4 << 20;

@@ -7,6 +7,7 @@ use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow};
 use interlock_engine::replica::{
     BrakeState, ClockSample, ClockStatus, PeerView, QuotaUse, Withholding, WithholdingSign,
 };
+use interlock_node_transport::system::clock::now;
 use interlock_record::{MemberId, Span};
 use interlock_rules::charter::{Charter, Charters};
 use interlock_trials::consortium::{Consortium, Shape};
@@ -18,7 +19,6 @@ use interlock_wire::v1::{
 use super::*;
 use crate::metrics::review_backlog::ReviewBacklog;
 use crate::peers::admission::AccountView;
-use crate::system::clock::now;
 
 /// The part of a scrape that a standby lacks.
 fn leader() -> LeaderScrape {

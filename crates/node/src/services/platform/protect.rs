@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
+use interlock_node_transport::system::clock::random;
 use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
@@ -19,7 +20,6 @@ use super::super::common::person;
 use super::super::common::requests::Draft;
 use super::super::{PlatformService, ReadContext, Reply, no_randomness, read_store};
 use crate::access::{Caller, require_role_of};
-use crate::system::clock::random;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 

@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_node_transport::system::threads::spawn_thread;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
@@ -24,7 +25,6 @@ pub(crate) use files::LogLine;
 pub(crate) use read::{LogQuery, LogReader};
 
 use crate::access::Caller;
-use crate::system::threads::spawn_thread;
 use crate::writer::WriterHandle;
 use files::LogFiles;
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, ensure};
-use interlock_node::system::clock;
+use interlock_node_transport::system::clock;
 use interlock_record::{Span, Time};
 use interlock_test_support::process::{self, Process};
 use interlock_test_support::program::{self, without_section};

@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 use anyhow::ensure;
 use interlock_engine::ledger::Column;
 use interlock_engine::replica::{SEEN_EVERY, default_seen_every};
-use interlock_node::system::clock::now;
+use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_store::measure_columns;
 use interlock_torture::node::Node;

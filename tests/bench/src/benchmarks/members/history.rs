@@ -3,7 +3,7 @@
 use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::rows::{CharterRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Draft, Ledger as _};
-use interlock_node::system::clock::{now, random};
+use interlock_node_transport::system::clock::{now, random};
 use interlock_record::{SigningKey, Span};
 use interlock_rules::charter::{Charter, SignedCharter, file::ChainFile};
 use interlock_store::Store;

@@ -43,7 +43,8 @@ impl CrowdSec {
             configuration(directory, address),
         )?;
 
-        let secret = interlock_record::hex(&interlock_node::system::clock::random::<16>()?);
+        let secret =
+            interlock_record::hex(&interlock_node_transport::system::clock::random::<16>()?);
         for arguments in [
             &[
                 "machines",

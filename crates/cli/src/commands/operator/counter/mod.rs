@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::Exit;
 use interlock_counter::{Config, Options, StoreError};
-use interlock_node::config::{ConfigFile, DEFAULT_COUNTER_PATH};
+use interlock_node_transport::config::{ConfigFile, DEFAULT_COUNTER_PATH};
 
 use super::doctor::CounterDoctor;
 use super::node::{bad_input, warn_of_misspelled_variables};

@@ -5,8 +5,8 @@ use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_counter::Counter;
 use interlock_node::StartFailureKind;
-use interlock_node::config::Environment;
 use interlock_node::runtime::service_manager;
+use interlock_node_transport::config::Environment;
 use interlock_rules::charter::BadCharter;
 
 use super::CounterArgs;

@@ -10,8 +10,8 @@ use interlock_admin::secret::{new_secret, write_secret};
 use interlock_admin::wording::quoted;
 use interlock_counter::{Config, Options};
 use interlock_node::CounterKey;
-use interlock_node::config::{DEFAULT_COUNTER_PATH, secret};
 use interlock_node::custody::SecretAccess;
+use interlock_node_transport::config::{DEFAULT_COUNTER_PATH, secret};
 use interlock_record::{Digest, PublicKey};
 use serde::Serialize;
 

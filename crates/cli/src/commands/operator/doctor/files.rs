@@ -10,9 +10,10 @@ use interlock_admin::wording::quoted;
 use interlock_admin::{manual, service};
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
-use interlock_node::config::{Environment, FileUse, PepperFiles, Problem, Requirement};
+use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::peppers::MissingPepper;
+use interlock_node_transport::config::Environment;
 use interlock_rules::charter::Charter;
 
 use super::finding::{Finding, see};

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::readiness::disk_space::{DiskSpace, DiskState};
-use interlock_node::system::open_files::{ENOUGH_OPEN_FILES, most_open_files};
+use interlock_node_transport::system::open_files::{ENOUGH_OPEN_FILES, most_open_files};
 
 use super::files::has_wrong_owner;
 use super::finding::Finding;

@@ -6,7 +6,8 @@ use interlock_admin::exit::Exit;
 use interlock_admin::wording::quoted;
 use interlock_i18n::Language;
 use interlock_node::Config;
-use interlock_node::config::{Environment, Inspection};
+use interlock_node::config::Inspection;
+use interlock_node_transport::config::Environment;
 
 use super::finding::{Finding, State};
 use super::site::Site;

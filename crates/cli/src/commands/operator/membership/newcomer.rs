@@ -11,7 +11,7 @@ use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::custody::key_file::KeyFile;
 use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
-use interlock_node::transport::Tcp;
+use interlock_node_transport::connection::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
 
 use super::files::NodeFiles;

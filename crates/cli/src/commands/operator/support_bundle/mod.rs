@@ -22,7 +22,7 @@ use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
-use interlock_node::config::{ConfigFile, Environment};
+use interlock_node_transport::config::{ConfigFile, Environment};
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_client::{Client, Options};
-use interlock_node::system::clock::Clock;
 use interlock_node::{Config, LoadedConfig};
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Country, Time};
 use interlock_wire::v1;
 use tempfile::TempDir;

@@ -12,7 +12,7 @@ use clap::Args;
 use interlock_admin::clock::now;
 use interlock_admin::exit::Exit;
 use interlock_i18n::Language;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 
 use self::consortium::{Consortium, Members, PerLender};
 use self::story::Story;

@@ -8,7 +8,7 @@ use anyhow::Context as _;
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::within_toml_limits;
-use interlock_node::system::clock::Clock;
+use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Country, Span};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;

@@ -18,6 +18,7 @@ use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{
     ActivityChange, IdempotencyKey, OBSERVED_WHEN_SIGNED, Published, Repeated, Write,
 };
+use interlock_node_transport::system::clock::random;
 use interlock_record::{
     Activity, ActivityKind, Statement, SubjectTag, Time, WithdrawCause, hex, unhex,
 };
@@ -46,7 +47,6 @@ use crate::services::common::person::Origin;
 use crate::services::common::requests::Draft;
 use crate::services::write::Submission;
 use crate::services::{Reply, WriteContext, no_randomness, read_store};
-use crate::system::clock::random;
 
 /// How many of the counter's pages make one page of `ListActivity`.
 const PAGES_LISTED: usize = 16;

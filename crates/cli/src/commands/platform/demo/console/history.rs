@@ -6,7 +6,7 @@ use anyhow::{Context as _, ensure};
 use interlock_admin::clock::now;
 use interlock_client::{Client, Error, random_key, timestamp};
 use interlock_i18n::{Language, msg};
-use interlock_node::system::clock::SteppedClock;
+use interlock_node_transport::system::clock::SteppedClock;
 use interlock_record::{Span, Time};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus, Measure};

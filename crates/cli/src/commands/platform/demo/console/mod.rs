@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use interlock_admin::clock::now;
 use interlock_i18n::{Language, msg};
-use interlock_node::system::clock::{Clock, SteppedClock};
+use interlock_node_transport::system::clock::{Clock, SteppedClock};
 use interlock_record::Time;
 use interlock_wire::v1;
 

@@ -21,12 +21,13 @@ mod services;
 pub mod storage;
 pub mod writer;
 
+pub use access::certificate::certificate_end;
 pub use charter_watch::CharterWatch;
 pub use config::sandbox::{SLOW_LOOKUP, Sandbox};
 pub use config::{Config, LoadedConfig};
 pub use counter::CounterKey;
 pub use interlock_store::StoreError;
-pub use listeners::{certificate_end, certificate_hosts};
+pub use listeners::certificate_hosts;
 pub use runtime::handles::NodeHandles;
 pub use runtime::run::{FirstSignature, run};
 pub use runtime::start_fault::StartFailureKind;

@@ -3,6 +3,7 @@
 
 mod call_body;
 mod caller;
+pub(crate) mod certificate;
 mod counts;
 mod failures;
 mod forwarded;

@@ -322,7 +322,7 @@ impl ClusterNode for Cluster {
     async fn leader_status(&self) -> Option<v1::GetStatusResponse> {
         let request = router::own_request(v1::GetStatusRequest {});
         let response = match self.leading() {
-            Some(term) => term.operator_service().get_status(request).await,
+            Some(term) => term.status(request).await,
             None => {
                 OperatorClient::new(self.leader_channel()?)
                     .get_status(request)

@@ -9,7 +9,7 @@ use interlock_node_transport::system::private_socket;
 use interlock_record::Span;
 use serde::Deserialize;
 
-use crate::listeners::encrypted::ApiTlsFiles;
+use crate::access::certificate::ApiTlsFiles;
 
 /// Where the platform's backend reaches the node.
 #[derive(Debug, Clone, Default, Deserialize)]

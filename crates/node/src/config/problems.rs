@@ -10,10 +10,10 @@ use interlock_rules::charter::Charters;
 use super::keyholder::{Keyholder, check_socket};
 use super::{Config, MISSING_COUNTER};
 use crate::access::Sso;
+use crate::access::certificate::check_certificate;
 use crate::custody::external::{ExternalSigner, SignerAddress};
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
-use crate::listeners::encrypted::check_certificate;
 
 /// What a node needs for its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,9 +15,10 @@ use tonic::service::Routes;
 
 use super::connections::ApiListener;
 use super::counted_calls::Gate;
-use super::encrypted::{TlsIncoming, acceptor};
+use super::encrypted::TlsIncoming;
 use super::path_authority::PathAuthority;
 use super::reflection;
+use crate::access::certificate::acceptor;
 use crate::cluster::ClusterService;
 use crate::config::ApiConfig;
 use crate::readiness::clock_watch::watch_clock;

@@ -4,7 +4,7 @@ mod api;
 mod client_trust;
 mod connections;
 mod counted_calls;
-pub(crate) mod encrypted;
+mod encrypted;
 mod json;
 mod path_authority;
 mod peers;
@@ -14,7 +14,6 @@ mod siblings;
 mod silent_stream;
 
 pub use client_trust::certificate_hosts;
-pub use encrypted::certificate_end;
 pub(crate) use siblings::open as open_siblings;
 
 use anyhow::Context as _;

@@ -16,6 +16,7 @@ use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskSpace, DiskState};
 use crate::readiness::{Verdict, probes, reason_name};
 use crate::runtime::handles::NodeHandles;
+use crate::services::ServiceHandles;
 use crate::services::last_backup_at;
 use crate::storage::lookup_log::LookupLogState;
 use crate::writer::Report;
@@ -82,15 +83,15 @@ impl Endpoint for Source {
     }
 
     async fn text(&self) -> anyhow::Result<String> {
-        let NodeHandles {
+        let ServiceHandles {
             read,
             writer,
             access,
             disk,
-            cluster,
             protection,
             ..
-        } = &self.handles;
+        } = &self.handles.services;
+        let cluster = &self.handles.cluster;
         let leader = self.leader().await?;
         let data = self.data.clone();
         let protection = protection.clone();

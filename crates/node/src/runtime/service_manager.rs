@@ -25,6 +25,7 @@ use crate::readiness::cluster::ClusterNode as _;
 use crate::readiness::disk_space::{DiskState, DiskWatch};
 use crate::runtime::handles::NodeHandles;
 use crate::sentences::sentence;
+use crate::services::ServiceHandles;
 use crate::writer::{Report, WriterHandle};
 
 /// How often the node looks whether there is something to tell.
@@ -36,14 +37,14 @@ const KEEP_ALIVES: u32 = 4;
 /// Tells the service manager that the node is ready, and then how it does, until it has ended.
 pub fn report(handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
     // This task outlives the node, and must not keep its store open.
-    let NodeHandles {
+    let ServiceHandles {
         read,
         writer,
         links,
         disk,
-        cluster,
         ..
-    } = handles.clone();
+    } = handles.services.clone();
+    let cluster = handles.cluster.clone();
     report_on(writer, links, read.external_signer.clone(), disk, cluster)
 }
 

@@ -42,7 +42,7 @@ use crate::readiness::disk_space::DiskWatch;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
 use crate::runtime::stores::open_stores;
-use crate::services::{ArrearsMonitor, ProtectionMonitor, ReadContext, ReadState};
+use crate::services::{ArrearsMonitor, ProtectionMonitor, ReadContext, ReadState, ServiceHandles};
 use crate::storage::destroyer::{PurgeHandle, destroy_forever};
 use crate::storage::lookup_log::LookupLog;
 use crate::storage::retention::{RETENTION_EVERY, Retention};
@@ -276,11 +276,10 @@ impl Node {
         watch_counter(&read.counter_context, config.counter_marker(), tasks);
 
         let arrears = ArrearsMonitor::new(config.loans.report_interval);
-        Ok(NodeHandles {
+        let services = ServiceHandles {
             protection: ProtectionMonitor::new(&access, arrears, clock.now()),
             read,
             writer: side.writer,
-            cluster,
             access,
             disk,
             salts,
@@ -289,7 +288,8 @@ impl Node {
             needs_notice: config.local.require_notice,
             loans: config.loans,
             started_at: clock.now(),
-        })
+        };
+        Ok(NodeHandles { services, cluster })
     }
 
     /// The transport, and what the tasks for peers share.
@@ -299,13 +299,13 @@ impl Node {
         credentials: &Arc<Credentials>,
         handles: &NodeHandles,
     ) -> (Transport<N>, PeerContext) {
-        let NodeHandles {
+        let ServiceHandles {
             read,
             writer,
             disk,
             links,
             ..
-        } = handles.clone();
+        } = handles.services.clone();
         let ReadState {
             me,
             feed,
@@ -443,13 +443,12 @@ pub(crate) fn spawn_local_tasks(
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
-    let NodeHandles {
+    let ServiceHandles {
         read,
         content_keys,
         writer,
-        cluster,
         ..
-    } = handles.clone();
+    } = handles.services.clone();
     let ReadState {
         peppers,
         charters,
@@ -463,7 +462,7 @@ pub(crate) fn spawn_local_tasks(
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
-    if let Some(cluster) = cluster {
+    if let Some(cluster) = handles.cluster.clone() {
         tasks.spawn(forward_copies(read.counter_context.clone(), move || {
             cluster.leader_channel()
         }));

@@ -1,5 +1,5 @@
 //! The API's gRPC services. Each is a struct that holds only what its handlers need: a `ReadContext`
-//! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `runtime/handles.rs` builds them.
+//! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `handles.rs` builds them.
 //!
 //! `borrower/` turns the identifiers of a request into tags, and `common/` has the other code that several
 //! services use. `protection/` serves the API and the metrics. Every other module is one service.
@@ -13,6 +13,7 @@ mod casework;
 mod common;
 mod customers;
 mod governance;
+mod handles;
 mod imports;
 mod loans;
 mod operator;
@@ -48,6 +49,7 @@ use common::journal_stream::Cursor;
 pub(crate) use common::warning;
 pub(crate) use customers::CustomersService;
 pub(crate) use governance::GovernanceService;
+pub(crate) use handles::ServiceHandles;
 pub(crate) use imports::ImportsService;
 pub(crate) use loans::LoansService;
 pub(crate) use operator::OperatorService;
@@ -154,4 +156,7 @@ fn no_randomness(error: &std::io::Error) -> Status {
 }
 
 #[cfg(test)]
-pub(crate) mod tests;
+#[path = "../../node/src/writer/stopped.rs"]
+mod stopped_writer;
+#[cfg(test)]
+mod tests;

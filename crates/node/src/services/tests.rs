@@ -5,92 +5,58 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::replica::{Replica, SigningPrecondition};
-use interlock_node_transport::system::clock::Clock;
-use interlock_record::{Country, Signer, SubjectTag};
-use interlock_rules::charter::Charters;
+use interlock_record::{Country, SubjectTag};
 use interlock_store::{ContentKeys, Store};
-use interlock_trials::consortium::{Consortium, Shape, feed};
 use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::v1::platform_server::Platform as _;
 use interlock_wire::v1::review_server::Review as _;
 use interlock_wire::v1::{self, subject::By};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use tokio_stream::StreamExt as _;
-use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
 use super::common::person::origin;
-use super::{ReadState, ReviewService};
+use super::stopped_writer::StoppedWriter;
+use super::{ReadState, ReviewService, ServiceHandles};
 use crate::access::{Access, Caller};
-use crate::charter_watch::CharterWatch;
-use crate::checks::CheckLog;
 use crate::counter::CounterState;
 use crate::custody::SecretAccess;
-use crate::custody::last_commit::LastCommitFile;
-use crate::custody::last_signed::LastSigned;
 use crate::custody::peppers::Peppers;
 use crate::custody::salts::Salts;
-use crate::metrics::WriterMeters;
-use crate::peers::PeerEffects;
 use crate::readiness::Readiness;
 use crate::readiness::disk_space::DiskWatch;
-use crate::runtime::handles::NodeHandles;
-use crate::storage::destroyer::PurgeHandle;
 use crate::storage::lookup_log::{LookupLog, LookupsConfig};
-use crate::writer::commit::StoreDisk;
-use crate::writer::{self, WriterParts, WriterQueue, WriterSide, WriterView};
+use crate::writer::{WriterSide, WriterView};
 
 const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
 
 /// A node of which nothing runs.
 pub(crate) struct StoppedNode {
-    pub(crate) handles: NodeHandles,
-    replica: Replica,
-    queue: WriterQueue,
-    charters: watch::Sender<Arc<Charters>>,
-    signer: Arc<dyn Signer>,
-    directory: PathBuf,
+    pub(crate) handles: ServiceHandles,
+    writer: StoppedWriter,
 }
 
 impl StoppedNode {
     pub(crate) fn new(store: Store, directory: &Path) -> Self {
-        let feed = feed(0, 1);
-        let reason = "there are no others".to_owned();
-        let start = SigningPrecondition::Forced {
-            reason,
-            last_signed: None,
-        };
-        let opening = Consortium::new(&Shape::default()).opening(feed, start);
-        let signer = opening.signer.clone();
-        let replica = Replica::open(&store, opening).expect("it opens");
-        let clock = Clock::system();
-        let (writer, queue) = writer::channel(&replica, &clock);
-        let (charters, charter_receiver) = watch::channel(replica.charters().clone());
-        let shutdown = CancellationToken::new();
-        shutdown.cancel();
-        let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the system says it");
-        let watched = CharterWatch::new(charter_receiver);
+        let stopped = StoppedWriter::new(store, directory);
+        let counter = stopped.state.clone();
+        let CounterState {
+            charters,
+            store,
+            checks,
+            clock,
+            shutdown,
+            ..
+        } = counter.clone();
+        let feed = stopped.feed;
+        let writer = stopped.handle.clone();
+        let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the disk has a size");
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
         let side = WriterSide {
             writer: writer.clone(),
             links: Arc::default(),
-            charters: watched.clone(),
-        };
-        let checks = Arc::new(CheckLog::new(disk.clone()));
-        let counter = CounterState {
-            configured: None,
-            monitor: Arc::default(),
-            me: feed.member,
-            charters: watched.clone(),
-            store: store.clone(),
-            cluster: None,
-            checks: checks.clone(),
-            writer: WriterView::clone(&writer),
-            settings: Arc::default(),
-            clock: clock.clone(),
-            shutdown: shutdown.clone(),
+            charters: charters.clone(),
         };
         let lookups = LookupsConfig {
             log: directory.join("lookups"),
@@ -104,7 +70,7 @@ impl StoppedNode {
             cluster: None,
             me: feed.member,
             feed,
-            charters: watched,
+            charters,
             peppers,
             placeholders: Arc::default(),
             store,
@@ -126,7 +92,7 @@ impl StoppedNode {
         };
         let access = Access::open(&directory.join("tokens.toml"), SecretAccess::Owner)
             .expect("no tokens yet");
-        let handles = NodeHandles {
+        let handles = ServiceHandles {
             protection: super::ProtectionMonitor::new(
                 &access,
                 super::ArrearsMonitor::new(None),
@@ -134,69 +100,24 @@ impl StoppedNode {
             ),
             read: read.into(),
             writer,
-            cluster: None,
             access,
             disk,
             salts: Salts::new([0; 32]),
             content_keys: ContentKeys::open(&directory.join("keys")).expect("it opens"),
-            links: Arc::default(),
+            links: stopped.links.clone(),
             needs_notice: false,
             loans: crate::config::LoansConfig::default(),
             started_at: clock.now(),
         };
-        let directory = directory.to_owned();
         Self {
             handles,
-            replica,
-            queue,
-            charters,
-            signer,
-            directory,
+            writer: stopped,
         }
     }
 
     /// Starts its writer.
-    pub(crate) fn write(self) {
-        let Self {
-            handles,
-            replica,
-            queue,
-            charters,
-            signer,
-            directory,
-        } = self;
-        let NodeHandles {
-            read,
-            links,
-            writer,
-            ..
-        } = handles;
-        let ReadState {
-            store,
-            clock,
-            feed,
-            shutdown,
-            ..
-        } = ReadState::clone(&read);
-        let last_signed = LastSigned::open(&directory.join("last-signed"), feed);
-        let last_commit = LastCommitFile::open(&directory.join("last-commit"), clock.clone());
-        let disk = StoreDisk {
-            store: store.clone(),
-            last_signed: last_signed.expect("there is none yet").signed_by(signer),
-            last_commit: last_commit.expect("there is none yet"),
-            meters: WriterMeters::default(),
-            progress: writer.progress().clone(),
-            shutdown,
-        };
-        let parts = WriterParts {
-            peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
-            destructions: Some(PurgeHandle::default()),
-            unconfirmed: None,
-            seen_every: None,
-            meters: WriterMeters::default(),
-            clock,
-        };
-        let _ended = writer::spawn(replica, store, disk, queue, parts).expect("it starts");
+    fn write(self) {
+        self.writer.start();
     }
 }
 
@@ -217,21 +138,18 @@ fn sources(directory: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
-fn handlers_reach_neither_the_writer_nor_the_cluster_directly() {
-    let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/services");
+fn handlers_do_not_reach_the_writer_directly() {
+    let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     for path in sources(&services)
         .iter()
         .filter(|path| !path.ends_with("tests.rs"))
     {
         let text = std::fs::read_to_string(path).expect("a source file");
         let source = text.split("#[cfg(test)]").next().unwrap_or_default();
-        for name in [
-            "crate::cluster",
-            "crate::runtime",
-            "WriterHandle",
-            "store.commit(",
-        ] {
-            let is_allowed = name == "WriterHandle" && path.ends_with("services/write.rs");
+        for name in ["WriterHandle", "store.commit("] {
+            let may_hold_writer =
+                path.ends_with("src/write.rs") || path.ends_with("src/handles.rs");
+            let is_allowed = name == "WriterHandle" && may_hold_writer;
             assert!(
                 is_allowed || !source.contains(name),
                 "{} uses {name}",
@@ -274,7 +192,7 @@ fn flag_request(number: usize) -> Request<v1::RaiseFlagsRequest> {
 }
 
 async fn raise(
-    handles: NodeHandles,
+    handles: ServiceHandles,
     number: usize,
 ) -> Result<Response<v1::PublishResponse>, Status> {
     Caller::Owner
@@ -359,7 +277,7 @@ async fn a_request_without_a_caller_is_refused() {
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let node = StoppedNode::new(store, directory.path());
-    let all_refused = |handles: NodeHandles| async move {
+    let all_refused = |handles: ServiceHandles| async move {
         let lookup = v1::LookupRequest {
             subjects: vec![subject(0)],
             ..Default::default()

@@ -512,3 +512,6 @@ impl Writer {
         Ok(Some(Input::publish(0, statements, None)))
     }
 }
+
+#[cfg(test)]
+pub(crate) mod stopped;

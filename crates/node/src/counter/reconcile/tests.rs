@@ -13,8 +13,8 @@ use tokio::time::timeout;
 use super::*;
 use crate::config::CounterConfig;
 use crate::counter::erasures::erased_at;
-use crate::counter::{Counter, CounterKey, CounterState, sync_with_counter};
-use crate::services::tests::StoppedNode;
+use crate::counter::{Counter, CounterKey, sync_with_counter};
+use crate::writer::stopped::StoppedWriter;
 
 fn unconnected_counter() -> Counter {
     let config = CounterConfig {
@@ -74,13 +74,14 @@ fn a_leader_waits_for_its_standbys_after_each_loss() {
 async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
-    let stopped = StoppedNode::new(store, directory.path());
-    let handles = stopped.handles.clone();
+    let stopped = StoppedWriter::new(store, directory.path());
+    let writer = stopped.handle.clone();
+    let node = CounterContext::from(stopped.state.clone());
     let counter = unconnected_counter();
     let copies = CopyWriter {
         counter: &counter,
-        node: &handles.read.counter_context,
-        writer: &handles.writer,
+        node: &node,
+        writer: &writer,
     };
     let has_read = Arc::new(AtomicBool::new(false));
     let increment = || {
@@ -109,28 +110,28 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
         .await
         .expect_err("the writer has not started");
     tokio::time::resume();
-    stopped.write();
+    stopped.start();
     assert_eq!(second.await.expect("it is committed"), 2);
-    handles.writer.shutdown().await;
+    writer.shutdown().await;
 }
 
 #[tokio::test]
 async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
-    let stopped = StoppedNode::new(store.clone(), directory.path());
-    let handles = stopped.handles.clone();
+    let stopped = StoppedWriter::new(store.clone(), directory.path());
+    let writer = stopped.handle.clone();
     let counter = Arc::new(unconnected_counter());
-    let mut state = CounterState::clone(&handles.read.counter_context);
+    let mut state = stopped.state.clone();
     state.configured = Some(counter.clone());
     // In this mode, calls to the counter fail without a connection.
     Arc::make_mut(&mut state.settings).mode = interlock_engine::local::Mode::Simulated;
     let node = CounterContext::from(state);
-    stopped.write();
+    stopped.start();
     let copies = CopyWriter {
         counter: &counter,
         node: &node,
-        writer: &handles.writer,
+        writer: &writer,
     };
     for term in 1..=2 {
         // A stored erasure may have left only this audit entry.
@@ -142,9 +143,9 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
             subject: None,
             detail,
         };
-        assert!(handles.writer.commit(audit).await.is_ok());
+        assert!(writer.commit(audit).await.is_ok());
         // A term begins with the task's first poll.
-        let task = Box::pin(sync_with_counter(node.clone(), handles.writer.clone()));
+        let task = Box::pin(sync_with_counter(node.clone(), writer.clone()));
         let _ = timeout(Duration::ZERO, task).await;
         Box::pin(copies.bar_erased_loans(Vec::new()))
             .await
@@ -154,5 +155,5 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
             "term {term}"
         );
     }
-    handles.writer.shutdown().await;
+    writer.shutdown().await;
 }

@@ -19,7 +19,7 @@ pub(crate) use self::last_backup::last_backup_at;
 use self::last_backup::unsaved_since;
 use super::{ArrearsMonitor, ReadContext, read_for_stream};
 use crate::access::Access;
-use crate::listeners::encrypted::ApiCertificate;
+use crate::access::certificate::ApiCertificate;
 use crate::protection::{Facts, conditions};
 use crate::writer::Report;
 

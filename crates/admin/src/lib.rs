@@ -5,7 +5,9 @@
 
 pub mod exit;
 pub mod manual;
+pub mod samples;
 pub mod service;
+pub mod times;
 pub mod wording;
 
 pub mod clock;
@@ -16,4 +18,5 @@ pub mod refusal;
 pub mod secret;
 
 pub mod chain;
+pub mod charter;
 pub mod draft_file;

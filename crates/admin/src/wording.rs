@@ -3,6 +3,9 @@
 use std::borrow::Cow;
 use std::path::Path;
 
+/// Receives a note or a warning for the operator as soon as it is known, so that an error does not lose it.
+pub type Say = fn(&str);
+
 /// The text with whatever could move a terminal's cursor written out.
 pub fn printable(text: &str) -> String {
     if !text.chars().any(char::is_control) {
@@ -42,6 +45,16 @@ pub fn people(count: u64) -> String {
     } else {
         format!("{count} people")
     }
+}
+
+/// A value in a table, or a dash.
+pub fn or_dash<T: ToString>(value: Option<&T>) -> String {
+    value.map_or_else(|| "-".to_owned(), T::to_string)
+}
+
+/// The first digits of an id, enough for people to tell ids apart.
+pub fn short(id: &str) -> String {
+    id.chars().take(12).collect()
 }
 
 #[cfg(test)]

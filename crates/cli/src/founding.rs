@@ -9,11 +9,10 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
+use interlock_admin::charter::FirstCharter;
 use interlock_admin::secret::{new_secret, write_public, write_secret};
 use interlock_record::{Country, SigningKey};
 use tokio::process::Command;
-
-use crate::commands::FirstCharter;
 
 /// Creates `policy.toml`, `pepper.key` and `charter.toml` in `directory`, and a subdirectory with a feed key for
 /// each member. Each member is an id and the terms that follow its key in `charter init --member`, such as

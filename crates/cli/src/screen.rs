@@ -3,13 +3,10 @@
 
 use std::env;
 use std::io::{self, IsTerminal};
-use std::sync::OnceLock;
 
+use interlock_admin::times::{set_terminal_zone, terminal_zone};
 use jiff::tz::TimeZone;
 use rustix::termios::tcgetwinsize;
-
-/// The time zone of whoever reads; unset: nobody reads at a terminal.
-static ZONE: OnceLock<TimeZone> = OnceLock::new();
 
 /// From now on text is laid out for people, if stdout is a terminal.
 ///
@@ -20,7 +17,7 @@ pub(crate) fn write_for_people() -> Result<(), String> {
         return Ok(());
     }
     let zone = zone();
-    let _ = ZONE.set(zone.clone().unwrap_or(TimeZone::UTC));
+    set_terminal_zone(zone.clone().unwrap_or(TimeZone::UTC));
     zone.map(drop)
 }
 
@@ -34,17 +31,12 @@ pub(crate) fn zone() -> Result<TimeZone, String> {
 
 /// Whether somebody reads the text at a terminal.
 pub(crate) fn is_for_people() -> bool {
-    ZONE.get().is_some()
-}
-
-/// In which time zone times are shown; none: in UTC with all digits.
-pub(crate) fn time_zone() -> Option<&'static TimeZone> {
-    ZONE.get()
+    terminal_zone().is_some()
 }
 
 /// How many columns a line has; none: any number.
 pub(crate) fn columns() -> Option<usize> {
-    ZONE.get().and_then(|_| window())
+    terminal_zone().and_then(|_| window())
 }
 
 /// How many columns the terminal has to which stdout goes, whoever reads there.

@@ -1,20 +1,16 @@
-//! Times as people type them, and as a terminal shows them: to the second, in the time zone of whoever
-//! reads them. JSON, files and pipes have them as the protocol does.
+//! Times as people type them.
 //!
 //! An option holds a [`TypedTime`], which is no instant yet: without an offset it is in the node's
 //! time zone. Only a command that has no node reads it in this machine's.
 
-use std::fmt;
-
-use interlock_admin::clock::now;
 use interlock_admin::exit::Failure;
+use interlock_admin::times::{LocalTime, Moment};
 use interlock_client::Client;
 use interlock_import::NodeContext;
-use interlock_record::{Span, Time};
+use interlock_record::Time;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::say;
@@ -40,9 +36,6 @@ enum Edge {
     Beginning,
     End,
 }
-
-/// How far ahead of this machine's clock a time has come all the same.
-const LEEWAY: Span = Span::from_secs(60);
 
 /// A time that somebody typed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,54 +123,14 @@ pub(crate) async fn at(
     }
 }
 
-/// A typed time that needs no time zone any more.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Moment {
-    /// An instant with its offset from UTC.
-    Exact(Time),
-    /// What a day or a time of day is in the time zone that applies.
-    Local(Time),
-    /// So long before now.
-    Ago(Span),
-    /// So long after now.
-    Ahead(Span),
+/// Shows a time that an option does not give exactly.
+pub(crate) trait Told {
+    /// The instant, for a command that acts on it.
+    fn told(self, option: &str) -> Time;
 }
 
-impl Moment {
-    /// The instant, seen from `now`.
-    pub(crate) const fn from(self, now: Time) -> Time {
-        match self {
-            Self::Exact(time) | Self::Local(time) => time,
-            Self::Ago(span) => now.minus(span),
-            Self::Ahead(span) => now.plus(span),
-        }
-    }
-
-    /// The instant, seen from now.
-    pub(crate) fn time(self) -> Time {
-        self.from(now())
-    }
-
-    /// The instant from which on something is shown.
-    ///
-    /// # Errors
-    /// [`Failure`] when it has not come yet: there is nothing to show.
-    pub(crate) fn come(self, option: &str) -> Result<Time, Failure> {
-        let now = now();
-        let time = self.time();
-        // The node's clock may be a little ahead of this one.
-        if time > now.plus(LEEWAY) {
-            let message = format!(
-                "{option}: expected a time that is not in the future, got {}",
-                LocalTime(time)
-            );
-            return Err(Failure::usage(message));
-        }
-        Ok(time)
-    }
-
-    /// The instant, for a command that acts on it: one that was not given exactly is shown.
-    pub(crate) fn told(self, option: &str) -> Time {
+impl Told for Moment {
+    fn told(self, option: &str) -> Time {
         let time = self.time();
         if !matches!(self, Self::Exact(_)) {
             say(&format!("{option} is {}", LocalTime(time)));
@@ -304,54 +257,6 @@ fn time_of_day(text: &str) -> Option<DateTime> {
 
 fn time_of(at: Timestamp) -> Option<Time> {
     Time::from_micros(at.as_microsecond())
-}
-
-/// An instant as a view has it: JSON has all of it, in UTC, and so has text for another program. A
-/// terminal shows it to the second, with the offset of its time zone.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(transparent)]
-pub(crate) struct LocalTime(pub(crate) Time);
-
-impl LocalTime {
-    /// How many columns most times take.
-    pub(crate) fn columns() -> usize {
-        match screen::time_zone() {
-            Some(_) => "2026-12-24T18:30:00+08".len(),
-            None => "2026-12-24T10:30:00.123456Z".len(),
-        }
-    }
-}
-
-impl fmt::Display for LocalTime {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match screen::time_zone() {
-            Some(zone) => f.pad(&in_zone(self.0, zone)),
-            None => self.0.fmt(f),
-        }
-    }
-}
-
-/// The time zone for the times in a message: the terminal's, or UTC for another program.
-pub(crate) fn reader_zone() -> TimeZone {
-    screen::time_zone().cloned().unwrap_or(TimeZone::UTC)
-}
-
-/// A stored value as a terminal shows it, if it is a time. For other programs it stays as it is.
-pub(crate) fn stored_time(value: &str) -> Option<String> {
-    let zone = screen::time_zone()?;
-    Some(in_zone(value.parse().ok()?, zone))
-}
-
-/// To the second, as RFC 3339 has it but for minutes of the offset that are zero.
-fn in_zone(time: Time, zone: &TimeZone) -> String {
-    // The years 1 and 9999 may have other numbers elsewhere.
-    let Ok(at) = Timestamp::from_microsecond(time.micros()) else {
-        return time.to_string();
-    };
-    let at = at.to_zoned(zone.clone());
-    let offset = if at.offset().is_zero() { "Z" } else { "%:::z" };
-    at.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}"))
-        .to_string()
 }
 
 #[cfg(test)]

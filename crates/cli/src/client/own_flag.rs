@@ -1,12 +1,13 @@
 //! What a statement is about, for people who are asked whether it may end.
 
 use interlock_admin::exit::Failure;
+use interlock_admin::wording::short;
 use interlock_client::Client;
 use interlock_client::view::FlagView;
 use interlock_record::StatementId;
 use interlock_wire::v1;
 
-use crate::view::{short, time_or_dash};
+use crate::view::time_or_dash;
 
 /// A sentence about the statement: a node tells only of its own member's flags.
 ///

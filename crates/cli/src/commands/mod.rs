@@ -11,8 +11,6 @@ mod reference;
 mod review;
 mod simulation;
 
-pub(crate) use governance::charter::FirstCharter;
-
 pub(crate) use examples::with_whole_lines;
 pub(crate) use governance::GovernanceCommand;
 pub(crate) use help::{short_template, template, with_group_of};

@@ -1,3 +1,5 @@
+use interlock_admin::times::in_zone;
+use interlock_record::Span;
 use proptest::prelude::*;
 
 use super::*;

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::wording::short;
 use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, TransitionView};
 use interlock_record::Time;
 
-use super::{Render, short, time_or_dash};
+use super::{Render, time_or_dash};
 use crate::table::Table;
 
 impl Render for RuleView {

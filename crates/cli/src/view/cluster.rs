@@ -3,9 +3,10 @@
 use std::fmt;
 
 use interlock_admin::manual;
+use interlock_admin::wording::short;
 use interlock_client::view::{ClusterNodeView, ClusterView};
 
-use super::{Render, short};
+use super::Render;
 use crate::table::Table;
 
 /// Microseconds as seconds, to a tenth.

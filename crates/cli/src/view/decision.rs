@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use interlock_admin::times::LocalTime;
 use interlock_client::view::{FreshnessView, UnreadableCharterView, member_list};
 use interlock_i18n::Language;
 
 use super::{Render, time_or_dash};
 use crate::screen;
-use crate::times::LocalTime;
 
 impl Render for UnreadableCharterView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

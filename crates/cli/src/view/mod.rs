@@ -6,6 +6,7 @@ mod attributes;
 mod clock;
 mod cluster;
 mod decision;
+mod drafts;
 mod effect;
 pub(crate) mod moves;
 mod operator;
@@ -17,6 +18,7 @@ mod storage;
 
 use std::fmt;
 
+use interlock_admin::wording::or_dash;
 use interlock_record::Time;
 use prost_types::Timestamp;
 use serde::Serialize;
@@ -31,7 +33,7 @@ pub(crate) use publish::warnings;
 pub(crate) use remarks::{remark, remarks};
 pub(crate) use storage::lost_data;
 
-use crate::times::LocalTime;
+use interlock_admin::times::LocalTime;
 
 /// `Display` for the client's views, whose text depends on the terminal.
 pub(crate) trait Render: Sized {
@@ -63,14 +65,4 @@ pub(crate) fn time(at: Option<Timestamp>) -> Option<LocalTime> {
 /// A time in the reader's time zone, or a dash.
 pub(crate) fn time_or_dash(at: Option<Time>) -> String {
     or_dash(at.map(LocalTime).as_ref())
-}
-
-/// A value in a table, or a dash.
-pub(crate) fn or_dash<T: ToString>(value: Option<&T>) -> String {
-    value.map_or_else(|| "-".to_owned(), T::to_string)
-}
-
-/// The first digits of an id, enough for people to tell ids apart.
-pub(crate) fn short(id: &str) -> String {
-    id.chars().take(12).collect()
 }

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use interlock_admin::wording::{counted, people, printable};
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, people, printable, short};
 use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, StatusView};
 use interlock_node::custody::peppers::FETCH_ADVICE;
 
-use super::{Render, remark, short, time_or_dash};
+use super::{Render, remark, time_or_dash};
 use crate::table::Table;
-use crate::times::LocalTime;
 
 impl Render for CustomersView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, or_dash, printable};
 use interlock_client::view::{PeerView, PeersView, Withholding};
 
 use super::clock::signed_seconds;
-use super::{Render, or_dash, remark, time_or_dash};
+use super::{Render, remark, time_or_dash};
 use crate::table::Table;
-use crate::times::LocalTime;
 
 impl Render for PeersView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::counted;
 use interlock_client::Remarks;
 use interlock_client::view::{OutcomeView, PublishView, QuotaView, StatementEffect};
 
 use super::{Render, remarks};
-use crate::times::LocalTime;
 
 impl Render for QuotaView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

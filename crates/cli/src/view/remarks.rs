@@ -1,10 +1,10 @@
 //! A node's warnings and causes as text, in the reader's language and time zone.
 
+use interlock_admin::times::reader_zone;
 use interlock_client::{Remark, Remarks};
 use interlock_i18n::{Message, msg};
 
 use crate::language;
-use crate::times::reader_zone;
 
 /// All remarks on one line, each with its advice. Empty if there are none.
 pub(crate) fn remarks(remarks: &Remarks<'_>) -> String {

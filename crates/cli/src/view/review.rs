@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use interlock_admin::times::LocalTime;
 use interlock_client::view::{ActView, LocalActView, Notice, SubjectView, WithEffect};
 
 use super::{Render, time_or_dash};
-use crate::times::LocalTime;
 
 impl Render for ActView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::counted;
 use interlock_client::view::{DiskState, DiskView, LossView};
 
 use super::Render;
-use crate::times::LocalTime;
 
 impl Render for LossView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

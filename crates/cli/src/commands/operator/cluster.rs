@@ -6,9 +6,11 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::manual;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable, quoted};
 use interlock_client::view::AuditView;
-use interlock_node::{Config, LoadedConfig, StartFailureKind, cluster};
+use interlock_node::{Config, LoadedConfig};
+use interlock_node_server::{StartFailureKind, cluster};
 use interlock_node_transport::config::ConfigFile;
 use interlock_record::Time;
 use serde::Serialize;
@@ -21,7 +23,6 @@ use crate::consent::Consent;
 use crate::exit::say;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
-use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};
 
 #[derive(Debug, Subcommand)]

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::{ArgGroup, Args};
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::LocalTime;
 use interlock_client::view::LossView;
 use interlock_node::RestoreOptions;
 use interlock_node::config::content_keys_beside;
@@ -15,7 +16,6 @@ use serde::Serialize;
 
 use crate::exit::say;
 use crate::output::Output;
-use crate::times::LocalTime;
 use crate::view::lost_data;
 
 /// Restore a node's data directory from a backup.

@@ -4,6 +4,8 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{or_dash, short};
 use interlock_client::view::{AbsenceView, StatusView};
 use interlock_i18n::Language;
 use interlock_record::hex;
@@ -12,8 +14,7 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::output::Output;
-use crate::times::LocalTime;
-use crate::view::{Render, or_dash, short, time};
+use crate::view::{Render, time};
 
 /// Show a node's status.
 ///

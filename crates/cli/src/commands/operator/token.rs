@@ -5,6 +5,8 @@ use std::fmt;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::{LocalTime, Moment};
+use interlock_admin::wording::or_dash;
 use interlock_client::Client;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -15,8 +17,8 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
 use crate::table::Table;
-use crate::times::{self, LocalTime, Moment, TypedTime};
-use crate::view::{or_dash, time, timestamp};
+use crate::times::{self, TypedTime};
+use crate::view::{time, timestamp};
 
 /// What can be done about tokens.
 #[derive(Debug, Subcommand)]

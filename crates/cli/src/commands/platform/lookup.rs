@@ -4,6 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::wording::short;
 use interlock_client::view::{ApplicantView, FreshnessView, Hint, LookupView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
@@ -16,7 +17,7 @@ use crate::client::{
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
-use crate::view::{Render, Scorecard, short, time_or_dash};
+use crate::view::{Render, Scorecard, time_or_dash};
 
 pub(super) const NO_ATTRIBUTES: &str =
     "warning: attributes are missing; they need an identity document";

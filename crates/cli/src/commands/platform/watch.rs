@@ -4,7 +4,8 @@ use std::io;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
-use interlock_admin::wording::counted;
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, short};
 use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term, Update};
 use interlock_client::{Start, decisions_from};
 use interlock_record::Measure;
@@ -17,8 +18,7 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
 use crate::term::{term, wire};
-use crate::times::LocalTime;
-use crate::view::{Render as _, lost_data, short, time_or_dash};
+use crate::view::{Render as _, lost_data, time_or_dash};
 
 /// Print decisions as they change, until interrupted.
 ///

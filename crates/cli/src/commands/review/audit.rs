@@ -7,7 +7,8 @@ use std::fmt;
 
 use clap::{Args, Subcommand};
 use interlock_admin::exit::Exit;
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::times::stored_time;
+use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{AuditVerdict, AuditView, EffectView};
 use interlock_record::hex;
 use interlock_wire::v1;
@@ -17,8 +18,7 @@ use crate::client::NodeArgs;
 use crate::output::Output;
 use crate::screen;
 use crate::table::Table;
-use crate::times::stored_time;
-use crate::view::{Render, or_dash, short, time_or_dash};
+use crate::view::{Render, time_or_dash};
 
 /// Show or verify the audit log, export the look-up log, or recompute all decisions.
 ///

@@ -9,6 +9,7 @@ use interlock_wire::v1;
 use crate::client::{ActArgs, ActFields};
 use crate::output::Output;
 use crate::term::{term, wire};
+use crate::times::Told as _;
 use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 

@@ -6,6 +6,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::times::Moment;
 use interlock_admin::wording::printable;
 use interlock_client::explanation::{Explanation, check_notes};
 use interlock_client::view::{DecisionView, EndingView, ExplanationView, Notice, group_periods};
@@ -20,7 +21,7 @@ use crate::exit::say;
 use crate::language;
 use crate::output::Output;
 use crate::screen;
-use crate::times::{self, Moment, TypedTime};
+use crate::times::{self, TypedTime};
 use crate::view::{ActivityTable, Arithmetic, Render, remarks, standing_name, time_or_dash};
 
 /// Explain a decision: points, rules and changes.

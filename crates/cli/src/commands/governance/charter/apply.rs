@@ -5,9 +5,14 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::Chain;
+use interlock_admin::charter::{
+    DraftName, Late, NewerRules, RulesSupport, SignedDraft, changes, late_option, note_superseding,
+    read_signature, warn_if_cut_off, warn_of_competition, warn_of_departures, warn_of_discarded,
+    warn_of_early_pepper, warn_of_policy, why_ignored,
+};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::manual::LEAVING;
-use interlock_admin::wording::quoted;
+use interlock_admin::wording::{quoted, short};
 use interlock_client::{Client, Error};
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
@@ -15,23 +20,13 @@ use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;
 
-use super::diff::changes;
-use super::draft_name::DraftName;
-use super::late::{Late, late_option};
-use super::newer_rules::{NewerRules, Outdated, RulesSupport};
-use super::pepper_notice::warn_of_early_pepper;
-use super::signature_file::{read_signature, why_ignored};
-use super::signed_draft::SignedDraft;
+use super::exceptions::{LateArgs, OutdatedArgs};
 use super::voided::{VoidCheck, VoidReport, Voiding};
-use super::warnings::{
-    note_superseding, warn_if_cut_off, warn_of_competition, warn_of_departures, warn_of_discarded,
-    warn_of_policy,
-};
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::exit::say;
 use crate::output::Output;
-use crate::view::{Render as _, short};
+use crate::view::Render as _;
 
 const WOULD_VOID: &str = "it would void acknowledged records";
 
@@ -54,9 +49,9 @@ pub(crate) struct Apply {
     #[arg(long = "signature", value_name = "FILE")]
     signatures: Vec<PathBuf>,
     #[command(flatten)]
-    late: Late,
+    late: LateArgs,
     #[command(flatten)]
-    outdated: Outdated,
+    outdated: OutdatedArgs,
     #[command(flatten)]
     voiding: Voiding,
     #[command(flatten)]
@@ -125,13 +120,13 @@ impl Apply {
         if chain.version(charter.id()).is_none() {
             newer_rules
                 .as_ref()
-                .map_or(Ok(()), |newer| newer.check(self.outdated))?;
-            self.late.check_counter(previous, &charter)?;
+                .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
+            Late::from(self.late).check_counter(previous, &charter)?;
         }
 
         let id = charter.id();
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
-        warn_of_policy(&charter);
+        warn_of_policy(&charter, say);
         let document = SignedCharter {
             document: charter.text.clone(),
             signatures,
@@ -148,9 +143,9 @@ impl Apply {
         let VoidCheck {
             voided, is_refused, ..
         } = if advance == Some(Ok(())) {
-            note_superseding(previous, &charter);
-            warn_of_departures(previous, &charter);
-            warn_of_discarded(&chain.charters, &charter);
+            note_superseding(previous, &charter, say);
+            warn_of_departures(previous, &charter, say);
+            warn_of_discarded(&chain.charters, &charter, say);
             self.confirm(&node, previous, &charter, &signed).await?
         } else {
             VoidCheck::default()
@@ -200,16 +195,20 @@ impl Apply {
         let from_files = from_files.collect::<anyhow::Result<_>>()?;
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
-        let draft = SignedDraft::collect(&node, &chain, name, from_files).await?;
+        let draft = SignedDraft::collect(&node, &chain, name, from_files, say).await?;
         if chain.version(draft.charter.id()).is_none() {
             warn_of_early_pepper(
                 Some(&chain.charters),
                 &draft.charter,
                 None,
                 &self.node.option(),
+                say,
             );
-            self.late
-                .check(Some(previous(&chain, &draft.charter)?), &draft.charter)?;
+            Late::from(self.late).check(
+                Some(previous(&chain, &draft.charter)?),
+                &draft.charter,
+                say,
+            )?;
         }
         Ok((node, chain, draft))
     }
@@ -231,8 +230,8 @@ impl Apply {
             text.lines().for_each(say);
         };
 
-        warn_if_cut_off(node).await;
-        warn_of_competition(node, next).await;
+        warn_if_cut_off(node, say).await;
+        warn_of_competition(node, next, say).await;
         let check = self
             .voiding
             .check(node, previous, next)

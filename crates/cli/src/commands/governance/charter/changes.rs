@@ -2,11 +2,12 @@
 
 use std::str::FromStr;
 
+use interlock_admin::charter::QuotaLine;
 use interlock_admin::exit::Failure;
 use interlock_admin::public_key;
 use interlock_record::{FeedId, MemberId, PublicKey, RecordId};
+use interlock_rules::charter::LastHead;
 
-use super::member::QuotaLine;
 use crate::term;
 use crate::times::{self, TypedTime};
 
@@ -76,14 +77,7 @@ impl FromStr for NewFeed {
 pub(super) struct Retirement {
     pub feed: FeedId,
     /// The last record that counts; none: whatever the node knows.
-    pub last: Option<Last>,
-}
-
-/// The last record of a feed that counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Last {
-    pub sequence: u64,
-    pub id: Option<RecordId>,
+    pub last: Option<LastHead>,
 }
 
 impl FromStr for Retirement {
@@ -97,13 +91,13 @@ impl FromStr for Retirement {
             });
         };
         let last = match last.split_once(':') {
-            None if last == "0" => Some(Last {
+            None if last == "0" => Some(LastHead {
                 sequence: 0,
                 id: None,
             }),
             None => None,
             Some((sequence, id)) => match (sequence.parse::<u64>(), id.parse()) {
-                (Ok(sequence), Ok(id)) if sequence > 0 => Some(Last {
+                (Ok(sequence), Ok(id)) if sequence > 0 => Some(LastHead {
                     sequence,
                     id: Some(id),
                 }),
@@ -249,8 +243,9 @@ impl FromStr for LimitChange {
 
 #[cfg(test)]
 mod tests {
+    use interlock_admin::times::Moment;
+
     use super::*;
-    use crate::times::Moment;
 
     #[test]
     fn an_allowance_is_read_with_times_of_either_kind() {
@@ -296,7 +291,7 @@ mod tests {
         assert_eq!(read("acme/1"), Ok(None));
         assert_eq!(
             read("acme/1=0"),
-            Ok(Some(Last {
+            Ok(Some(LastHead {
                 sequence: 0,
                 id: None
             }))

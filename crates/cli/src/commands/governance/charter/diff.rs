@@ -1,20 +1,18 @@
 //! `interlock charter diff`: what changes between two versions, key by key.
 
 use std::fmt;
-use std::ops::Deref;
 use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::CharterFile;
+use interlock_admin::charter::{
+    Change, changes, note_superseding, warn_of_discarded, warn_of_policy,
+};
 use interlock_admin::exit::Exit;
-use interlock_admin::wording::printable;
-use interlock_rules::charter::{Charter, KeyChange};
 use serde::Serialize;
 
-use super::warnings::{note_superseding, warn_of_discarded, warn_of_policy};
+use crate::exit::say;
 use crate::output::Output;
-use crate::screen;
-use crate::times::LocalTime;
 
 /// Show the changes between two versions, including the policy, one key per line.
 ///
@@ -33,19 +31,6 @@ pub(crate) struct Diff {
     new: PathBuf,
 }
 
-/// A changed key that prints as a line of a difference.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(transparent)]
-pub(super) struct Change(pub KeyChange);
-
-impl Deref for Change {
-    type Target = KeyChange;
-
-    fn deref(&self) -> &KeyChange {
-        &self.0
-    }
-}
-
 #[derive(Debug, Serialize)]
 struct Difference {
     from: u32,
@@ -58,12 +43,12 @@ impl Diff {
         let old = CharterFile::read(&self.old)?;
         let new = CharterFile::read(&self.new)?;
         if let CharterFile::Chain(chain) = &old {
-            warn_of_discarded(&chain.charters, new.newest());
+            warn_of_discarded(&chain.charters, new.newest(), say);
         }
         let old = old.newest();
         let new = new.newest();
-        warn_of_policy(new);
-        note_superseding(old, new);
+        warn_of_policy(new, say);
+        note_superseding(old, new, say);
         let changes = changes(old, new);
         output.result(&Difference {
             from: old.version,
@@ -71,33 +56,6 @@ impl Diff {
             changes,
         })?;
         Ok(Exit::Done)
-    }
-}
-
-/// What changes, in order of key.
-pub(super) fn changes(old: &Charter, new: &Charter) -> Vec<Change> {
-    old.changes_to(new).into_iter().map(Change).collect()
-}
-
-/// A value for whoever reads it: a terminal shows times in its own time zone.
-fn readable(value: &str) -> String {
-    match value.parse() {
-        Ok(time) if screen::time_zone().is_some() => LocalTime(time).to_string(),
-        _ => printable(value),
-    }
-}
-
-impl fmt::Display for Change {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key = printable(&self.key);
-        match (&self.before, &self.after) {
-            (Some(before), Some(after)) => {
-                write!(f, "~ {key}: {} -> {}", readable(before), readable(after))
-            }
-            (None, Some(after)) => write!(f, "+ {key}: {}", readable(after)),
-            (Some(before), None) => write!(f, "- {key}: {}", readable(before)),
-            (None, None) => Ok(()),
-        }
     }
 }
 

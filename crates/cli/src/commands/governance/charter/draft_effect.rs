@@ -3,6 +3,7 @@
 use std::fmt;
 
 use indicatif::ProgressBar;
+use interlock_admin::charter::Change;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{
     BrakeOutlook, CharterReviewView, CustomerEffectView, MoveTotals, MoveView, VoidedFeedView,
@@ -10,7 +11,6 @@ use interlock_client::view::{
 use interlock_client::{Client, Error};
 use interlock_rules::charter::Charter;
 
-use super::diff::Change;
 use crate::view::moves::{write_captioned, write_kept, write_moves};
 use crate::view::{Render, remark, time_or_dash};
 

@@ -1,31 +1,26 @@
 //! `interlock charter init`.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::charter::{
+    FirstCharter, MemberLine, check_first_policy, read_key_check, warn_founders,
+};
 use interlock_admin::clock::now;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::Exit;
 use interlock_admin::file::read_policy_text;
 use interlock_admin::manual;
 use interlock_admin::public_key::check_new_keys;
-use interlock_admin::secret::{Secret, fill_random, read_secret, write_public};
+use interlock_admin::secret::{read_secret, write_public};
 use interlock_admin::wording::quoted;
 use interlock_node::CounterKey;
-use interlock_record::{Digest, Pepper, Span};
-use interlock_rules::charter::{CHARTER_FORMAT, Charter, CounterTerms, NEWEST_CHARTER_RULES};
+use interlock_record::Span;
+use interlock_rules::charter::{Charter, CounterTerms};
 use serde::Serialize;
 
-use super::counter::{read_key_check, table_of};
-use super::member::MemberLine;
-use super::new_policy::check_first_policy;
-use super::warnings::warn_founders;
 use crate::exit::say;
 use crate::output::Output;
-
-const FIRST_VERSION: u32 = 1;
-const FIRST_EPOCH: u32 = 1;
 
 /// Create a consortium's first charter: its members, their quotas and the policy.
 ///
@@ -79,48 +74,6 @@ pub(crate) struct Init {
     out: PathBuf,
 }
 
-/// The document, in the order in which it is written.
-#[derive(Debug, Serialize)]
-struct Document {
-    format: u64,
-    name: String,
-    version: u32,
-    rules: u32,
-    nonce: Digest,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    quorum: Option<u32>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    release_k: Option<u32>,
-    pepper_epoch: u32,
-    pepper_check: Digest,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    counter: Option<BTreeMap<&'static str, String>>,
-    limits: Limits,
-    member: Vec<MemberLine>,
-    policy: toml::Table,
-}
-
-#[derive(Debug, Serialize)]
-struct Limits {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    max_clock_skew: Option<Span>,
-    statements_a_day: u64,
-}
-
-/// A member may record a million applications a day, beside loans and flags. Charters that do not say it keep the
-/// lower default, which decides what counts in them.
-const STATEMENTS_A_DAY: u64 = 3_000_000;
-
-/// The first charter of a consortium, without its policy.
-pub(crate) struct FirstCharter {
-    pub name: String,
-    pub counter: Option<CounterTerms>,
-    pub members: Vec<MemberLine>,
-    pub quorum: Option<u32>,
-    pub release_k: Option<u32>,
-    pub max_clock_skew: Option<Span>,
-}
-
 #[derive(Debug, Serialize)]
 struct Written {
     file: PathBuf,
@@ -134,7 +87,7 @@ impl Init {
         let charter = self.charter()?;
         check_new_keys(&charter, None)?;
         write_public(&out, &charter.text)?;
-        warn_founders(&charter);
+        warn_founders(&charter, say);
         output.result(&Written {
             file: out.clone(),
             consortium: charter.id().to_string(),
@@ -207,52 +160,6 @@ impl Init {
     }
 }
 
-impl FirstCharter {
-    /// One without members and without a counter.
-    pub(crate) fn named(name: &str) -> Self {
-        Self {
-            name: name.to_owned(),
-            counter: None,
-            members: Vec::new(),
-            quorum: None,
-            release_k: None,
-            max_clock_skew: None,
-        }
-    }
-
-    /// The charter, with this policy.
-    ///
-    /// # Errors
-    /// When nodes would refuse it, or the system has no randomness.
-    pub(crate) fn with_policy(self, policy: &str, pepper: &Secret) -> anyhow::Result<Charter> {
-        let policy: toml::Table = policy.parse()?;
-        let pepper = Pepper::from_bytes(**pepper);
-        let mut nonce = [0; 32];
-        fill_random(&mut nonce)?;
-        let document = Document {
-            format: CHARTER_FORMAT,
-            name: self.name,
-            version: FIRST_VERSION,
-            rules: NEWEST_CHARTER_RULES,
-            nonce: Digest(nonce),
-            quorum: self.quorum,
-            release_k: self.release_k,
-            pepper_epoch: FIRST_EPOCH,
-            pepper_check: pepper.check(),
-            counter: self.counter.map(|it| BTreeMap::from(table_of(it))),
-            limits: Limits {
-                max_clock_skew: self.max_clock_skew,
-                statements_a_day: STATEMENTS_A_DAY,
-            },
-            member: self.members,
-            policy,
-        };
-        Charter::parse("the charter", &toml::to_string(&document)?).map_err(|error| {
-            Failure::bad_input(format!("the charter would be refused: {}", error.message)).into()
-        })
-    }
-}
-
 impl fmt::Display for Written {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.consortium)
@@ -263,11 +170,12 @@ impl fmt::Display for Written {
 mod tests {
     use std::fs;
 
-    use interlock_admin::secret::{new_secret, write_secret};
+    use interlock_admin::secret::{Secret, new_secret, write_secret};
     use interlock_record::SigningKey;
+    use interlock_rules::charter::NEWEST_CHARTER_RULES;
 
     use super::*;
-    use crate::commands::simulation::policy::show::Sample;
+    use interlock_admin::samples;
 
     const POLICY: &str = "version = 1\n[reason.OVERDUE]\npoints = { LOW = 1, MEDIUM = 2, HIGH = 3, CRITICAL = 4 }\nmax_life = \"180d\"\nceiling = \"LOCK\"\n[[measure.LOCK.rule]]\npoints = 3\nissuers = 2\n";
 
@@ -303,7 +211,7 @@ mod tests {
     fn what_is_written_is_a_charter() {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let members = ["a=h:1=K,group=g,quota=5/1h", "b=h:2=K,group=g", "c=h:3=K"];
-        let policy = Sample::Cautious.flags_only();
+        let policy = samples::flags_only(samples::CAUTIOUS);
         let charter = init(dir.path(), &policy, &members).expect("all is well");
         assert_eq!((charter.members.len(), charter.release_k), (3, 1));
         assert_eq!(charter.rules, NEWEST_CHARTER_RULES);
@@ -320,7 +228,7 @@ mod tests {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let key = dir.path().join("counter.key");
         write_secret(&key, &Secret::new([7; 32])).expect("the directory is writable");
-        let policy = Sample::Cautious.text();
+        let policy = samples::CAUTIOUS;
         let charter = init(dir.path(), policy, &["a=h:1=K"]).expect("a valid policy");
         assert_eq!(
             charter.counter.map(|it| it.key_check),

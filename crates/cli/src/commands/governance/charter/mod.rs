@@ -5,45 +5,21 @@ mod apply;
 mod changes;
 mod counter;
 mod diff;
-mod draft_check;
 mod draft_effect;
-mod draft_name;
-mod edit;
+mod exceptions;
 mod export;
-mod feed_version;
-mod hints;
 mod init;
-mod late;
-mod member;
-mod new_policy;
-mod newer_rules;
-mod open_drafts;
-mod pepper_notice;
 mod propose;
 mod proposed;
 mod publish;
 mod review;
-mod schedule;
 mod show;
 mod sign;
-mod signature_file;
-mod signed_draft;
-mod signers;
 mod voided;
 mod vote;
-mod warnings;
 mod withdraw;
 
 use clap::Subcommand;
-
-pub(in crate::commands) use edit::NextDocument;
-pub(in crate::commands) use feed_version::with_feed;
-pub(crate) use init::FirstCharter;
-pub(in crate::commands) use member::{MemberLine, QuotaLine};
-pub(in crate::commands) use new_policy::{check_complete, check_first_policy};
-pub(in crate::commands) use proposed::file_steps;
-pub(in crate::commands) use signers::{must_sign_beside, needed, with_member};
-pub(in crate::commands) use warnings::warn_founders;
 
 use interlock_admin::exit::Exit;
 

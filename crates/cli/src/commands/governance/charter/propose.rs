@@ -5,36 +5,35 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::charter::{
+    MemberLine, NewerRules, NextDocument, RulesSupport, check_next_policy, inline, last_item,
+    note_default_date, note_departure, quota_item, replaced_by, schedule, warn_of_early_pepper,
+    warn_of_other_versions, warn_of_policy, with_hints,
+};
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_policy_text;
 use interlock_admin::public_key::check_new_keys;
 use interlock_admin::secret::{read_secret, write_public};
+use interlock_admin::times::Moment;
 use interlock_record::{FeedId, FeedNumber, MemberId, Pepper, PublicKey, RecordId};
-use interlock_rules::charter::{Charter, Status};
+use interlock_rules::charter::{Charter, LastHead, Status};
 use interlock_rules::policy::Policy;
 use interlock_wire::v1;
 use toml_edit::{Array, Item, value};
 
 use super::changes::{
-    FeedAllowance, FeedQuota, Last, LimitChange, NewFeed, Of, Retirement, Trusteeship, of_key,
-    of_text,
+    FeedAllowance, FeedQuota, LimitChange, NewFeed, Of, Retirement, Trusteeship, of_key, of_text,
 };
 use super::counter::CounterChanges;
-use super::edit::{NextDocument, inline, last_item, quota_item};
-use super::hints::with_hints;
-use super::member::MemberLine;
-use super::new_policy::check_next_policy;
-use super::newer_rules::{NewerRules, Outdated, RulesSupport};
-use super::pepper_notice::{replaced_by, warn_of_early_pepper};
+use super::exceptions::OutdatedArgs;
 use super::proposed::Proposed;
 use super::publish::publish;
-use super::schedule;
-use super::warnings::{note_default_date, note_departure, warn_of_other_versions, warn_of_policy};
 use crate::client::NodeArgs;
 use crate::commands::operator::JoinRequest;
+use crate::exit::say;
 use crate::output::Output;
-use crate::times::{self, Moment, TypedTime};
+use crate::times::{self, TypedTime};
 
 /// Draft the next charter version for the members to review and sign.
 ///
@@ -65,7 +64,7 @@ pub(crate) struct Propose {
     #[command(flatten)]
     common: CommonChanges,
     #[command(flatten)]
-    outdated: Outdated,
+    outdated: OutdatedArgs,
     /// Resolve a charter conflict: discard all conflicting versions. Repeat those of their changes
     /// that you want to keep.
     #[arg(long)]
@@ -184,19 +183,20 @@ impl Propose {
         let replaced = charters.map_or(&previous, |it| replaced_by(it, &charter));
         let charter = with_hints(charter, &previous, replaced)?;
 
-        schedule::check_pepper(&known, &charter)?;
+        schedule::check_pepper(&known, &charter, say)?;
         warn_of_early_pepper(
             charters,
             &charter,
             self.common.pepper.as_deref(),
             &self.node.option(),
+            say,
         );
 
         let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
         newer_rules
             .as_ref()
-            .map_or(Ok(()), |newer| newer.check(self.outdated))?;
+            .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
 
         let node = if self.publish {
             Some(self.node.connect().await?)
@@ -247,7 +247,7 @@ impl Propose {
         let effective_from = if self.supersede {
             schedule::superseding(asked_from, known, rules, issued_at)?
         } else {
-            schedule::choose(asked_from, previous, issued_at)?
+            schedule::choose(asked_from, previous, issued_at, say)?
         };
         next.set("issued_at", value(issued_at.to_string()));
         next.set("effective_from", value(effective_from.to_string()));
@@ -308,20 +308,20 @@ impl Propose {
     }
 
     fn warn(&self, known: &CharterFile, draft: &Charter) {
-        warn_of_policy(draft);
-        warn_of_other_versions(known, draft);
+        warn_of_policy(draft, say);
+        warn_of_other_versions(known, draft, say);
         if self.effective_from.is_some() {
-            schedule::warn_if_distant(draft);
+            schedule::warn_if_distant(draft, say);
         } else if self.publish && !self.supersede {
-            note_default_date(known.newest(), draft);
+            note_default_date(known.newest(), draft, say);
         }
         for member in self.members.remove.iter().chain(&self.members.suspend) {
-            note_departure(*member);
+            note_departure(*member, say);
         }
     }
 
     /// The last records that count of all feeds that end; those not given are asked of the node.
-    async fn ends(&self, previous: &Charter) -> anyhow::Result<BTreeMap<FeedId, Last>> {
+    async fn ends(&self, previous: &Charter) -> anyhow::Result<BTreeMap<FeedId, LastHead>> {
         let mut ends = BTreeMap::new();
         let mut open = Vec::new();
         for end in &self.members.retire {
@@ -360,11 +360,11 @@ impl Propose {
                 head.member == feed.member.as_str() && FeedNumber(head.feed) == feed.number
             });
             let last = head.map_or(
-                Last {
+                LastHead {
                     sequence: 0,
                     id: None,
                 },
-                |head| Last {
+                |head| LastHead {
                     sequence: head.sequence,
                     id: RecordId::from_slice(&head.head),
                 },
@@ -376,7 +376,11 @@ impl Propose {
 }
 
 impl MemberChanges {
-    fn apply(&self, next: &mut NextDocument, ends: &BTreeMap<FeedId, Last>) -> anyhow::Result<()> {
+    fn apply(
+        &self,
+        next: &mut NextDocument,
+        ends: &BTreeMap<FeedId, LastHead>,
+    ) -> anyhow::Result<()> {
         for member in &self.add_member {
             next.add_member(member)?;
         }

@@ -4,19 +4,15 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
+use interlock_admin::charter::{Change, NewerRules, changes, file_steps, late_option, needed};
 use interlock_admin::clock::now;
-use interlock_admin::wording::{counted, quoted};
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, quoted, short};
 use interlock_record::MemberId;
 use interlock_rules::charter::Charter;
 use serde::Serialize;
 
-use super::diff::{Change, changes};
-use super::late::late_option;
-use super::newer_rules::NewerRules;
 use super::publish::Publication;
-use super::signers::needed;
-use crate::times::LocalTime;
-use crate::view::short;
 
 /// A version that the members can sign.
 #[derive(Debug, Serialize)]
@@ -112,31 +108,6 @@ fn deadline(previous: &Charter, draft: &Charter) -> String {
         Some(from) if !draft.only_admits_members(previous) => format!(", before {from}"),
         _ => String::new(),
     }
-}
-
-/// Says how to get the draft in a file signed and applied. `late` and `node` are empty, or those
-/// options with a leading space.
-pub(in crate::commands) fn file_steps(
-    f: &mut fmt::Formatter<'_>,
-    file: &str,
-    version: u32,
-    signers: &str,
-    late: &str,
-    node: &str,
-) -> fmt::Result {
-    let signature = format!("ID.v{version}.sig");
-    writeln!(f, "\nnext:\n  {signers} sign it. Send it to their nodes:")?;
-    writeln!(f, "    interlock charter publish {file}{node}")?;
-    writeln!(f, "  or send them the file. Each reads it, and runs:")?;
-    writeln!(
-        f,
-        "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}{late}"
-    )?;
-    writeln!(f, "  then apply it, with one --signature for each:")?;
-    write!(
-        f,
-        "    interlock charter apply {file} --signature {signature}{late}{node}"
-    )
 }
 
 impl fmt::Display for Proposed {

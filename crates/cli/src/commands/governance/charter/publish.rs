@@ -4,27 +4,24 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::charter::schedule::{check_pepper, warn_if_distant};
+use interlock_admin::charter::{
+    DeliveryProblems, NewerRules, OpenDrafts, RulesSupport, check_draft, check_next_policy,
+    must_sign_beside, warn_if_late, warn_of_early_pepper, warn_of_policy,
+};
 use interlock_admin::draft_file::DraftFile;
 use interlock_admin::exit::Exit;
+use interlock_admin::wording::short;
 use interlock_client::Client;
 use interlock_rules::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::draft_check::check_draft;
-use super::late::warn_if_late;
-use super::new_policy::check_next_policy;
-use super::newer_rules::{NewerRules, Outdated, RulesSupport};
-use super::open_drafts::{DeliveryProblems, OpenDrafts};
-use super::pepper_notice::warn_of_early_pepper;
+use super::exceptions::OutdatedArgs;
 use super::proposed::Proposed;
-use super::schedule::{check_pepper, warn_if_distant};
-use super::signers::must_sign_beside;
-use super::warnings::warn_of_policy;
 use crate::client::NodeArgs;
 use crate::exit::say;
 use crate::output::Output;
-use crate::view::short;
 
 /// Send a draft from a file to all members, and collect their signatures at this node.
 ///
@@ -39,7 +36,7 @@ pub(crate) struct Publish {
     #[arg(value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
-    outdated: Outdated,
+    outdated: OutdatedArgs,
     #[command(flatten)]
     node: NodeArgs,
 }
@@ -60,19 +57,25 @@ impl Publish {
         let draft = DraftFile::read(&self.file)?.draft;
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
-        check_draft(&chain, &draft)?;
-        warn_of_early_pepper(Some(&chain.charters), &draft, None, &self.node.option());
+        check_draft(&chain, &draft, say)?;
+        warn_of_early_pepper(
+            Some(&chain.charters),
+            &draft,
+            None,
+            &self.node.option(),
+            say,
+        );
         let known = CharterFile::Chain(chain);
-        check_pepper(&known, &draft)?;
+        check_pepper(&known, &draft, say)?;
         check_next_policy(&known, &draft)?;
         let previous = known.newest();
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;
         newer_rules
             .as_ref()
-            .map_or(Ok(()), |newer| newer.check(self.outdated))?;
-        warn_of_policy(&draft);
-        warn_if_distant(&draft);
+            .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
+        warn_of_policy(&draft, say);
+        warn_if_distant(&draft, say);
         let published = Some(publish(&node, &self.node, previous, &draft).await?);
         let proposed = Proposed::new(previous, &draft, newer_rules);
         output.result(&Proposed {
@@ -96,7 +99,7 @@ pub(super) async fn publish(
         document: draft.text.clone().into_bytes(),
     };
     let changed = node.call(&request).await?.changed;
-    warn_if_late(previous, draft);
+    warn_if_late(previous, draft, say);
     for rival in open.drafts.iter().filter(|it| it.document != draft.text) {
         say(&format!(
             "note: draft {} from {} competes with this one. Only one of them can be applied",

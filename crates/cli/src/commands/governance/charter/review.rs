@@ -6,33 +6,28 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::Chain;
+use interlock_admin::charter::schedule::warn_if_distant;
+use interlock_admin::charter::{
+    Change, DeliveryProblems, DraftName, MemberLine, NewerRules, OpenDraft, OpenDrafts,
+    RulesSupport, changes, check_received_draft, late_option, warn_if_late, warn_of_early_pepper,
+    warn_of_signed_rivals, with_swapped_line_endings,
+};
 use interlock_admin::draft_file::DraftFile;
 use interlock_admin::exit::Exit;
 use interlock_admin::secret::write_public;
-use interlock_admin::wording::quoted;
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{quoted, short};
 use interlock_client::view::CharterReviewView;
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, Signers};
 use serde::Serialize;
 
-use super::diff::{Change, changes};
-use super::draft_check::check_received_draft;
 use super::draft_effect;
-use super::draft_name::DraftName;
-use super::late::{late_option, warn_if_late};
-use super::member::MemberLine;
-use super::newer_rules::{NewerRules, RulesSupport};
-use super::open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts};
-use super::pepper_notice::warn_of_early_pepper;
-use super::schedule::warn_if_distant;
-use super::signature_file::with_swapped_line_endings;
-use super::warnings::warn_of_signed_rivals;
 use crate::client::NodeArgs;
 use crate::commands::operator::JoinRequest;
 use crate::exit::say;
 use crate::output::Output;
-use crate::times::LocalTime;
-use crate::view::{Render as _, short};
+use crate::view::Render as _;
 
 /// List the open drafts, or show what one would do to your customers and who has signed it.
 ///
@@ -93,10 +88,10 @@ impl Review {
         };
 
         let chain = Chain::fetch(&node).await?;
-        check_received_draft(&chain, &draft)?;
-        warn_if_distant(&draft);
-        warn_if_late(chain.charters.newest(), &draft);
-        warn_of_early_pepper(Some(&chain.charters), &draft, None, "");
+        check_received_draft(&chain, &draft, say)?;
+        warn_if_distant(&draft, say);
+        warn_if_late(chain.charters.newest(), &draft, say);
+        warn_of_early_pepper(Some(&chain.charters), &draft, None, "", say);
 
         // Saved first, so that a slow or failed evaluation cannot hold up an urgent change.
         self.save(&draft, &chain)?;
@@ -141,7 +136,7 @@ impl Review {
     async fn list(&self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
         let open = OpenDrafts::fetch(&node).await?;
-        output.result(&open)?;
+        output.result(&open.shown())?;
         let option = self.node.option();
         match &open.drafts[..] {
             _ if output.is_json() => {}
@@ -205,7 +200,7 @@ fn unpublished_step(file: &str, late: &str, node: &str) -> String {
 
 fn warn_of_other_drafts(open: &OpenDrafts, draft: &Charter) {
     if let Some(published) = open.with_document(&draft.text) {
-        warn_of_signed_rivals(&open.member, &published.signed_rivals);
+        warn_of_signed_rivals(&open.member, &published.signed_rivals, say);
     } else if let Some(original) = open.with_document(&with_swapped_line_endings(&draft.text)) {
         say(&format!(
             "warning: this is draft {} with different line endings, so its signature would not count. Review the draft by that hash",

@@ -7,7 +7,8 @@ use std::path::PathBuf;
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
 use interlock_admin::exit::Exit;
-use interlock_admin::wording::counted;
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, or_dash, short};
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, CounterTerms, LastHead, Member};
 use serde::Serialize;
@@ -15,8 +16,6 @@ use serde::Serialize;
 use crate::client::NodeArgs;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
-use crate::view::{or_dash, short};
 
 /// Show a charter's members, feeds, keys, quotas, limits and signers.
 ///

@@ -5,24 +5,23 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::chain::Chain;
+use interlock_admin::charter::schedule::warn_if_distant;
+use interlock_admin::charter::{
+    Change, Late, changes, check_received_draft, late_option, warn_of_early_pepper, warn_of_policy,
+    why_ignored,
+};
 use interlock_admin::draft_file::DraftFile;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::secret::{read_secret, write_public};
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::quoted;
 use interlock_record::{MemberId, SigningKey};
 use interlock_rules::charter::{Charter, CharterSignature, Role, file::SignatureEntry};
 use serde::Serialize;
 
-use super::diff::{Change, changes};
-use super::draft_check::check_received_draft;
-use super::late::{Late, late_option};
-use super::pepper_notice::warn_of_early_pepper;
-use super::schedule::warn_if_distant;
-use super::signature_file::why_ignored;
-use super::warnings::warn_of_policy;
+use super::exceptions::LateArgs;
 use crate::exit::say;
 use crate::output::Output;
-use crate::times::LocalTime;
 
 /// Sign a charter version with a member's governance key. Works offline, without a node.
 ///
@@ -49,7 +48,7 @@ pub(crate) struct Sign {
     #[arg(long)]
     recovery: bool,
     #[command(flatten)]
-    late: Late,
+    late: LateArgs,
     /// Output file for the signature; must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -101,12 +100,18 @@ impl Sign {
             .into());
         }
 
-        warn_of_early_pepper(chain.as_ref().map(|it| &it.charters), &charter, None, "");
+        warn_of_early_pepper(
+            chain.as_ref().map(|it| &it.charters),
+            &charter,
+            None,
+            "",
+            say,
+        );
         let previous = chain.as_ref().and_then(|it| it.version(charter.previous?));
-        self.late.check(previous, &charter)?;
+        Late::from(self.late).check(previous, &charter, say)?;
         let late_option = late_option(previous, &charter);
-        warn_if_distant(&charter);
-        warn_of_policy(&charter);
+        warn_if_distant(&charter, say);
+        warn_of_policy(&charter, say);
 
         let key = SigningKey::from_seed(*read_secret(&self.key)?);
         let (role, named) = if self.recovery {
@@ -144,7 +149,7 @@ fn verify(
     draft: &Charter,
     signature: &CharterSignature,
 ) -> Result<VerifiedChanges, Failure> {
-    check_received_draft(chain, draft)?;
+    check_received_draft(chain, draft, say)?;
     let previous = chain.charters.newest().as_ref();
     let member = signature.member;
     if let Some(why) = why_ignored(previous, draft, signature) {

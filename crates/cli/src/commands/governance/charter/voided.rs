@@ -5,6 +5,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::chain::Chain;
+use interlock_admin::charter::is_deliberate_end;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::{counted, people, printable};
 use interlock_client::view::{Term, VoidedRecordView};
@@ -14,7 +15,6 @@ use interlock_rules::charter::Charter;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::edit::is_deliberate_end;
 use crate::client::NodeArgs;
 use crate::exit::say;
 use crate::output::Output;

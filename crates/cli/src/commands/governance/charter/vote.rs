@@ -7,21 +7,22 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_admin::chain::Chain;
+use interlock_admin::charter::{
+    DIFFERENT_LINE_ENDINGS, OpenDraft, OpenDrafts, read_signature, warn_of_early_pepper,
+    warn_of_signed_rivals, with_swapped_line_endings,
+};
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::short;
 use interlock_client::Client;
 use interlock_record::MemberId;
 use interlock_rules::charter::CharterSignature;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::open_drafts::{OpenDraft, OpenDrafts};
-use super::pepper_notice::warn_of_early_pepper;
-use super::signature_file::{DIFFERENT_LINE_ENDINGS, read_signature, with_swapped_line_endings};
-use super::warnings::warn_of_signed_rivals;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
+use crate::exit::say;
 use crate::output::Output;
-use crate::view::short;
 
 /// Send a signature to the member that published the draft. A vote cannot be withdrawn.
 ///
@@ -73,11 +74,11 @@ impl Vote {
             .with_context(|| self.signature.display().to_string())?;
 
         let signed_rivals = signed_rivals(&node, &open, draft, signature.member).await?;
-        warn_of_signed_rivals(signature.member.as_str(), &signed_rivals);
+        warn_of_signed_rivals(signature.member.as_str(), &signed_rivals, say);
         if let Ok(charter) = draft.charter() {
-            warn_of_early_pepper(None, &charter, None, "");
+            warn_of_early_pepper(None, &charter, None, "", say);
         }
-        let unchecked_members = open.problems.warn_of_unseen_drafts();
+        let unchecked_members = open.problems.warn_of_unseen_drafts(say);
         if !signed_rivals.is_empty() || !unchecked_members.is_empty() {
             self.consent
                 .ask(format!("{} will receive the signature.", draft.proposer))

@@ -3,15 +3,14 @@
 use std::fmt;
 
 use clap::Args;
+use interlock_admin::charter::{HashPrefix, OpenDrafts};
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::short;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::draft_name::HashPrefix;
-use super::open_drafts::OpenDrafts;
 use crate::client::NodeArgs;
 use crate::output::Output;
-use crate::view::short;
 
 /// Withdraw a draft that this node has published.
 ///

@@ -11,7 +11,7 @@ use interlock_sim::plain::SAID;
 use interlock_tables::Zone;
 use interlock_wire::v1;
 
-use crate::commands::simulation::replay::events;
+use crate::event_file;
 
 /// The most flags that are looked at; they are all kept in memory.
 const MAX_FLAGS: u64 = 20_000_000;
@@ -89,7 +89,7 @@ impl Seen {
 /// With file and line for the first event that is not understood.
 pub(super) fn read(path: &Path) -> anyhow::Result<Events> {
     // What flags say plays no part.
-    Ok(events::read(
+    Ok(event_file::read(
         path,
         &Reading {
             said: SAID,

@@ -6,9 +6,8 @@ use interlock_admin::exit::Failure;
 use interlock_record::MemberId;
 use interlock_sim::events::Events;
 use interlock_sim::independence::witnesses::{Group, locks};
+use interlock_sim::log_evidence::LogEvidence;
 use serde::Serialize;
-
-use crate::commands::simulation::replay::log_evidence;
 
 /// Locks with and without the groups.
 #[derive(Debug, Serialize)]
@@ -82,7 +81,7 @@ pub(super) fn count(
         ))
         .into());
     }
-    let told = log_evidence::log_evidence(events, Vec::new())?;
+    let told = LogEvidence::of_events(events, Vec::new())?;
     let mut by_witnesses = Vec::new();
     for witnesses in witnesses {
         let apart = locks(&told, *witnesses, &[])?;

@@ -4,15 +4,15 @@ use std::fmt;
 
 use clap::{ArgGroup, Args};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_counter::report::{self, Borrower, Dispute, Entry, ReportError};
 use interlock_record::{Digest, Time};
 
 use super::CounterArgs;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
-use crate::view::{Render, or_dash, short};
+use crate::view::Render;
 
 /// Show what a counter holds on one borrower, for an access request.
 ///

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use interlock_admin::clock::now;
 use interlock_admin::manual;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
@@ -14,7 +15,6 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
-use crate::times::LocalTime;
 use crate::view::time;
 
 const DAY: i64 = Span::from_days(1).micros();

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use interlock_admin::manual::Section;
+use interlock_admin::times::reader_zone;
 use interlock_admin::wording::printable;
 use interlock_client::Remark;
 use interlock_i18n::{Language, Message, msg};
@@ -12,7 +13,6 @@ use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::table::padded;
-use crate::times::reader_zone;
 
 /// Width of the column that shows the state.
 const STATE_WIDTH: usize = 7;

@@ -1,6 +1,7 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
 use interlock_admin::manual;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::quoted;
 use interlock_client::view::{LossView, ReadinessView};
 use interlock_i18n::{Message, msg};
@@ -10,7 +11,6 @@ use super::clock::{self, ClockOwner};
 use super::finding::{Finding, State, see};
 use super::signer;
 use super::site::Site;
-use crate::times::LocalTime;
 use crate::view::time;
 
 /// The node does not run: how to start it.

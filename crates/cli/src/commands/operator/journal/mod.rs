@@ -4,6 +4,7 @@ mod line;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::times::LocalTime;
 use interlock_client::Client;
 use interlock_client::view::is_statement_entry;
 use interlock_engine::replica::JournalEvent;
@@ -14,7 +15,7 @@ use crate::client::{NodeArgs, next_message};
 use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
-use crate::times::{self, LocalTime, TypedTime};
+use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 
 /// Show a node's journal: decisions, disputes and manual actions.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use interlock_admin::chain::write_charters;
+use interlock_admin::charter::{FirstCharter, check_first_policy, warn_founders};
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_policy_text;
@@ -21,11 +22,10 @@ use super::join::{Join, charters};
 use super::new_member::MemberArgs;
 use super::questions::answer;
 use super::values;
-use crate::commands::governance::charter::{FirstCharter, check_first_policy, warn_founders};
-use crate::commands::simulation::policy::show::Sample;
 use crate::consent::is_interactive;
 use crate::exit::say;
 use crate::output::Output;
+use interlock_admin::samples;
 
 /// Create a node's directory, with keys and a configuration.
 ///
@@ -161,7 +161,7 @@ impl Init {
         })?;
 
         if let Some((charter, ..)) = &founded {
-            warn_founders(charter);
+            warn_founders(charter, say);
             if is_production && counter_key.is_none() {
                 say(&format!(
                     "warning: this consortium has no counter, and adding one takes a vote. To found one that has, see {}",
@@ -198,8 +198,8 @@ impl Init {
                 check_first_policy((&file.display().to_string(), &text), has_counter)?;
                 Ok(text)
             }
-            None if has_counter => Ok(Sample::Cautious.text().to_owned()),
-            None => Ok(Sample::Cautious.flags_only()),
+            None if has_counter => Ok(samples::CAUTIOUS.to_owned()),
+            None => Ok(samples::flags_only(samples::CAUTIOUS)),
         }
     }
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile, write_charters};
+use interlock_admin::charter::{must_sign_beside, with_member};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::secret::write_public;
 use interlock_admin::wording::quoted;
@@ -21,7 +22,6 @@ use super::request::JoinRequest;
 use super::step::Step;
 use crate::cli::block_on;
 use crate::client::duration;
-use crate::commands::governance::charter::{must_sign_beside, with_member};
 use crate::exit::say_as_program;
 use crate::output::Output;
 

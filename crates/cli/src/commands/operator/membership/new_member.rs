@@ -5,6 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::charter::{MemberLine, QuotaLine};
 use interlock_admin::exit::Failure;
 use interlock_admin::secret::{Secret, new_secret, write_public, write_secret};
 use interlock_admin::{manual, public_key};
@@ -20,7 +21,6 @@ use super::new_files::NewFiles;
 use super::owner::Owner;
 use super::questions::answer;
 use super::values;
-use crate::commands::governance::charter::{MemberLine, QuotaLine};
 
 /// The default address for metrics.
 const METRICS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7600);

@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use interlock_admin::chain::{Chain, write_charters};
+use interlock_admin::charter::{must_sign_beside, with_member};
 use interlock_admin::exit::Failure;
 use interlock_admin::manual;
 use interlock_admin::secret::write_secret;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{printable, quoted};
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
@@ -20,11 +22,9 @@ use super::level::level;
 use super::received::{keep_peppers, secrets};
 use super::request::JoinRequest;
 use super::step::Step;
-use crate::commands::governance::charter::{must_sign_beside, with_member};
 use crate::commands::operator::config_edit::replace_owned_like;
 use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
 use crate::exit::say;
-use crate::times::LocalTime;
 
 /// What the machine of the member has.
 pub(super) struct Newcomer<'a> {

@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
+use interlock_admin::charter::MemberLine;
 use interlock_admin::exit::Failure;
 use interlock_admin::file::{read_text, within_toml_limits};
 use interlock_record::{ConsortiumId, hex};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
-
-use crate::commands::governance::charter::MemberLine;
 
 /// A file that a new member gives to the others.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

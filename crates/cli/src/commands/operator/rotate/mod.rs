@@ -8,8 +8,10 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
+use interlock_admin::charter::{needed, with_feed};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::public_key;
+use interlock_admin::times::{LocalTime, Moment};
 use interlock_admin::wording::quoted;
 use interlock_client::Client;
 use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
@@ -20,10 +22,9 @@ use self::files::{Files, Plan};
 use self::step::{ClusterSwitch, Draft, Progress, Step};
 use super::membership::node_of;
 use crate::client::NodeArgs;
-use crate::commands::governance::charter::{needed, with_feed};
 use crate::exit::say;
 use crate::output::Output;
-use crate::times::{self, LocalTime, Moment, TypedTime};
+use crate::times::{self, TypedTime};
 use crate::view::remark;
 
 /// Replace a running node's feed key without losing a record.

@@ -3,12 +3,11 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use interlock_admin::charter::file_steps;
 use interlock_admin::clock::now;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{printable, quoted};
 use serde::Serialize;
-
-use crate::commands::governance::charter::file_steps;
-use crate::times::LocalTime;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Progress {

@@ -18,7 +18,7 @@ use interlock_admin::exit::Exit;
 use interlock_admin::refusal::with_advice;
 use interlock_admin::secret::create_private_file;
 use interlock_admin::service;
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::wording::{counted, printable, short};
 use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
@@ -32,7 +32,7 @@ use super::doctor::examine;
 use super::membership::node_of;
 use crate::exit::say;
 use crate::output::Output;
-use crate::view::{short, time, timestamp};
+use crate::view::{time, timestamp};
 
 /// How long the metrics may take.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(10);

@@ -12,10 +12,11 @@ use interlock_record::ActivityKind;
 use interlock_tables::Zone;
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, history};
 use crate::client::NodeArgs;
+use crate::import::{Bar, ImportArgs, Reading, Summary, failure, history};
 use crate::output::Output;
 use crate::term::term;
+use crate::times::Told as _;
 use crate::times::{self, TypedTime};
 
 /// Record a whole loan book, or a list of applications.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use interlock_admin::charter::FirstCharter;
 use interlock_client::{Client, Options};
 use interlock_node::{Config, LoadedConfig};
 use interlock_node_transport::system::clock::Clock;
@@ -13,11 +14,10 @@ use interlock_wire::v1;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
-use crate::commands::FirstCharter;
 use crate::commands::platform::local_counter::LocalCounter;
-use crate::commands::simulation::policy::show::Sample;
 use crate::founding::nodes::Nodes;
 use crate::founding::{configure, found};
+use interlock_admin::samples;
 
 /// The lenders.
 pub(super) const LENDERS: [&str; 5] = ["lender-1", "lender-2", "lender-3", "lender-4", "lender-5"];
@@ -28,7 +28,7 @@ pub(super) const TIME_ZONE: &str = "Asia/Shanghai";
 pub(super) const REFERENCE: &str = "demo";
 
 /// The policy that the manual recommends for so few lenders.
-const POLICY: Sample = Sample::Cautious;
+const POLICY: &str = samples::CAUTIOUS;
 
 /// How long the nodes may take until they are connected.
 const START_LIMIT: Duration = Duration::from_secs(60);
@@ -59,7 +59,7 @@ impl Consortium {
             counter: Some(LocalCounter::create_key(directory.path(), start)?),
             ..FirstCharter::named("demo")
         };
-        found(directory.path(), first, POLICY.text(), &members)?;
+        found(directory.path(), first, POLICY, &members)?;
         Ok(Self { directory })
     }
 

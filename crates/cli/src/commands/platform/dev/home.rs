@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_admin::charter::FirstCharter;
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::within_toml_limits;
@@ -18,10 +19,9 @@ use toml_edit::DocumentMut;
 
 use super::super::local_counter::LocalCounter;
 use super::identifiers::{Cause, Identifiers};
-use crate::commands::FirstCharter;
 use crate::commands::operator::recommended_tables;
-use crate::commands::simulation::policy::show::Sample;
 use crate::founding::{configure, found};
+use interlock_admin::samples;
 
 /// The member whose node the developer calls.
 pub(super) const OWN_MEMBER: &str = "you";
@@ -212,7 +212,7 @@ impl Home {
             max_clock_skew: Some(MAX_CLOCK_SKEW),
             ..FirstCharter::named("sandbox")
         };
-        found(&self.directory, first, Sample::Fast.text(), &members)?;
+        found(&self.directory, first, samples::FAST, &members)?;
         std::fs::write(self.path("placeholders.txt"), placeholders(self.country))?;
 
         let configure = |member, settings: &str| {

@@ -4,7 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{DisputeView, Term, time};
 use interlock_client::{ActivityKind, Complaint, Time};
 use interlock_wire::v1;
@@ -14,7 +14,7 @@ use super::other_cases_warning;
 use crate::client::NodeArgs;
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{or_dash, short, time_or_dash};
+use crate::view::time_or_dash;
 
 /// List the disputes that this member must answer, grouped by complaint.
 ///

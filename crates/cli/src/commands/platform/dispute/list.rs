@@ -5,6 +5,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::wording::{or_dash, short};
 use interlock_client::view::DisputePage;
 use interlock_record::Reason;
 use interlock_wire::v1;
@@ -15,7 +16,7 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
-use crate::view::{Render, or_dash, short, time_or_dash};
+use crate::view::{Render, time_or_dash};
 
 /// List open disputes: who must answer, and how much time is left. Those that this member must
 /// answer come first.

@@ -2,7 +2,7 @@
 
 use clap::{ArgGroup, Args};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::wording::counted;
+use interlock_admin::wording::{counted, short};
 use interlock_client::Client;
 use interlock_record::{Outcome, StatementId, unhex};
 use interlock_wire::v1;
@@ -15,7 +15,7 @@ use crate::client::{OptionalPersonArgs, RecordRef, Sent, WriteArgs, own_flag, se
 use crate::consent::Consent;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::view::{previewed, remarks, short};
+use crate::view::{previewed, remarks};
 
 /// Answer a dispute of this member's flag, application or loan, or those of a complaint.
 ///

@@ -4,6 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::short;
 use interlock_client::view::{FlagPage, FlagView};
 use interlock_wire::v1;
 
@@ -11,7 +12,7 @@ use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{Render, short, standing_name, time_or_dash};
+use crate::view::{Render, standing_name, time_or_dash};
 
 /// List this member's flags, newest first.
 #[derive(Debug, Args)]

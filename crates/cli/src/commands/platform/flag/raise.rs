@@ -11,6 +11,7 @@ use crate::client::{
 };
 use crate::output::Output;
 use crate::term::{term, wire};
+use crate::times::Told as _;
 use crate::times::{self, TypedTime};
 use crate::view::timestamp;
 

@@ -19,6 +19,7 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::{term, wire};
+use crate::times::Told as _;
 use crate::times::{self, TypedTime};
 use crate::view::{Render, previewed, timestamp};
 

@@ -5,6 +5,7 @@ use std::fmt;
 use clap::Args;
 use interlock_admin::clock::now;
 use interlock_admin::exit::Exit;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining, Sharing};
@@ -13,12 +14,11 @@ use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Zone, moment};
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::{NodeArgs, duration};
 use crate::exit::say;
+use crate::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::output::Output;
 use crate::term::term;
-use crate::times::LocalTime;
 
 /// How many missing loans are named in text. JSON has all.
 const MAX_NAMED: usize = 20;

@@ -5,6 +5,7 @@ use std::fmt;
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::printable;
 use interlock_client::view::{DerivedView, LoanOutcomeView, LoanResult};
 use interlock_client::{PreviewLoans, Remarks};
@@ -16,7 +17,8 @@ use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::{self, LocalTime, TypedTime};
+use crate::times::Told as _;
+use crate::times::{self, TypedTime};
 use crate::view::{remarks, timestamp};
 
 /// Report the state of a loan; the node derives flags and cures from it.

@@ -1,10 +1,9 @@
 //! A loan's standing after its disputes, as `loan show` and `loan reinstate` print it. Each line
 //! follows a line break.
 
+use interlock_admin::times::LocalTime;
 use interlock_client::view::LoanStandingView;
 use interlock_i18n::Language;
-
-use crate::times::LocalTime;
 
 pub(super) fn state_lines(standing: &LoanStandingView) -> String {
     let states = standing.explanations(|at| LocalTime(at).to_string());

@@ -5,7 +5,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::wording::printable;
+use interlock_admin::wording::{printable, short};
 use interlock_client::Borrower;
 use interlock_report::person::Lookup;
 use interlock_wire::{timestamp, v1};
@@ -15,7 +15,7 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, TypedTime};
-use crate::view::{Render, short, time_or_dash};
+use crate::view::{Render, time_or_dash};
 
 /// Export the look-up log: who was looked up, when, by whom and why.
 ///

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::short;
 use interlock_engine::proof::verify;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -14,7 +15,6 @@ use serde::Serialize;
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
-use crate::view::short;
 
 /// Export a proof of a decision that can be verified without a node. It contains record headers and
 /// signatures, the relevant statements, who has seen them, the charters, and what the node knew.

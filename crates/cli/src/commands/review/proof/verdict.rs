@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use interlock_admin::wording::{counted, printable};
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
@@ -12,8 +13,7 @@ use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
 use crate::table::Table;
-use crate::times::LocalTime;
-use crate::view::{Arithmetic, or_dash, short};
+use crate::view::Arithmetic;
 
 #[derive(Debug, Serialize)]
 pub(super) struct VerdictView {

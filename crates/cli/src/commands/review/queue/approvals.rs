@@ -4,6 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{
     ActView, ApprovalView, ApprovedEffect, EffectView, PendingChangeView, PendingItemView,
@@ -18,7 +19,6 @@ use crate::consent;
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};
 
 /// List the requests that wait for a second person, oldest first.

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
+use interlock_admin::charter::check_complete;
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::counted;
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity, Span};
@@ -14,7 +15,6 @@ use interlock_rules::policy::{
 use serde::Serialize;
 
 use super::eval::read_policy;
-use crate::commands::governance::charter::check_complete;
 use crate::output::Output;
 use crate::table::Table;
 

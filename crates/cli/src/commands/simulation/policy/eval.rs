@@ -8,6 +8,7 @@ use clap::Args;
 use interlock_admin::clock;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::{read_evidence_text, read_policy_text};
+use interlock_admin::times::Moment;
 use interlock_admin::wording::printable;
 use interlock_record::{Measure, MemberId, Time};
 use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine, SubjectEvidence};
@@ -18,7 +19,8 @@ use serde::Serialize;
 use crate::exit::say;
 use crate::output::{Format, Output};
 use crate::table::Table;
-use crate::times::{self, Moment, TypedTime};
+use crate::times::Told as _;
+use crate::times::{self, TypedTime};
 
 /// Evaluate policies on an evidence file: which measure is announced when, and why.
 ///

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::wording::short;
 use interlock_client::view::DecisionView;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{IdType, Measure, hex};
@@ -15,7 +16,7 @@ use tokio::time::Instant;
 use super::REFERENCE;
 use super::observer::Observer;
 use crate::term::from_wire;
-use crate::view::{short, time_or_dash};
+use crate::view::time_or_dash;
 
 /// The wait between two looks at nodes that have not settled.
 const POLL: Duration = Duration::from_millis(100);

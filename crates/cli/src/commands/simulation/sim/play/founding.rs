@@ -5,11 +5,11 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use interlock_admin::charter::FirstCharter;
 use interlock_record::Country;
 use interlock_sim::cascade::{Play, Scenario};
 
 use super::policies::{Governors, without_activity};
-use crate::commands::FirstCharter;
 use crate::founding;
 
 /// How often nodes do of themselves what would put records of its own between those of the play.

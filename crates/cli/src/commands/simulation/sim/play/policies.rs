@@ -3,14 +3,13 @@
 use std::path::Path;
 
 use anyhow::Context as _;
+use interlock_admin::charter::NextDocument;
 use interlock_admin::exit::Failure;
 use interlock_admin::secret::fill_random;
 use interlock_record::{MemberId, PublicKey, SigningKey};
 use interlock_rules::charter::{Charter, CharterSignature, Role, SignedCharter, file::ChainFile};
 use interlock_sim::cascade::Scenario;
 use toml_edit::{DocumentMut, value};
-
-use crate::commands::governance::charter::NextDocument;
 
 /// A play has no applications or loans, and so no counter, which activity rules would need.
 pub(super) fn without_activity(policy: &str) -> anyhow::Result<String> {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::LocalTime;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Client, Error};
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
@@ -14,7 +15,6 @@ use tonic::Status;
 
 use super::nodes::Nodes;
 use crate::term::{from_wire, wire};
-use crate::times::LocalTime;
 use crate::view::{time, timestamp};
 
 /// Every node signs in its member's first feed.
@@ -163,7 +163,7 @@ impl<'a> Stage<'a> {
         let member = self.scenario.member(line.platform).to_string();
         let at = time(published.time);
         if at != Some(LocalTime(line.at)) {
-            let at = crate::view::or_dash(at.as_ref());
+            let at = interlock_admin::wording::or_dash(at.as_ref());
             let planned = LocalTime(line.at);
             let message = format!(
                 "expected {member} to sign the statement at {planned}, but it did so at {at}"

@@ -4,22 +4,28 @@ use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
-use interlock_admin::draft_file::DraftFile;
 use interlock_rules::charter::Charter;
+
+use crate::draft_file::DraftFile;
 
 const MIN_DIGITS: usize = 4;
 const MAX_DIGITS: usize = 64;
 
 /// An argument of the form `HASH|FILE`.
 #[derive(Debug)]
-pub(super) enum DraftName {
+pub enum DraftName {
+    /// A published draft.
     Hash(HashPrefix),
+    /// A draft that was read from a file.
     File(Box<Charter>),
 }
 
 impl DraftName {
     /// Reads the file, unless the argument looks like a hash and no file has that name.
-    pub(super) fn read(argument: &Path) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// When the file is not a draft.
+    pub fn read(argument: &Path) -> anyhow::Result<Self> {
         match argument.to_str().map(HashPrefix::from_str) {
             Some(Ok(prefix)) if !argument.exists() => Ok(Self::Hash(prefix)),
             _ => Ok(Self::File(Box::new(DraftFile::read(argument)?.draft))),
@@ -29,10 +35,11 @@ impl DraftName {
 
 /// The first digits of a hash, in lower case.
 #[derive(Debug, Clone)]
-pub(super) struct HashPrefix(String);
+pub struct HashPrefix(String);
 
 impl HashPrefix {
-    pub(super) fn matches(&self, hash: &str) -> bool {
+    /// Whether a hash in hexadecimal begins with these digits.
+    pub fn matches(&self, hash: &str) -> bool {
         hash.starts_with(&self.0)
     }
 }

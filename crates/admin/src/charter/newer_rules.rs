@@ -4,8 +4,6 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use clap::Args;
-use interlock_admin::exit::Failure;
 use interlock_client::{Client, KnownRules};
 use interlock_record::{ConsortiumId, MemberId};
 use interlock_rules::charter::Charter;
@@ -13,25 +11,25 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::counter;
+use crate::exit::Failure;
 use crate::times::LocalTime;
-use crate::view::or_dash;
+use crate::wording::or_dash;
 
 /// The first rules under which a device's identifier may count in small letters.
 const SMALL_LETTERS_FROM: u32 = 2;
 
 /// Whether members may be left behind.
-#[derive(Debug, Clone, Copy, Args)]
-pub(super) struct Outdated {
-    /// Raise the rules version even if some members do not support it, or their support is unknown.
-    /// Until they upgrade, they reject all records created under this version.
-    /// Also skips the check of the counter.
-    #[arg(long)]
-    allow_outdated: bool,
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Outdated {
+    /// Every member and the counter must support the version.
+    Refused,
+    /// They reject its records until they upgrade.
+    Accepted,
 }
 
 /// A version that raises `rules`, and who can follow it.
 #[derive(Debug, Serialize)]
-pub(super) struct NewerRules {
+pub struct NewerRules {
     from: u32,
     to: u32,
     /// From which record time they hold.
@@ -48,13 +46,17 @@ pub(super) struct NewerRules {
 }
 
 /// What a node knows about the programs that read the charter.
-pub(super) struct RulesSupport {
+pub struct RulesSupport {
     members: KnownRules,
     status: Box<v1::GetStatusResponse>,
 }
 
 impl RulesSupport {
-    pub(super) async fn ask(node: &Client) -> Result<Self, Failure> {
+    /// Asks a node.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn ask(node: &Client) -> Result<Self, Failure> {
         let members = node.known_rules().await?;
         Ok(Self {
             members,
@@ -66,7 +68,7 @@ impl RulesSupport {
 impl NewerRules {
     /// Who can follow `next`, as far as a node knows; none if `next` neither raises the rules nor
     /// names a new counter key.
-    pub(super) async fn of(
+    pub async fn of(
         previous: &Charter,
         next: &Charter,
         consortium: Option<ConsortiumId>,
@@ -120,14 +122,20 @@ impl NewerRules {
     }
 
     /// Refuses to leave members behind, unless that is meant.
-    pub(super) fn check(&self, outdated: Outdated) -> Result<(), Failure> {
-        if !outdated.allow_outdated && !self.counter_problems.is_empty() {
+    ///
+    /// # Errors
+    /// When a member or the counter may not support the version.
+    pub fn check(&self, outdated: Outdated) -> Result<(), Failure> {
+        if outdated == Outdated::Accepted {
+            return Ok(());
+        }
+        if !self.counter_problems.is_empty() {
             return Err(Failure::bad_input(format!(
                 "{}. Application checks may fail under this version: fix that first, or use --allow-outdated",
                 self.counter_problems.join("; ")
             )));
         }
-        if outdated.allow_outdated || (self.outdated.is_empty() && self.unheard.is_empty()) {
+        if self.outdated.is_empty() && self.unheard.is_empty() {
             return Ok(());
         }
         Err(Failure::bad_input(format!(
@@ -232,15 +240,11 @@ mod tests {
         raised.expect("the rules are newer")
     }
 
-    const STRICT: Outdated = Outdated {
-        allow_outdated: false,
-    };
-
     #[tokio::test]
     async fn whoever_cannot_follow_is_named_unless_that_is_meant() {
         let raised = raised(Ok(&[("a", 2), ("b", 1)])).await;
         let refused = raised
-            .check(STRICT)
+            .check(Outdated::Refused)
             .expect_err("two may not follow")
             .to_string();
         for part in [
@@ -250,19 +254,13 @@ mod tests {
         ] {
             assert!(refused.contains(part), "{part} in {refused}");
         }
-        assert!(
-            raised
-                .check(Outdated {
-                    allow_outdated: true
-                })
-                .is_ok()
-        );
+        assert!(raised.check(Outdated::Accepted).is_ok());
     }
 
     #[tokio::test]
     async fn members_that_know_the_rules_are_no_reason_to_refuse() {
         let raised = raised(Ok(&[("a", 2), ("b", 2), ("c", 3)])).await;
-        assert!(raised.check(STRICT).is_ok());
+        assert!(raised.check(Outdated::Refused).is_ok());
         let text = raised.to_string();
         assert!(
             text.starts_with("rules 2: every member's program knows them\ndevices: "),
@@ -273,7 +271,10 @@ mod tests {
     #[tokio::test]
     async fn without_a_node_nothing_is_known_of_anybody() {
         let raised = raised(Err("no node there")).await;
-        let refused = raised.check(STRICT).expect_err("nobody knows").to_string();
+        let refused = raised
+            .check(Outdated::Refused)
+            .expect_err("nobody knows")
+            .to_string();
         let expected =
             "cannot tell whether these members support the new rules: a, b, c (no node there)";
         assert!(refused.contains(expected), "{refused}");

@@ -1,14 +1,14 @@
 //! What a policy needs in order to enter a charter. A stored policy is never checked in this way,
 //! because all members must go on reading it alike.
 
-use interlock_admin::chain::CharterFile;
-use interlock_admin::exit::Failure;
 use interlock_record::{IdType, Reason, Time};
 use interlock_rules::charter::Charter;
 use interlock_rules::policy::Policy;
 
 use super::schedule::scheduled;
 use super::warnings::policies_differ;
+use crate::chain::CharterFile;
+use crate::exit::Failure;
 
 /// Identifiers that several people use, or that pass from one to another.
 const SHARED_ID_TYPES: [IdType; 3] = [IdType::Device, IdType::Phone, IdType::BankCard];
@@ -17,7 +17,10 @@ const FLAGS_ONLY: &str =
     "remove the [[activity]] rules, as `interlock policy show cautious --flags-only` does";
 
 /// Refuses a policy that leaves a ceiling or a reason unstated. `name` is for the message.
-pub(in crate::commands) fn check_complete(name: &str, policy: &Policy) -> Result<(), Failure> {
+///
+/// # Errors
+/// When the policy is incomplete.
+pub fn check_complete(name: &str, policy: &Policy) -> Result<(), Failure> {
     let ceilings: Vec<String> = SHARED_ID_TYPES
         .iter()
         .filter(|id_type| !policy.id_type_ceilings.contains_key(id_type))
@@ -53,10 +56,10 @@ pub(in crate::commands) fn check_complete(name: &str, policy: &Policy) -> Result
 }
 
 /// Checks the policy with which a consortium is founded.
-pub(in crate::commands) fn check_first_policy(
-    (file, text): (&str, &str),
-    has_counter: bool,
-) -> anyhow::Result<()> {
+///
+/// # Errors
+/// When it is invalid or incomplete, or has activity rules without a counter.
+pub fn check_first_policy((file, text): (&str, &str), has_counter: bool) -> anyhow::Result<()> {
     let policy = Policy::from_toml(file, text)?;
     check_complete(file, &policy)?;
     if !has_counter && !policy.activities.is_empty() {
@@ -69,7 +72,10 @@ pub(in crate::commands) fn check_first_policy(
 }
 
 /// Checks what a draft changes about the policy and the counter.
-pub(super) fn check_next_policy(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
+///
+/// # Errors
+/// When a new policy is incomplete, or activity rules would apply without a counter.
+pub fn check_next_policy(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
     let previous = known.newest();
     if policies_differ(previous, next) {
         check_complete("the new policy", &next.policy)?;

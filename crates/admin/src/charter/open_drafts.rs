@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use interlock_admin::exit::Failure;
-use interlock_admin::wording::printable;
+use interlock_client::view::time;
 use interlock_client::{Client, Error};
 use interlock_record::hex;
 use interlock_rules::charter::{Charter, Signers};
@@ -14,53 +13,71 @@ use serde::Serialize;
 use super::draft_name::HashPrefix;
 use super::late::late_option;
 use super::signers::abridged;
-use crate::exit::say;
-use crate::table::Table;
+use crate::exit::Failure;
 use crate::times::LocalTime;
-use crate::view::{or_dash, short, time};
+use crate::wording::{Say, printable, short};
 
 /// Every member's open drafts.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct OpenDrafts {
+pub struct OpenDrafts {
     /// The node's own member.
     pub member: String,
+    /// The drafts that can still be applied.
     pub drafts: Vec<OpenDraft>,
     /// This node's drafts that another version has overtaken.
     pub overtaken_drafts: Vec<OpenDraft>,
+    /// Why the list may be incomplete.
     #[serde(flatten)]
     pub problems: DeliveryProblems,
 }
 
 /// The members with which the node cannot exchange drafts.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(super) struct DeliveryProblems {
+pub struct DeliveryProblems {
+    /// The members that the node does not reach.
     pub unreachable_members: Vec<String>,
     members_with_unreadable_drafts: Vec<String>,
 }
 
 /// A draft as one member has published it. The fields are those of [`v1::CharterDraft`].
 #[derive(Debug, Clone, Serialize)]
-pub(super) struct OpenDraft {
+pub struct OpenDraft {
+    /// The version that it would become.
     pub version: u32,
+    /// Its hash, in hexadecimal.
     pub hash: String,
+    /// The member that has published it.
     pub proposer: String,
+    /// Whether that is the node's own member.
     pub own: bool,
-    expires_at: Option<LocalTime>,
+    /// When nodes drop it.
+    pub expires_at: Option<LocalTime>,
+    /// The members that have signed it.
     pub signers: Vec<String>,
+    /// The progress towards each quorum.
     pub signed: Vec<Signers>,
     awaits_signature: bool,
+    /// Whether this member's vote has not reached the proposer yet.
     pub vote_undelivered: bool,
+    /// The hashes of competing drafts that this member's group has signed.
     pub signed_rivals: Vec<String>,
+    /// Its hash, as requests need it.
     #[serde(skip)]
     pub hash_bytes: Vec<u8>,
+    /// Its text.
     #[serde(skip)]
     pub document: String,
+    /// The signatures that this node has.
     #[serde(skip)]
     pub signatures: Vec<v1::CharterSignature>,
 }
 
 impl OpenDrafts {
-    pub(super) async fn fetch(node: &Client) -> Result<Self, Error> {
+    /// Asks a node.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn fetch(node: &Client) -> Result<Self, Error> {
         let listed = node.call(&v1::ListDraftsRequest {}).await?;
         Ok(Self {
             member: listed.member,
@@ -78,7 +95,7 @@ impl OpenDrafts {
     }
 
     /// The draft with this document. If several members have published it, prefers this node's.
-    pub(super) fn with_document(&self, document: &str) -> Option<&OpenDraft> {
+    pub fn with_document(&self, document: &str) -> Option<&OpenDraft> {
         self.drafts
             .iter()
             .filter(|it| it.document == document)
@@ -86,7 +103,10 @@ impl OpenDrafts {
     }
 
     /// The only draft whose hash begins with `prefix`.
-    pub(super) fn find(&self, prefix: &HashPrefix) -> Result<&OpenDraft, Failure> {
+    ///
+    /// # Errors
+    /// When there is none, or there are several.
+    pub fn find(&self, prefix: &HashPrefix) -> Result<&OpenDraft, Failure> {
         let matching = || self.drafts.iter().filter(|it| prefix.matches(&it.hash));
         let draft = matching().min_by_key(|it| !it.own).ok_or_else(|| {
             if let Some(draft) = self
@@ -110,30 +130,8 @@ impl OpenDrafts {
         }
     }
 
-    fn table(&self) -> Table {
-        let mut table = Table::new(&[
-            "DRAFT",
-            "VERSION",
-            "PROPOSER",
-            "SIGNED BY",
-            "STATE",
-            "EXPIRES",
-        ]);
-        for draft in &self.drafts {
-            table.row([
-                short(&draft.hash),
-                draft.version.to_string(),
-                draft.proposer.clone(),
-                names(&draft.signers),
-                draft.state().to_owned(),
-                or_dash(draft.expires_at.as_ref()),
-            ]);
-        }
-        table
-    }
-
     /// The possible reasons why a draft is not listed.
-    pub(super) fn why_absent(&self) -> String {
+    pub fn why_absent(&self) -> String {
         let mut text = "It may not have arrived yet, have expired, or have been applied, overtaken or withdrawn: see `interlock charter review`".to_owned();
         if !self.problems.unreachable_members.is_empty() {
             text += ". This node cannot reach ";
@@ -146,7 +144,7 @@ impl OpenDrafts {
 impl DeliveryProblems {
     /// Warns that the list of competing drafts may be incomplete.
     /// Returns the members whose drafts this node may not know.
-    pub(super) fn warn_of_unseen_drafts(&self) -> Vec<String> {
+    pub fn warn_of_unseen_drafts(&self, say: Say) -> Vec<String> {
         let mut members = [
             &self.unreachable_members[..],
             &self.members_with_unreadable_drafts,
@@ -171,7 +169,7 @@ impl From<v1::CharterDraft> for OpenDraft {
             hash: hex(&draft.hash),
             proposer: printable(&draft.proposer),
             own: draft.own,
-            expires_at: time(draft.expires_at),
+            expires_at: time(draft.expires_at).map(LocalTime),
             signers: draft.signers,
             signed: draft.quorums.into_iter().map(Signers::from).collect(),
             awaits_signature: draft.awaits_signature,
@@ -185,7 +183,11 @@ impl From<v1::CharterDraft> for OpenDraft {
 }
 
 impl OpenDraft {
-    pub(super) fn charter(&self) -> Result<Charter, FileError> {
+    /// Parses its text.
+    ///
+    /// # Errors
+    /// When it is not a valid charter.
+    pub fn charter(&self) -> Result<Charter, FileError> {
         Charter::parse(&format!("draft {}", short(&self.hash)), &self.document)
     }
 
@@ -193,7 +195,8 @@ impl OpenDraft {
         self.signed.iter().all(Signers::suffice)
     }
 
-    fn overtaken_notice(&self) -> String {
+    /// What to tell the proposer if another version has overtaken it.
+    pub fn overtaken_notice(&self) -> String {
         let hash = short(&self.hash);
         format!(
             "your draft {hash} of version {} was overtaken by another version. Propose its changes again, or dismiss it with `interlock charter withdraw {hash}`",
@@ -201,7 +204,8 @@ impl OpenDraft {
         )
     }
 
-    fn state(&self) -> &'static str {
+    /// The state of its vote, in words.
+    pub fn state(&self) -> &'static str {
         if self.has_quorum() {
             "ready to apply"
         } else if self.awaits_signature {
@@ -213,8 +217,13 @@ impl OpenDraft {
         }
     }
 
+    /// The members that have signed it, in words.
+    pub fn signed_by(&self) -> String {
+        names(&self.signers)
+    }
+
     /// What this member does next, as indented lines. `node` is empty, or ` --node ADDRESS`.
-    pub(super) fn next_step(&self, node: &str) -> String {
+    pub fn next_step(&self, node: &str) -> String {
         let hash = short(&self.hash);
         let proposer = &self.proposer;
         match (self.has_quorum(), self.own) {
@@ -239,20 +248,6 @@ fn names(members: &[String]) -> String {
         "nobody".to_owned()
     } else {
         printable(&abridged(members))
-    }
-}
-
-impl fmt::Display for OpenDrafts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.drafts.is_empty() {
-            f.write_str("no open drafts")?;
-        } else {
-            write!(f, "{}", self.table())?;
-        }
-        for draft in &self.overtaken_drafts {
-            write!(f, "\n{}", draft.overtaken_notice())?;
-        }
-        write!(f, "{}", self.problems)
     }
 }
 

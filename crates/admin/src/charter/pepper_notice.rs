@@ -2,28 +2,27 @@
 
 use std::path::Path;
 
-use interlock_admin::clock::now;
-use interlock_admin::wording::quoted;
 use interlock_record::Time;
 use interlock_rules::charter::{Charter, Charters};
 
 use super::hints::claims_new_pepper;
-use crate::exit::say;
+use crate::clock::now;
 use crate::times::LocalTime;
-use crate::view::short;
+use crate::wording::{Say, quoted, short};
 
 /// The version that would apply at a draft's date without the draft.
-pub(super) fn replaced_by<'a>(charters: &'a Charters, draft: &Charter) -> &'a Charter {
+pub fn replaced_by<'a>(charters: &'a Charters, draft: &Charter) -> &'a Charter {
     charters.at(draft.effective_from.unwrap_or(Time::MIN))
 }
 
 /// Warns if the draft starts an epoch in less than two days. `file` is the pepper's, if it is known,
 /// and `node` is empty, or ` --node ADDRESS`.
-pub(super) fn warn_of_early_pepper(
+pub fn warn_of_early_pepper(
     charters: Option<&Charters>,
     draft: &Charter,
     file: Option<&Path>,
     node: &str,
+    say: Say,
 ) {
     let epoch = draft.pepper_epoch;
     let is_new = match charters {

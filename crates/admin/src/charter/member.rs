@@ -4,11 +4,12 @@ use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
-use interlock_admin::exit::Failure;
-use interlock_admin::file::{read_text, within_toml_limits};
-use interlock_admin::public_key;
 use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
+
+use crate::exit::Failure;
+use crate::file::{read_text, within_toml_limits};
+use crate::public_key;
 
 const FIRST_FEED: u32 = 1;
 const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contact=TEXT][,borrower_contact=TEXT][,quota=FLAGS/WINDOW|none][,governance=KEY][,recovery=KEY]";
@@ -16,19 +17,26 @@ const EXPECTED: &str = "ID=HOST:PORT=PUBLICKEY[,group=GROUP][,name=NAME][,contac
 /// A member as a first charter writes it, with its first feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct MemberLine {
+pub struct MemberLine {
+    /// The member's id.
     pub id: MemberId,
+    /// Its name for people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
+    /// Its group of affiliated companies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
+    /// How other members reach it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact: Option<String>,
+    /// How borrowers reach it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub borrower_contact: Option<String>,
     address: String,
+    /// The key with which it signs charter versions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub governance_key: Option<PublicKey>,
+    /// The key that can sign only a version that replaces the governance key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovery_key: Option<PublicKey>,
     feed: [FeedLine; 1],
@@ -43,22 +51,28 @@ struct FeedLine {
     quota: Option<QuotaLine>,
 }
 
+/// A feed's quota: `FLAGS/WINDOW`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in crate::commands) struct QuotaLine {
+pub struct QuotaLine {
+    /// How many flags it allows.
     pub flags: u64,
+    /// Within how long.
     pub window: Span,
 }
 
 impl QuotaLine {
     /// The quota of a new feed for which none is stated.
-    pub(in crate::commands) const DEFAULT: Self = Self {
+    pub const DEFAULT: Self = Self {
         flags: 500,
         window: Span::from_secs(3_600),
     };
 
     /// Reads `FLAGS/WINDOW` or `none`.
-    pub(super) fn or_none(text: &str) -> Result<Option<Self>, String> {
+    ///
+    /// # Errors
+    /// When it is neither.
+    pub fn or_none(text: &str) -> Result<Option<Self>, String> {
         if text == "none" {
             return Ok(None);
         }
@@ -68,7 +82,7 @@ impl QuotaLine {
 
 impl MemberLine {
     /// A member with its first feed's key and the default quota.
-    pub(in crate::commands) const fn new(id: MemberId, address: String, key: PublicKey) -> Self {
+    pub const fn new(id: MemberId, address: String, key: PublicKey) -> Self {
         Self {
             id,
             name: None,
@@ -87,7 +101,10 @@ impl MemberLine {
     }
 
     /// Reads the file that `interlock init` writes for the founder.
-    pub(super) fn read(file: &Path) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// When it cannot be read, or is another kind of file.
+    pub fn read(file: &Path) -> anyhow::Result<Self> {
         let text = within_toml_limits(file, read_text(file)?)?;
         toml::from_str(&text).map_err(|error| {
             // The whole error would quote a line, and the file may be a secret key.
@@ -105,7 +122,8 @@ impl MemberLine {
         })
     }
 
-    pub(in crate::commands) fn set_quota(&mut self, quota: QuotaLine) {
+    /// Sets the quota of its first feed.
+    pub fn set_quota(&mut self, quota: QuotaLine) {
         self.feed[0].quota = Some(quota);
     }
 }

@@ -1,13 +1,13 @@
 //! When a version takes effect: later than the version before it, unless it supersedes that one.
 
-use interlock_admin::chain::CharterFile;
-use interlock_admin::clock::now;
-use interlock_admin::exit::Failure;
 use interlock_record::{Digest, Span, Time};
 use interlock_rules::charter::{Charter, SUPERSEDE_RULES};
 
-use crate::exit::say;
+use crate::chain::CharterFile;
+use crate::clock::now;
+use crate::exit::Failure;
 use crate::times::{LocalTime, Moment};
+use crate::wording::Say;
 
 /// The default time for signing a version, and for it to reach every member.
 const NOTICE: Span = Span::from_secs(3_600);
@@ -25,10 +25,14 @@ pub(super) fn earliest_after(previous: &Charter) -> Time {
 }
 
 /// The `effective_from` of a proposal, given `--effective-from`.
-pub(super) fn choose(
+///
+/// # Errors
+/// When the time has passed, or is not later than that of the version before.
+pub fn choose(
     asked: Option<Moment>,
     previous: &Charter,
     issued_at: Time,
+    say: Say,
 ) -> Result<Time, Failure> {
     let version = previous.version;
     let pending = previous.effective_from.unwrap_or(Time::MIN);
@@ -72,7 +76,10 @@ pub(super) fn scheduled(known: &CharterFile) -> Vec<&Charter> {
 }
 
 /// The `effective_from` of a proposal with `--supersede` and these rules.
-pub(super) fn superseding(
+///
+/// # Errors
+/// When no version is pending, the rules are too old, or the time is out of range.
+pub fn superseding(
     asked: Option<Moment>,
     known: &CharterFile,
     rules: u32,
@@ -131,14 +138,14 @@ fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Cha
 }
 
 /// The epoch that a draft gives to this new pepper.
-pub(super) fn next_pepper_epoch(known: &CharterFile, pepper_check: Digest) -> i64 {
+pub fn next_pepper_epoch(known: &CharterFile, pepper_check: Digest) -> i64 {
     let displaced = with_displaced_peppers(known, pepper_check);
     let epochs = displaced.iter().map(|it| it.pepper_epoch);
     i64::from(epochs.fold(known.newest().pepper_epoch, u32::max)) + 1
 }
 
 /// Refuses a resolution that needs a new epoch. Under rules 1 to 3, it only warns.
-fn check_displaced_peppers(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
+fn check_displaced_peppers(known: &CharterFile, next: &Charter, say: Say) -> Result<(), Failure> {
     const PROBLEM: &str = "a displaced version names another pepper, under which members may have imported their customers. Add --pepper to start a new epoch";
     let mut displaced = with_displaced_peppers(known, next.pepper_check);
     displaced.retain(|it| it.pepper_epoch >= next.pepper_epoch);
@@ -152,11 +159,14 @@ fn check_displaced_peppers(known: &CharterFile, next: &Charter) -> Result<(), Fa
 }
 
 /// Refuses an attempt to cancel a pending pepper, and says what a draft means for the pepper.
-pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
+///
+/// # Errors
+/// When the draft reuses a pepper, or needs a new epoch.
+pub fn check_pepper(known: &CharterFile, next: &Charter, say: Say) -> Result<(), Failure> {
     let previous = known.newest();
     let epoch = next.pepper_epoch;
     if !next.resolves.is_empty() {
-        check_displaced_peppers(known, next)?;
+        check_displaced_peppers(known, next, say)?;
     }
 
     let is_superseding = next.effective_from <= previous.effective_from;
@@ -205,7 +215,7 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
 }
 
 /// Says what a version holds up, if it takes effect far ahead.
-pub(super) fn warn_if_distant(charter: &Charter) {
+pub fn warn_if_distant(charter: &Charter, say: Say) {
     if charter.rules < SUPERSEDE_RULES
         && let Some(from) = charter
             .effective_from

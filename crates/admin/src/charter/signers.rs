@@ -2,17 +2,18 @@
 
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
+use std::fmt;
 
-use interlock_admin::clock::now;
-use interlock_admin::exit::Failure;
-use interlock_admin::wording::counted;
 use interlock_record::MemberId;
 use interlock_rules::charter::Charter;
 use toml_edit::value;
 
 use super::edit::NextDocument;
 use super::member::MemberLine;
-use crate::screen;
+use crate::clock::now;
+use crate::exit::Failure;
+use crate::times::terminal_zone;
+use crate::wording::counted;
 
 /// The longest list of members or groups that a terminal shows in full.
 const MAX_NAMES: usize = 10;
@@ -20,7 +21,7 @@ const MAX_NAMES: usize = 10;
 /// A list of members or groups. Other programs always get all of it.
 pub(super) fn abridged(names: &[impl Borrow<str>]) -> String {
     match names {
-        [first, rest @ ..] if names.len() > MAX_NAMES && screen::is_for_people() => {
+        [first, rest @ ..] if names.len() > MAX_NAMES && terminal_zone().is_some() => {
             format!("{} and {} others", Borrow::<str>::borrow(first), rest.len())
         }
         _ => names.join(", "),
@@ -36,7 +37,7 @@ fn able(charter: &Charter) -> BTreeSet<&str> {
 }
 
 /// Whose signatures a version takes, in words.
-pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String {
+pub fn needed(previous: &Charter, next: &Charter) -> String {
     let of = |charter: &Charter| {
         let groups: Vec<&str> = able(charter).into_iter().collect();
         (counted(charter.quorum, "group"), abridged(&groups))
@@ -56,10 +57,7 @@ pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String 
 ///
 /// # Errors
 /// When the members would have to refuse it.
-pub(in crate::commands) fn with_member(
-    previous: &Charter,
-    member: &MemberLine,
-) -> anyhow::Result<Charter> {
+pub fn with_member(previous: &Charter, member: &MemberLine) -> anyhow::Result<Charter> {
     let mut next = NextDocument::after(previous)?;
     let now = now().to_string();
     next.set("issued_at", value(now.as_str()));
@@ -82,10 +80,38 @@ pub(in crate::commands) fn with_member(
 }
 
 /// Whether a version cannot hold without the signature of this member's group. Says beside whom; none: it can.
-pub(in crate::commands) fn must_sign_beside(charter: &Charter, member: MemberId) -> Option<String> {
+pub fn must_sign_beside(charter: &Charter, member: MemberId) -> Option<String> {
     let own = charter.group_of(member)?;
     let groups = able(charter);
     let must = groups.contains(own) && (2..=charter.quorum as usize).contains(&groups.len());
     let others: Vec<&str> = groups.into_iter().filter(|group| *group != own).collect();
     must.then(|| others.join(", "))
+}
+
+/// Says how to get the draft in a file signed and applied. `late` and `node` are empty, or those
+/// options with a leading space.
+///
+/// # Errors
+/// When `f` fails.
+pub fn file_steps(
+    f: &mut fmt::Formatter<'_>,
+    file: &str,
+    version: u32,
+    signers: &str,
+    late: &str,
+    node: &str,
+) -> fmt::Result {
+    let signature = format!("ID.v{version}.sig");
+    writeln!(f, "\nnext:\n  {signers} sign it. Send it to their nodes:")?;
+    writeln!(f, "    interlock charter publish {file}{node}")?;
+    writeln!(f, "  or send them the file. Each reads it, and runs:")?;
+    writeln!(
+        f,
+        "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}{late}"
+    )?;
+    writeln!(f, "  then apply it, with one --signature for each:")?;
+    write!(
+        f,
+        "    interlock charter apply {file} --signature {signature}{late}{node}"
+    )
 }

@@ -10,7 +10,10 @@ const ADMISSION: &str = "# This version only admits members. Checksum: ";
 const PEPPER: &str = "# The pepper of epoch ";
 
 /// Adds the hints to a draft. `replaced` is the version that would otherwise apply at its date.
-pub(super) fn with_hints(
+///
+/// # Errors
+/// When the draft with its hints is not a valid charter.
+pub fn with_hints(
     draft: Charter,
     previous: &Charter,
     replaced: &Charter,

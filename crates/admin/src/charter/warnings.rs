@@ -1,34 +1,33 @@
 //! Warnings for those who draft, sign or apply a version. They go to standard error.
 
-use interlock_admin::chain::CharterFile;
-use interlock_admin::manual::LEAVING;
 use interlock_client::Client;
 use interlock_record::{MemberId, Time};
 use interlock_rules::charter::{Charter, Charters, SUPERSEDE_RULES, Status};
 
+use super::change::changes;
 use super::counter::note_counter;
-use super::diff::changes;
 use super::open_drafts::OpenDrafts;
 use super::schedule::scheduled;
 use super::signers::abridged;
-use crate::exit::say;
+use crate::chain::CharterFile;
+use crate::manual::LEAVING;
 use crate::times::LocalTime;
-use crate::view::{or_dash, short};
+use crate::wording::{Say, or_dash, short};
 
 /// Names the versions that `next` supersedes or discards, and the policies that still apply before it.
-pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
-    note_superseding(known.newest(), next);
-    warn_of_interim_policies(known, next);
-    note_counter(known.newest(), next);
-    warn_of_departures(known.newest(), next);
+pub fn warn_of_other_versions(known: &CharterFile, next: &Charter, say: Say) {
+    note_superseding(known.newest(), next, say);
+    warn_of_interim_policies(known, next, say);
+    note_counter(known.newest(), next, say);
+    warn_of_departures(known.newest(), next, say);
     if let CharterFile::Chain(chain) = known {
-        note_brought_forward(&chain.charters, next);
-        warn_of_discarded(&chain.charters, next);
+        note_brought_forward(&chain.charters, next, say);
+        warn_of_discarded(&chain.charters, next, say);
     }
 }
 
 /// Lists the pending changes that take effect earlier through `next`, which its own changes omit.
-fn note_brought_forward(charters: &Charters, next: &Charter) {
+fn note_brought_forward(charters: &Charters, next: &Charter, say: Say) {
     let Some(from) = next.effective_from else {
         return;
     };
@@ -51,7 +50,7 @@ fn is_scheduled(key: &str) -> bool {
 }
 
 /// Warns that a member's group has signed the competing drafts with these hashes.
-pub(super) fn warn_of_signed_rivals(member: &str, rivals: &[String]) {
+pub fn warn_of_signed_rivals(member: &str, rivals: &[String], say: Say) {
     for rival in rivals {
         say(&format!(
             "warning: {member}'s group has signed the competing draft {}. If both reach a quorum and are applied at different nodes, they can conflict",
@@ -61,7 +60,7 @@ pub(super) fn warn_of_signed_rivals(member: &str, rivals: &[String]) {
 }
 
 /// Prints what `policy check` says about the version's policy.
-pub(super) fn warn_of_policy(charter: &Charter) {
+pub fn warn_of_policy(charter: &Charter, say: Say) {
     for warning in charter.policy_warnings() {
         say(&format!(
             "warning: the policy of version {}: {warning}",
@@ -71,15 +70,15 @@ pub(super) fn warn_of_policy(charter: &Charter) {
 }
 
 /// Prints what is probably unintended in a first charter, which can still change without a vote.
-pub(in crate::commands) fn warn_founders(charter: &Charter) {
-    warn_of_policy(charter);
+pub fn warn_founders(charter: &Charter, say: Say) {
+    warn_of_policy(charter, say);
     for gap in charter.protection_gaps() {
         say(&format!("warning: {gap}"));
     }
 }
 
 /// Warns of each former member for which `next` leaves nobody to report repayments.
-pub(super) fn warn_of_departures(previous: &Charter, next: &Charter) {
+pub fn warn_of_departures(previous: &Charter, next: &Charter, say: Say) {
     for (&member, state) in &next.members {
         if state.status != Status::Active
             && previous.has_active_feed(member)
@@ -93,14 +92,14 @@ pub(super) fn warn_of_departures(previous: &Charter, next: &Charter) {
 }
 
 /// Says what becomes of the last statements of a member that is removed or suspended.
-pub(super) fn note_departure(member: MemberId) {
+pub fn note_departure(member: MemberId, say: Say) {
     say(&format!(
         "note: repayments that {member} reports from now on will be void. Once this version is applied, have {member} run `interlock charter voided`, because its last records may reach no other node"
     ));
 }
 
 /// Says that `next` supersedes pending versions, which its changed keys do not show.
-pub(super) fn note_superseding(previous: &Charter, next: &Charter) {
+pub fn note_superseding(previous: &Charter, next: &Charter, say: Say) {
     if next.previous == Some(previous.id())
         && let Some(from) = next.effective_from
         && Some(from) <= previous.effective_from
@@ -119,7 +118,7 @@ pub(super) fn note_superseding(previous: &Charter, next: &Charter) {
 }
 
 /// Warns of each pending policy that would still apply before the new policy of `next`.
-fn warn_of_interim_policies(known: &CharterFile, next: &Charter) {
+fn warn_of_interim_policies(known: &CharterFile, next: &Charter, say: Say) {
     if !policies_differ(known.newest(), next) {
         return;
     }
@@ -142,7 +141,7 @@ fn warn_of_interim_policies(known: &CharterFile, next: &Charter) {
 }
 
 /// Lists what `next` lacks of each conflicting branch that it discards.
-pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
+pub fn warn_of_discarded(charters: &Charters, next: &Charter, say: Say) {
     if next.resolves.is_empty() {
         if charters.rivals().is_some() {
             say("warning: the charter has forked, so nodes refuse any version without --resolves");
@@ -179,7 +178,7 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
 
 /// Warns if the node has not heard enough peers to know the newest version. A token that may not
 /// read the status gets no warning.
-pub(super) async fn warn_if_cut_off(node: &Client) {
+pub async fn warn_if_cut_off(node: &Client, say: Say) {
     if node
         .status()
         .await
@@ -193,7 +192,7 @@ pub(super) async fn warn_if_cut_off(node: &Client) {
 
 /// Warns of other versions that may be applied elsewhere at the same time as `next`. A node that
 /// cannot list drafts gives no warning.
-pub(super) async fn warn_of_competition(node: &Client, next: &Charter) {
+pub async fn warn_of_competition(node: &Client, next: &Charter, say: Say) {
     let Ok(open) = OpenDrafts::fetch(node).await else {
         return;
     };
@@ -217,7 +216,7 @@ pub(super) async fn warn_of_competition(node: &Client, next: &Charter) {
 }
 
 /// Says that the default effective date leaves little time to vote on a new policy.
-pub(super) fn note_default_date(previous: &Charter, next: &Charter) {
+pub fn note_default_date(previous: &Charter, next: &Charter, say: Say) {
     if policies_differ(previous, next) {
         say(&format!(
             "note: the policy takes effect at {}, and applying it later revises past decisions. If the vote needs longer, withdraw the draft, and propose it with --effective-from",

@@ -1,28 +1,35 @@
 //! What is too late: a version whose time has come before it was signed or applied.
 
-use clap::Args;
-use interlock_admin::clock::now;
-use interlock_admin::exit::Failure;
 use interlock_record::Time;
 use interlock_rules::charter::{Charter, NotASuccessor};
 
 use super::hints::claims_admission;
-use crate::exit::say;
+use crate::clock::now;
+use crate::exit::Failure;
 use crate::times::LocalTime;
+use crate::wording::Say;
 
 /// Whether a version may be signed or applied although its time has come.
-#[derive(Debug, Clone, Copy, Args)]
-pub(super) struct Late {
-    /// Proceed even though `effective_from` has passed: nodes then recompute all decisions made
-    /// since. Not needed for an admission that changes no past decision.
-    #[arg(long)]
-    late: bool,
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Late {
+    /// It is refused.
+    Refused,
+    /// Nodes recompute all decisions made since.
+    Accepted,
 }
 
 impl Late {
     /// Refuses a version whose time has come, unless that is meant.
-    pub(super) fn check(self, previous: Option<&Charter>, draft: &Charter) -> Result<(), Failure> {
-        if self.late {
+    ///
+    /// # Errors
+    /// When it is too late.
+    pub fn check(
+        self,
+        previous: Option<&Charter>,
+        draft: &Charter,
+        say: Say,
+    ) -> Result<(), Failure> {
+        if self == Self::Accepted {
             return Ok(());
         }
         if let Some(from) = missed_date(previous, draft) {
@@ -39,7 +46,10 @@ impl Late {
     }
 
     /// Refuses a version whose vote has outlasted the counter's old or new starting time.
-    pub(super) fn check_counter(self, previous: &Charter, next: &Charter) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When it is too late.
+    pub fn check_counter(self, previous: &Charter, next: &Charter) -> Result<(), Failure> {
         let now = now();
         if previous.counter_is_undone_by(next, now) {
             return Err(Failure::bad_input(
@@ -50,7 +60,7 @@ impl Late {
             |from: Time| Some(from) != previous.counter_from() && Some(from) >= next.issued_at;
         match next
             .counter_from()
-            .filter(|from| is_new(*from) && *from < now && !self.late)
+            .filter(|from| is_new(*from) && *from < now && self == Self::Refused)
         {
             None => Ok(()),
             Some(from) => Err(Failure::bad_input(format!(
@@ -62,7 +72,7 @@ impl Late {
 }
 
 /// Warns those who publish or review a version that needs `--late`.
-pub(super) fn warn_if_late(previous: &Charter, draft: &Charter) {
+pub fn warn_if_late(previous: &Charter, draft: &Charter, say: Say) {
     if let Some(from) = missed_date(Some(previous), draft) {
         say(&format!(
             "warning: effective_from {from} has passed, so `charter sign` and `charter apply` need --late"
@@ -71,7 +81,7 @@ pub(super) fn warn_if_late(previous: &Charter, draft: &Charter) {
 }
 
 /// The `--late` option for a suggested command, with a leading space; empty if it is not needed.
-pub(super) fn late_option(previous: Option<&Charter>, draft: &Charter) -> &'static str {
+pub fn late_option(previous: Option<&Charter>, draft: &Charter) -> &'static str {
     if missed_date(previous, draft).is_some() {
         " --late"
     } else {

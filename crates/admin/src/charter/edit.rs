@@ -1,14 +1,13 @@
 //! A charter's document as text that is changed in place: what is not touched stays as people wrote
 //! it, comments and all.
 
-use interlock_admin::exit::Failure;
 use interlock_record::{FeedId, MemberId};
-use interlock_rules::charter::Charter;
+use interlock_rules::charter::{Charter, LastHead};
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
 
-use super::changes::Last;
 use super::hints::without_admission_hint;
 use super::member::{MemberLine, QuotaLine};
+use crate::exit::Failure;
 
 /// Marks the end of a feed that its proposer chose. It is a comment because the charter's format
 /// has no key for it; the signatures cover it all the same.
@@ -16,11 +15,14 @@ const DELIBERATE_END: &str = "# later records are deliberately voided";
 
 /// The next version's document.
 #[derive(Debug)]
-pub(in crate::commands) struct NextDocument(DocumentMut);
+pub struct NextDocument(DocumentMut);
 
 impl NextDocument {
     /// Begins with what `previous` says.
-    pub(in crate::commands) fn after(previous: &Charter) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// When its text is not TOML.
+    pub fn after(previous: &Charter) -> anyhow::Result<Self> {
         let mut this = Self(without_admission_hint(previous).parse()?);
         let root = this.0.as_table_mut();
         root.remove("resolves");
@@ -30,12 +32,15 @@ impl NextDocument {
     }
 
     /// Sets a key of the document itself.
-    pub(in crate::commands) fn set(&mut self, key: &str, item: Item) {
+    pub fn set(&mut self, key: &str, item: Item) {
         set(self.0.as_table_mut(), key, item);
     }
 
     /// Sets one of the limits.
-    pub(super) fn set_limit(&mut self, key: &str, item: Item) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When `limits` is not a table.
+    pub fn set_limit(&mut self, key: &str, item: Item) -> Result<(), Failure> {
         let limits = self
             .0
             .as_table_mut()
@@ -48,12 +53,13 @@ impl NextDocument {
         Ok(())
     }
 
-    pub(super) fn resolves_conflict(&self) -> bool {
+    /// Whether it discards conflicting versions.
+    pub fn resolves_conflict(&self) -> bool {
         self.0.as_table().contains_key("resolves")
     }
 
     /// Replaces `[counter]` with these keys and values, or removes it.
-    pub(super) fn set_counter(&mut self, keys: Option<[(&str, String); 2]>) {
+    pub fn set_counter(&mut self, keys: Option<[(&str, String); 2]>) {
         self.0.as_table_mut().remove("counter");
         if let Some(keys) = keys {
             let mut table = Table::new();
@@ -66,14 +72,20 @@ impl NextDocument {
     }
 
     /// Puts another policy in the place of the one there is.
-    pub(in crate::commands) fn set_policy(&mut self, policy: &str) -> anyhow::Result<()> {
+    ///
+    /// # Errors
+    /// When `policy` is not TOML.
+    pub fn set_policy(&mut self, policy: &str) -> anyhow::Result<()> {
         let policy: DocumentMut = policy.parse()?;
         self.set("policy", Item::Table(policy.into_table()));
         Ok(())
     }
 
     /// Adds a member.
-    pub(super) fn add_member(&mut self, member: &MemberLine) -> anyhow::Result<()> {
+    ///
+    /// # Errors
+    /// When `member` in the document is not a list of tables.
+    pub fn add_member(&mut self, member: &MemberLine) -> anyhow::Result<()> {
         let member: DocumentMut = toml::to_string(member)?.parse()?;
         let mut member = member.into_table();
         apart(&mut member);
@@ -82,18 +94,19 @@ impl NextDocument {
     }
 
     /// Sets a key of a member.
-    pub(super) fn set_member(
-        &mut self,
-        id: MemberId,
-        key: &str,
-        item: Item,
-    ) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When the charter does not name the member.
+    pub fn set_member(&mut self, id: MemberId, key: &str, item: Item) -> Result<(), Failure> {
         set(self.member(id)?, key, item);
         Ok(())
     }
 
     /// Adds a feed.
-    pub(super) fn add_feed(&mut self, feed: FeedId, keys: &[(&str, Item)]) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When the charter does not name the feed's member.
+    pub fn add_feed(&mut self, feed: FeedId, keys: &[(&str, Item)]) -> Result<(), Failure> {
         let mut table = Table::new();
         table.insert("number", value(i64::from(feed.number.0)));
         for (key, item) in keys {
@@ -105,12 +118,10 @@ impl NextDocument {
     }
 
     /// Sets a key of a feed, or takes it away.
-    pub(super) fn set_feed(
-        &mut self,
-        feed: FeedId,
-        key: &str,
-        item: Option<Item>,
-    ) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When the charter does not name the feed.
+    pub fn set_feed(&mut self, feed: FeedId, key: &str, item: Option<Item>) -> Result<(), Failure> {
         let table = self.feed(feed)?;
         match item {
             Some(item) => set(table, key, item),
@@ -120,7 +131,10 @@ impl NextDocument {
     }
 
     /// Records that a feed's end is meant to void any later records.
-    pub(super) fn mark_deliberate_end(&mut self, feed: FeedId) -> Result<(), Failure> {
+    ///
+    /// # Errors
+    /// When the charter does not name the feed, or its end.
+    pub fn mark_deliberate_end(&mut self, feed: FeedId) -> Result<(), Failure> {
         let last = self
             .feed(feed)?
             .get_mut("last")
@@ -150,7 +164,7 @@ impl NextDocument {
     }
 
     /// The text.
-    pub(in crate::commands) fn text(mut self) -> String {
+    pub fn text(mut self) -> String {
         // Tables come in the order in which they stand in the document, added ones in their place.
         unplaced(self.0.as_table_mut());
         self.0.to_string()
@@ -158,7 +172,10 @@ impl NextDocument {
 }
 
 /// Whether a feed's end is meant to void any later records.
-pub(super) fn is_deliberate_end(charter: &Charter, feed: FeedId) -> anyhow::Result<bool> {
+///
+/// # Errors
+/// When the charter does not name the feed.
+pub fn is_deliberate_end(charter: &Charter, feed: FeedId) -> anyhow::Result<bool> {
     let mut document = NextDocument(charter.text.parse()?);
     let last = document.feed(feed)?.get("last").and_then(Item::as_value);
     let comment = last.and_then(|last| last.decor().suffix()?.as_str());
@@ -218,7 +235,10 @@ fn unplaced(table: &mut Table) {
 }
 
 /// A quota in the document.
-pub(super) fn quota_item(quota: &QuotaLine) -> Result<Item, Failure> {
+///
+/// # Errors
+/// When the number is too large for TOML.
+pub fn quota_item(quota: &QuotaLine) -> Result<Item, Failure> {
     let flags = i64::try_from(quota.flags).map_err(|_| not("quota", "fewer flags"))?;
     Ok(inline([
         ("flags", flags.into()),
@@ -227,7 +247,10 @@ pub(super) fn quota_item(quota: &QuotaLine) -> Result<Item, Failure> {
 }
 
 /// The end of a feed in the document.
-pub(super) fn last_item(last: Last) -> Result<Item, Failure> {
+///
+/// # Errors
+/// When the number is too large for TOML.
+pub fn last_item(last: LastHead) -> Result<Item, Failure> {
     let sequence = i64::try_from(last.sequence).map_err(|_| not("last", "a sequence number"))?;
     let id = last.id.map(|id| ("id", id.to_string().into()));
     Ok(inline(
@@ -236,7 +259,7 @@ pub(super) fn last_item(last: Last) -> Result<Item, Failure> {
 }
 
 /// A table in one line.
-pub(super) fn inline(keys: impl IntoIterator<Item = (&'static str, Value)>) -> Item {
+pub fn inline(keys: impl IntoIterator<Item = (&'static str, Value)>) -> Item {
     let table: InlineTable = keys.into_iter().collect();
     value(table)
 }
@@ -304,7 +327,7 @@ mod tests {
     fn what_is_added_belongs_to_its_member() {
         let previous = charter(&two());
         let mut next = NextDocument::after(&previous).expect("a document");
-        let last = Last {
+        let last = LastHead {
             sequence: 0,
             id: None,
         };

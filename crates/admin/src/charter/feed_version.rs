@@ -1,19 +1,21 @@
 //! Charter versions that add or retire a single feed.
 
-use interlock_admin::clock::now;
-use interlock_admin::exit::Failure;
 use interlock_record::FeedId;
-use interlock_rules::charter::{Charter, Feed, LastHead, Quota};
+use interlock_rules::charter::{Charter, Feed, Quota};
 use toml_edit::value;
 
-use super::changes::Last;
 use super::edit::{NextDocument, last_item, quota_item};
 use super::member::QuotaLine;
 use super::schedule::earliest_after;
+use crate::clock::now;
+use crate::exit::Failure;
 use crate::times::Moment;
 
 /// The version after `previous` that retires a feed if `feed.last` is set, and otherwise adds it.
-pub(in crate::commands) fn with_feed(
+///
+/// # Errors
+/// When nodes would refuse the version.
+pub fn with_feed(
     previous: &Charter,
     id: FeedId,
     feed: &Feed,
@@ -28,19 +30,8 @@ pub(in crate::commands) fn with_feed(
         value(wanted.max(earliest_after(previous)).to_string()),
     );
 
-    if let Some(LastHead {
-        sequence,
-        id: record,
-    }) = feed.last
-    {
-        next.set_feed(
-            id,
-            "last",
-            Some(last_item(Last {
-                sequence,
-                id: record,
-            })?),
-        )?;
+    if let Some(last) = feed.last {
+        next.set_feed(id, "last", Some(last_item(last)?))?;
     } else {
         let mut keys = vec![("key", value(feed.key.to_string()))];
         if let Some(Quota { flags, window }) = feed.quota {

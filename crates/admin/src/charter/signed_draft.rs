@@ -1,19 +1,21 @@
 //! Finds the version that `charter apply` names, and the signatures that the node has for it.
 
 use anyhow::Context as _;
-use interlock_admin::chain::Chain;
-use interlock_admin::exit::Failure;
 use interlock_client::{Client, Error};
 use interlock_rules::charter::{Charter, CharterSignature};
 
 use super::draft_name::{DraftName, HashPrefix};
 use super::open_drafts::{OpenDraft, OpenDrafts};
-use crate::exit::say;
+use crate::chain::Chain;
+use crate::exit::Failure;
+use crate::wording::Say;
 
 /// A version with all its available signatures, which may be too few.
 #[derive(Debug)]
-pub(super) struct SignedDraft {
+pub struct SignedDraft {
+    /// The version.
     pub charter: Charter,
+    /// The signatures from files and from the node.
     pub signatures: Vec<CharterSignature>,
     /// The member that collects the votes; none if it is not an open draft.
     pub proposer: Option<String>,
@@ -21,11 +23,15 @@ pub(super) struct SignedDraft {
 
 impl SignedDraft {
     /// Adds the node's signatures to those from files.
-    pub(super) async fn collect(
+    ///
+    /// # Errors
+    /// When the node is unavailable, does not know the draft, or lacks its signatures.
+    pub async fn collect(
         node: &Client,
         chain: &Chain,
         name: DraftName,
         from_files: Vec<CharterSignature>,
+        say: Say,
     ) -> anyhow::Result<Self> {
         match name {
             DraftName::Hash(prefix) => {
@@ -39,7 +45,8 @@ impl SignedDraft {
             }
             DraftName::File(charter) => {
                 let listed = OpenDrafts::fetch(node).await;
-                match drafts_if_needed(listed, from_files.len())?.with_document(&charter.text) {
+                match drafts_if_needed(listed, from_files.len(), say)?.with_document(&charter.text)
+                {
                     Some(draft) => Self::published(draft, from_files),
                     None => Ok(Self {
                         charter: *charter,
@@ -98,6 +105,7 @@ impl SignedDraft {
 fn drafts_if_needed(
     listed: Result<OpenDrafts, Error>,
     signature_files: usize,
+    say: Say,
 ) -> Result<OpenDrafts, Failure> {
     match listed {
         Err(error) if signature_files > 0 => {
@@ -116,8 +124,8 @@ mod tests {
 
     #[test]
     fn a_failed_listing_is_an_error_unless_there_are_signature_files() {
-        assert!(drafts_if_needed(Err(Error::InvalidToken), 0).is_err());
-        assert!(drafts_if_needed(Err(Error::InvalidToken), 1).is_ok());
-        assert!(drafts_if_needed(Ok(OpenDrafts::default()), 0).is_ok());
+        assert!(drafts_if_needed(Err(Error::InvalidToken), 0, |_| ()).is_err());
+        assert!(drafts_if_needed(Err(Error::InvalidToken), 1, |_| ()).is_ok());
+        assert!(drafts_if_needed(Ok(OpenDrafts::default()), 0, |_| ()).is_ok());
     }
 }

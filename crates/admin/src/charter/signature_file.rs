@@ -2,13 +2,19 @@
 
 use std::path::Path;
 
-use interlock_admin::exit::Failure;
-use interlock_admin::file::read_text;
 use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
 
-pub(super) const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy with different line endings (CRLF or LF). Sign and apply an exact copy of the draft";
+use crate::exit::Failure;
+use crate::file::read_text;
 
-pub(super) fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
+/// Why a signature of a copy with other line endings does not count.
+pub const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy with different line endings (CRLF or LF). Sign and apply an exact copy of the draft";
+
+/// Reads a file that `charter sign` wrote.
+///
+/// # Errors
+/// When it cannot be read, or is another kind of file.
+pub fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
     let entry: SignatureEntry = serde_json::from_str(&read_text(file)?).map_err(|error| {
         let name = file.display();
         Failure::bad_input(format!(
@@ -19,7 +25,7 @@ pub(super) fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
 }
 
 /// Why a signature counts towards neither quorum of `next`; none if it counts.
-pub(super) fn why_ignored(
+pub fn why_ignored(
     previous: &Charter,
     next: &Charter,
     signature: &CharterSignature,
@@ -42,7 +48,7 @@ pub(super) fn why_ignored(
 }
 
 /// The document as an editor or a mail program of another system would save it.
-pub(super) fn with_swapped_line_endings(document: &str) -> String {
+pub fn with_swapped_line_endings(document: &str) -> String {
     if document.contains("\r\n") {
         document.replace("\r\n", "\n")
     } else {

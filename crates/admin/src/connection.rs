@@ -4,7 +4,8 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use interlock_client::{Error, NodeAddress, Options};
+use interlock_client::{Client, Error, NodeAddress, Options};
+use interlock_node::Config;
 
 use crate::exit::Failure;
 
@@ -52,6 +53,19 @@ pub fn options(address: &NodeAddress, timeout: Duration) -> Result<Options, Fail
         timeout,
         on_warning: None,
     })
+}
+
+/// Connects to the node of this configuration; `None` if it does not run.
+///
+/// # Errors
+/// When the path of its socket is no address.
+pub async fn node_of(config: &Config) -> anyhow::Result<Option<Client>> {
+    const TIMEOUT: Duration = Duration::from_secs(10);
+    let address: NodeAddress = format!("unix:{}", config.api.socket.display()).parse()?;
+    let Ok(options) = options(&address, TIMEOUT) else {
+        return Ok(None);
+    };
+    Ok(Client::connect(&address, options).await.ok())
 }
 
 pub(crate) fn ca_file() -> Option<PathBuf> {

@@ -8,6 +8,7 @@ pub mod manual;
 pub mod samples;
 pub mod service;
 pub mod times;
+pub mod token;
 pub mod wording;
 
 pub mod clock;
@@ -20,3 +21,6 @@ pub mod secret;
 pub mod chain;
 pub mod charter;
 pub mod draft_file;
+
+pub mod doctor;
+pub mod support_bundle;

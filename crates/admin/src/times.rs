@@ -101,6 +101,11 @@ impl fmt::Display for LocalTime {
     }
 }
 
+/// The time in a message of the API, if it is set and in range.
+pub fn time(at: Option<prost_types::Timestamp>) -> Option<LocalTime> {
+    interlock_client::view::time(at).map(LocalTime)
+}
+
 /// The time zone for the times in a message: the terminal's, or UTC for another program.
 pub fn reader_zone() -> TimeZone {
     terminal_zone().cloned().unwrap_or(TimeZone::UTC)

@@ -57,6 +57,11 @@ pub fn short(id: &str) -> String {
     id.chars().take(12).collect()
 }
 
+/// Microseconds as seconds, to a tenth.
+pub fn seconds(micros: u64) -> String {
+    format!("{}.{}", micros / 1_000_000, micros % 1_000_000 / 100_000)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

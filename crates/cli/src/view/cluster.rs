@@ -3,16 +3,12 @@
 use std::fmt;
 
 use interlock_admin::manual;
+use interlock_admin::wording::seconds;
 use interlock_admin::wording::short;
 use interlock_client::view::{ClusterNodeView, ClusterView};
 
 use super::Render;
 use crate::table::Table;
-
-/// Microseconds as seconds, to a tenth.
-pub(crate) fn seconds(micros: u64) -> String {
-    format!("{}.{}", micros / 1_000_000, micros % 1_000_000 / 100_000)
-}
 
 /// The lines that `status` and `cluster status` share.
 pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -5,16 +5,14 @@ use std::cell::Cell;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_node::runtime::service_manager;
-use interlock_node::{Config, FirstSignature, LoadedConfig, StartFailureKind};
+use interlock_node::{Config, LoadedConfig};
+use interlock_node_server::runtime::service_manager;
+use interlock_node_server::{FirstSignature, StartFailureKind};
 use interlock_node_transport::config::{ConfigFile, Environment};
 use interlock_node_transport::connection::Tcp;
-use interlock_node_transport::system::hardening;
-use interlock_node_transport::system::open_files;
 use serde::de::DeserializeOwned;
-use tokio::signal::unix::{SignalKind, signal};
 
-use super::doctor::check_start;
+use super::start_check::check_start;
 use super::{clock, doctor, forks, journal, peers, status, support_bundle};
 use crate::cli::block_on;
 use crate::commands::operator::config_args::ConfigArgs;
@@ -22,6 +20,7 @@ use crate::consent::Consent;
 use crate::exit::say_as_program;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
+use crate::process::{harden, stop_signal};
 
 /// What can be done with a node.
 #[derive(Debug, Subcommand)]
@@ -177,10 +176,16 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
 
         let ended = match start {
             Start::Run { first, .. } => {
-                Box::pin(interlock_node::run(materials, first, Tcp, stop, ready)).await
+                Box::pin(interlock_node_server::run(
+                    materials, first, Tcp, stop, ready,
+                ))
+                .await
             }
             Start::EnterCluster => {
-                Box::pin(interlock_node::cluster::start(materials, stop, ready)).await
+                Box::pin(interlock_node_server::cluster::start(
+                    materials, stop, ready,
+                ))
+                .await
             }
         };
         ended.map_err(|error| match StartFailureKind::of(&error) {
@@ -206,50 +211,6 @@ pub(super) fn materials(config: Config) -> anyhow::Result<LoadedConfig> {
 /// The error of a start that fails until somebody has corrected a file, its owner or its mode.
 pub(super) fn bad_input(error: &anyhow::Error) -> anyhow::Error {
     Failure::bad_input(format!("{error:#}")).into()
-}
-
-/// Keeps what is in memory there, before any key is read, and allows as many open files as possible.
-pub(in crate::commands) fn harden(allow_core_dumps: bool) -> anyhow::Result<()> {
-    hardening::guard_panic_messages();
-    if let Err(error) = open_files::raise_limit() {
-        tracing::warn!(%error, "cannot raise the limit of open files");
-    }
-    if allow_core_dumps {
-        hardening::allow_core_dumps().context("cannot allow core dumps")?;
-        tracing::warn!(
-            "allow_core_dumps is on: identifiers and keys may be written to disk, and be read from this process's memory"
-        );
-    }
-    Ok(())
-}
-
-/// Done once the process is asked to end. SIGHUP does not ask for that: it comes from a terminal
-/// that was closed, or from a script that rotates logs or wants a configuration read again.
-pub(in crate::commands) fn stop_signal() -> std::io::Result<impl Future<Output = ()>> {
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
-    let mut hangup = signal(SignalKind::hangup())?;
-    Ok(async move {
-        loop {
-            tokio::select! {
-                _ = terminate.recv() => return,
-                _ = interrupt.recv() => return,
-                _ = hangup.recv() => {
-                    tracing::info!("SIGHUP: goes on; the configuration is read at a start only");
-                }
-            }
-        }
-    })
-}
-
-/// Has this process go on after SIGHUP, where no runtime takes signals.
-pub(super) fn ignore_hangups() -> std::io::Result<()> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_io()
-        .build()?;
-    let _entered = runtime.enter();
-    // Tokio replaces the system's own reaction for as long as the process runs.
-    signal(SignalKind::hangup()).map(drop)
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::{LocalTime, Moment};
+use interlock_admin::token::is_for_staff;
 use interlock_admin::wording::or_dash;
 use interlock_client::Client;
 use interlock_wire::v1;
@@ -207,11 +208,6 @@ impl Create {
         ));
         Ok(Exit::Done)
     }
-}
-
-/// Whether a person could request or approve a change with this token.
-pub(super) fn is_for_staff(token: &v1::Token) -> bool {
-    !token.backend && (!token.person.is_empty() || token.roles().any(|it| it == v1::Role::Review))
 }
 
 /// The node does not know the provider's accounts, so it cannot check the name itself.

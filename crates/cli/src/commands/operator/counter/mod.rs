@@ -1,6 +1,7 @@
 //! `interlock counter`: set up, run and examine a counter.
 
 mod confirm;
+mod doctor;
 mod report;
 mod run;
 mod setup;
@@ -12,7 +13,6 @@ use interlock_admin::exit::Exit;
 use interlock_counter::{Config, Options, StoreError};
 use interlock_node_transport::config::{ConfigFile, DEFAULT_COUNTER_PATH};
 
-use super::doctor::CounterDoctor;
 use super::node::{bad_input, warn_of_misspelled_variables};
 use crate::cli::block_on;
 use crate::output::Output;
@@ -22,7 +22,7 @@ pub(crate) enum CounterCommand {
     Key(setup::Key),
     Init(setup::Init),
     Run(run::Run),
-    Doctor(CounterDoctor),
+    Doctor(doctor::CounterDoctor),
     Confirm(confirm::Confirm),
     Report(report::Report),
 }

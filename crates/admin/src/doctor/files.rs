@@ -5,9 +5,6 @@ use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use interlock_admin::chain::CharterFile;
-use interlock_admin::wording::quoted;
-use interlock_admin::{manual, service};
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
@@ -20,6 +17,9 @@ use super::finding::{Finding, see};
 use super::signer;
 use super::site::{Site, paths};
 use super::users::{ROOT, Users, as_user};
+use crate::chain::CharterFile;
+use crate::wording::quoted;
+use crate::{manual, service};
 
 /// Reads the configuration; none: there is none to go on with.
 pub(super) fn load(path: &Path, findings: &mut Vec<Finding>) -> Option<Config> {

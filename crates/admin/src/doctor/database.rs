@@ -1,10 +1,10 @@
 //! The findings about PostgreSQL that clusters and counters share.
 
-use interlock_admin::manual;
 use interlock_i18n::msg;
-use interlock_node::cluster::DatabaseChecks;
+use interlock_node_server::cluster::DatabaseChecks;
 
 use super::finding::{Finding, see};
+use crate::manual;
 
 /// Each commit leaves an old row version, and this many make a statement several times slower.
 const MAX_SNAPSHOT_AGE: u64 = 10_000;

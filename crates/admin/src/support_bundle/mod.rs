@@ -1,86 +1,105 @@
-//! `interlock node support-bundle`: what somebody needs who helps with a node, and nothing that is secret.
+//! What somebody needs who helps with a node, and nothing that is secret.
 
 mod log;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::io::{Read as _, Write as _};
+use std::fs::File;
+use std::io::{self, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
-use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use interlock_admin::clock::now;
-use interlock_admin::exit::Exit;
-use interlock_admin::refusal::with_advice;
-use interlock_admin::secret::create_private_file;
-use interlock_admin::service;
-use interlock_admin::wording::{counted, printable, short};
 use interlock_client::Client;
 use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_node_transport::config::{ConfigFile, Environment};
-use interlock_record::{Span, Time};
-use interlock_wire::v1;
-use serde::Serialize;
+use interlock_record::Span;
+use interlock_wire::{timestamp, v1};
 use serde_json::Value;
 
-use super::doctor::examine;
-use super::membership::node_of;
-use crate::exit::say;
-use crate::output::Output;
-use crate::view::{time, timestamp};
+use crate::clock::now;
+use crate::connection::node_of;
+use crate::doctor::examine;
+use crate::refusal::with_advice;
+use crate::times::time;
+use crate::wording::{printable, short};
 
 /// How long the metrics may take.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Collect a node's diagnostics in one file for support.
-///
-/// The bundle contains findings, status, peers, journal, metrics and log, and lists anything that
-/// could not be collected. Run it as root: the service user is not allowed to read the log.
-///
-/// The bundle contains no keys, tokens, borrower identifiers or full tags. It does contain member
-/// names and addresses. Review it before sending: it is a .tar.gz of text files.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example:
-  sudo interlock node support-bundle
-  sudo interlock node support-bundle --config acme/node.toml --since 7d")]
-pub(crate) struct SupportBundle {
-    /// The node's configuration file.
-    #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
-    config: PathBuf,
-    /// How much journal and log history to include.
-    #[arg(long, value_name = "DURATION", default_value = "1d")]
-    since: Span,
-    /// The systemd unit that runs the node. Default: detected automatically.
-    #[arg(long, value_name = "UNIT")]
-    unit: Option<String>,
-    /// Output file; must not exist. Default: interlock-support-TIME.tar.gz in the current
-    /// directory.
-    #[arg(long, value_name = "FILE")]
-    out: Option<PathBuf>,
-}
-
-#[derive(Debug, Serialize)]
-struct Written {
-    file: PathBuf,
-    parts: Vec<&'static str>,
-    /// Why a part is not there, by its name.
-    missing: BTreeMap<&'static str, String>,
-}
-
 /// The parts of a bundle, each a text file.
-#[derive(Default)]
-struct Parts {
+#[derive(Debug, Default)]
+pub struct Bundle {
     texts: Vec<(&'static str, String)>,
-    missing: BTreeMap<&'static str, String>,
+    /// Why a part is not there, by its name.
+    pub missing: BTreeMap<&'static str, String>,
 }
 
-impl Parts {
+impl Bundle {
+    /// Collects the parts for the node configured at `path`, with its journal and log of the last
+    /// `since`. `unit` is its systemd unit, if known, and `version` that of this program.
+    ///
+    /// # Errors
+    /// When the path of the node's socket is no address.
+    pub async fn gather(
+        path: &Path,
+        unit: Option<String>,
+        since: Span,
+        version: &str,
+    ) -> anyhow::Result<Self> {
+        let config = Config::load(path);
+        let mut bundle = Self::default();
+        bundle.add("findings.txt", findings(path).await);
+        bundle.add("system.txt", Ok(system(version)));
+        bundle.add("log.txt", log::log(unit, config.as_ref().ok(), since).await);
+        if let Ok(config) = config {
+            bundle.add("configuration.toml", configuration(path));
+            match node_of(&config).await? {
+                Some(node) => {
+                    bundle.add("status.json", status(&node).await);
+                    bundle.add("peers.json", peers(&node).await);
+                    bundle.add("journal.txt", journal(&node, since).await);
+                }
+                None => bundle.add("status.json", Err(anyhow!("no node answers here"))),
+            }
+            if let Some(metrics) = &config.metrics {
+                bundle.add("metrics.txt", metrics_at(metrics.listen));
+            }
+        }
+        Ok(bundle)
+    }
+
+    /// The names of the parts that were collected.
+    pub fn parts(&self) -> Vec<&'static str> {
+        let names = self.texts.iter().map(|(name, _)| *name);
+        names
+            .filter(|name| !self.missing.contains_key(name))
+            .collect()
+    }
+
+    /// Writes it as a .tar.gz.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub fn write(&self, file: File) -> io::Result<()> {
+        let mut archive = tar::Builder::new(GzEncoder::new(file, Compression::default()));
+        for (name, text) in &self.texts {
+            let mut header = tar::Header::new_gnu();
+            header.set_size(text.len() as u64);
+            header.set_mode(0o600);
+            archive.append_data(
+                &mut header,
+                format!("interlock-support/{name}"),
+                text.as_bytes(),
+            )?;
+        }
+        archive.into_inner()?.finish()?.sync_all()
+    }
+
     fn add(&mut self, name: &'static str, text: anyhow::Result<String>) {
         // What is missing says something too.
         let text = text.unwrap_or_else(|error| {
@@ -91,76 +110,6 @@ impl Parts {
         });
         self.texts.push((name, text));
     }
-}
-
-impl SupportBundle {
-    pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let out = self.out.unwrap_or_else(|| file_name(now()));
-        let file = create_private_file(&out)?;
-
-        let config = Config::load(&self.config);
-        let mut parts = Parts::default();
-        parts.add("findings.txt", findings(&self.config).await);
-        parts.add("system.txt", Ok(system()));
-        parts.add(
-            "log.txt",
-            log::log(self.unit, config.as_ref().ok(), self.since).await,
-        );
-        if let Ok(config) = config {
-            parts.add("configuration.toml", configuration(&self.config));
-            match node_of(&config).await? {
-                Some(node) => {
-                    parts.add("status.json", status(&node).await);
-                    parts.add("peers.json", peers(&node).await);
-                    parts.add("journal.txt", journal(&node, self.since).await);
-                }
-                None => parts.add("status.json", Err(anyhow!("no node answers here"))),
-            }
-            if let Some(metrics) = &config.metrics {
-                parts.add("metrics.txt", metrics_at(metrics.listen));
-            }
-        }
-
-        let mut archive = tar::Builder::new(GzEncoder::new(file, Compression::default()));
-        for (name, text) in &parts.texts {
-            let mut header = tar::Header::new_gnu();
-            header.set_size(text.len() as u64);
-            header.set_mode(0o600);
-            archive.append_data(
-                &mut header,
-                format!("interlock-support/{name}"),
-                text.as_bytes(),
-            )?;
-        }
-        archive.into_inner()?.finish()?.sync_all()?;
-
-        for (name, why) in &parts.missing {
-            say(&format!("{name} is missing: {why}"));
-        }
-        let Parts { texts, missing } = parts;
-        let names = texts.iter().map(|(name, _)| *name);
-        let names = names.filter(|name| !missing.contains_key(name)).collect();
-        output.result(&Written {
-            file: out,
-            parts: names,
-            missing,
-        })?;
-        Ok(Exit::Done)
-    }
-}
-
-/// The file's name at this time: an earlier one stays.
-fn file_name(now: Time) -> PathBuf {
-    let time: String = now
-        .to_string()
-        .chars()
-        .filter(char::is_ascii_alphanumeric)
-        .collect();
-    format!(
-        "interlock-support-{}Z.tar.gz",
-        &time[.."20261224T103000".len()]
-    )
-    .into()
 }
 
 async fn findings(config: &Path) -> anyhow::Result<String> {
@@ -192,8 +141,8 @@ fn configuration(path: &Path) -> anyhow::Result<String> {
     Ok(toml::to_string(&settings)?)
 }
 
-fn system() -> String {
-    let mut text = format!("interlock {}\n", crate::version::LONG);
+fn system(version: &str) -> String {
+    let mut text = format!("interlock {version}\n");
     for file in [
         "/proc/version",
         "/proc/loadavg",
@@ -303,15 +252,4 @@ fn metrics_at(listen: SocketAddr) -> anyhow::Result<String> {
         .split_once("\r\n\r\n")
         .context("the response is not HTTP")?;
     Ok(metrics.to_owned())
-}
-
-impl std::fmt::Display for Written {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let parts = counted(self.parts.len() as u64, "text file");
-        write!(
-            f,
-            "{} has {parts}: look through it before you send it",
-            self.file.display()
-        )
-    }
 }

@@ -2,9 +2,6 @@
 
 use std::fmt::Write as _;
 
-use interlock_admin::manual::Section;
-use interlock_admin::times::reader_zone;
-use interlock_admin::wording::printable;
 use interlock_client::Remark;
 use interlock_i18n::{Language, Message, msg};
 use interlock_node::protection;
@@ -12,7 +9,9 @@ use interlock_wire::v1;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::table::padded;
+use crate::manual::Section;
+use crate::times::reader_zone;
+use crate::wording::printable;
 
 /// Width of the column that shows the state.
 const STATE_WIDTH: usize = 7;
@@ -20,7 +19,8 @@ const STATE_WIDTH: usize = 7;
 /// How it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub(in crate::commands::operator) enum State {
+pub enum State {
+    /// Nothing has to be done.
     Good,
     /// The node works, and somebody should look at it.
     Warning,
@@ -39,9 +39,10 @@ pub(super) fn see(section: Section) -> Message {
 
 /// What was found.
 #[derive(Debug, Clone)]
-pub(in crate::commands::operator) struct Finding {
+pub struct Finding {
     /// A stable name, for scripts.
     pub check: &'static str,
+    /// How serious it is.
     pub state: State,
     /// Whether the check could not be run.
     pub is_skipped: bool,
@@ -61,7 +62,7 @@ pub(in crate::commands::operator) struct Finding {
 
 /// A finding as JSON.
 #[derive(Debug, Serialize)]
-pub(super) struct FindingView {
+pub struct FindingView {
     check: &'static str,
     state: State,
     what: String,
@@ -136,7 +137,8 @@ impl Finding {
         }
     }
 
-    pub(super) fn view(&self, language: Language) -> FindingView {
+    /// The finding as JSON.
+    pub fn view(&self, language: Language) -> FindingView {
         FindingView {
             check: self.check,
             state: self.state,
@@ -149,13 +151,13 @@ impl Finding {
     }
 
     /// The finding as it may leave the lender.
-    pub(in crate::commands::operator) fn redact(mut self) -> Self {
+    pub(crate) fn redact(mut self) -> Self {
         self.what = self.redacted.take().unwrap_or(self.what);
         self
     }
 
     /// One line where all is well, else several.
-    pub(in crate::commands::operator) fn text(&self, language: Language) -> String {
+    pub fn text(&self, language: Language) -> String {
         let FindingView {
             state,
             what,
@@ -188,7 +190,9 @@ impl Finding {
             (msg!(doctor_label_fix), fix),
         ];
 
-        let mut text = padded(&state.text(language), STATE_WIDTH) + &printable(&what);
+        let state = state.text(language);
+        let blanks = " ".repeat(STATE_WIDTH.saturating_sub(state.width()));
+        let mut text = format!("{state}{blanks}{}", printable(&what));
         // The console, the alerts and the troubleshooting guide name these conditions by their codes.
         if self.state != State::Good && protection::codes().any(|code| code == self.check) {
             let _ = write!(text, " [{}]", self.check);

@@ -1,9 +1,7 @@
-//! `--production`: what a node lacks that no default can supply, and the safeguards that it has turned off.
+//! What a node lacks that no default can supply, and the safeguards that it has turned off.
 
 use std::path::Path;
 
-use interlock_admin::chain::Chain;
-use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::Config;
 use interlock_node::config::RequiredField;
@@ -11,7 +9,10 @@ use interlock_node::config::RequiredField;
 use super::finding::{Finding, State};
 use super::site::Site;
 use super::users::Users;
-use crate::commands::operator::membership::{check_system, node_of};
+use crate::chain::Chain;
+use crate::connection::node_of;
+use crate::service::check_system;
+use crate::wording::quoted;
 
 /// A key of `node.toml` that matters in production.
 struct Setting {
@@ -107,7 +108,10 @@ const SAFEGUARDS: &[Setting] = &[
 const REQUIRED_CHECKS: [&str; 2] = ["GOVERNANCE_KEY", "BORROWER_CONTACT"];
 
 /// Adds to the findings of the ordinary checks.
-pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::Result<()> {
+///
+/// # Errors
+/// When this system cannot run a production node.
+pub async fn examine_production(path: &Path, findings: &mut Vec<Finding>) -> anyhow::Result<()> {
     check_system(std::env::consts::OS)?;
     // The ordinary checks have already reported an invalid configuration.
     let Ok(config) = Config::load(path) else {

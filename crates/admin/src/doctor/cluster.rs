@@ -3,17 +3,16 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use interlock_admin::manual;
-use interlock_admin::wording::quoted;
 use interlock_client::view::ClusterView;
 use interlock_i18n::{Message, msg};
-use interlock_node::cluster::{self, MembershipState};
+use interlock_node_server::cluster::{self, MembershipState};
 use interlock_wire::v1;
 
 use super::database::{Database, check_settings};
 use super::finding::{Finding, State, see};
 use super::site::Site;
-use crate::view::seconds;
+use crate::manual;
+use crate::wording::{quoted, seconds};
 
 /// The alert `InterlockClusterLagging` has the same limit.
 const MAX_LAG_MICROS: u64 = 5_000_000;

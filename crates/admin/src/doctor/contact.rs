@@ -1,12 +1,12 @@
 //! Whether notices tell borrowers how to reach this member.
 
-use interlock_admin::chain::Chain;
-use interlock_admin::wording::quoted;
 use interlock_i18n::msg;
 use interlock_rules::charter::BORROWER_CONTACT_RULES;
 
 use super::finding::Finding;
 use super::site::Site;
+use crate::chain::Chain;
+use crate::wording::quoted;
 
 pub(super) fn check(chain: &Chain, site: &Site<'_>, findings: &mut Vec<Finding>) {
     if site.config.borrower_contact.is_some() {

@@ -1,15 +1,15 @@
 //! How a node shares applications and loans, and whether its counter works.
 
-use interlock_admin::chain::Chain;
-use interlock_admin::clock::now;
-use interlock_admin::manual;
-use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
 use super::files;
 use super::finding::{Finding, see};
 use super::site::Site;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::wording::quoted;
 
 /// With fewer groups, a count can show which lender a borrower has applied to.
 const MIN_GROUPS: u32 = 5;

@@ -5,11 +5,11 @@ use std::io::{self, ErrorKind};
 use std::net::{TcpListener, ToSocketAddrs as _};
 use std::path::Path;
 
-use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 
 use super::finding::Finding;
 use super::site::Site;
+use crate::wording::quoted;
 
 /// Sockets that listen, in `/proc/net/tcp`.
 const LISTENS: &str = "0A";

@@ -1,12 +1,12 @@
 //! What callers of the API depend on: its certificate, and the identity provider.
 
-use interlock_admin::manual;
-use interlock_admin::wording::quoted;
 use interlock_i18n::msg;
-use interlock_node::certificate_hosts;
+use interlock_node_server::certificate_hosts;
 
 use super::finding::{Finding, State, see};
 use super::site::Site;
+use crate::manual;
+use crate::wording::quoted;
 
 /// Must follow the checks of the files and of the certificate's expiry.
 pub(super) async fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {

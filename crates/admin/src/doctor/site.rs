@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use interlock_admin::service;
-use interlock_admin::wording::quoted;
 use interlock_files::directory_of;
 use interlock_node::Config;
 
 use super::users::Users;
+use crate::service;
+use crate::wording::quoted;
 
 /// It is there where systemd runs.
 const SYSTEMD: &str = "/run/systemd/system";

@@ -6,7 +6,6 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::readiness::disk_space::{DiskSpace, DiskState};
 use interlock_node_transport::system::open_files::{ENOUGH_OPEN_FILES, most_open_files};
@@ -15,6 +14,7 @@ use super::files::has_wrong_owner;
 use super::finding::Finding;
 use super::site::Site;
 use super::users::ROOT;
+use crate::wording::quoted;
 
 /// How often the disk is asked to keep something.
 const SYNCS: usize = 21;

@@ -5,8 +5,6 @@ use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use interlock_admin::service;
-use interlock_admin::wording::quoted;
 use interlock_files::directory_of;
 use interlock_i18n::{Message, msg};
 use interlock_node::config::FileUse;
@@ -14,6 +12,8 @@ use interlock_node::config::FileUse;
 use super::finding::Finding;
 use super::site::{Site, paths};
 use super::users::{Account, ROOT};
+use crate::service;
+use crate::wording::quoted;
 
 const ENTER: u32 = 1;
 const READ: u32 = 4;

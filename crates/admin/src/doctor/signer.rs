@@ -1,11 +1,11 @@
 //! Whether the feed key can be used. A running node reports that itself.
 
-use interlock_admin::manual;
 use interlock_i18n::{Message, msg};
 
 use super::files::source;
 use super::finding::{Finding, see};
 use super::site::Site;
+use crate::manual;
 
 /// Checks the signer of a stopped node. A signer may serve only one connection, so it is not asked
 /// while the node is running.

@@ -1,15 +1,15 @@
 //! Whether the charter, the other members and the counter's instances agree with this node.
 
-use interlock_admin::chain::Chain;
-use interlock_admin::clock::now;
-use interlock_admin::manual;
-use interlock_admin::times::LocalTime;
 use interlock_i18n::{Message, msg};
 use interlock_rules::charter::CounterTerms;
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::Site;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::times::LocalTime;
 
 pub(super) fn check(
     chain: &Chain,

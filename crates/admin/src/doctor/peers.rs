@@ -1,12 +1,12 @@
 //! Whom the node reaches, and who reaches it.
 
-use interlock_admin::manual;
 use interlock_client::view::{AbsenceView, MAX_NAMED_MEMBERS};
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
+use crate::manual;
 
 pub(super) fn check(
     site: &Site<'_>,

@@ -1,10 +1,6 @@
 //! Whether arrears are reported often enough, whether disputes keep reports from counting, and whether
 //! the policy allows `renew_every`.
 
-use interlock_admin::chain::Chain;
-use interlock_admin::clock::now;
-use interlock_admin::manual;
-use interlock_admin::wording::{printable, quoted};
 use interlock_client::Client;
 use interlock_engine::local::LoanSettings;
 use interlock_i18n::{Message, msg};
@@ -13,7 +9,11 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::Site;
-use crate::view::time;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::times::time;
+use crate::wording::{printable, quoted};
 
 /// How often the node is asked for the result of its scan. Each call waits up to three seconds.
 const MAX_POLLS: usize = 10;

@@ -1,9 +1,6 @@
 //! Shows the node's list of what leaves its lender unprotected, with the details that an operator needs.
 //! Whether a condition holds is decided by `interlock_node::protection`, not here.
 
-use interlock_admin::chain::Chain;
-use interlock_admin::clock::now;
-use interlock_admin::manual;
 use interlock_client::Client;
 use interlock_i18n::{Message, msg};
 use interlock_node::protection::{self, stacking_gap};
@@ -13,7 +10,10 @@ use interlock_wire::v1;
 use super::finding::{Finding, State, see};
 use super::site::Site;
 use super::{counter, expiry, loans};
-use crate::view::time;
+use crate::chain::Chain;
+use crate::clock::now;
+use crate::manual;
+use crate::times::time;
 
 /// What the other checks have already read from the node.
 pub(super) struct Details<'a> {

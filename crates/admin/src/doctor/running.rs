@@ -1,8 +1,5 @@
 //! The node itself: whether it runs and signs, and what it says is wrong.
 
-use interlock_admin::manual;
-use interlock_admin::times::LocalTime;
-use interlock_admin::wording::quoted;
 use interlock_client::view::{LossView, ReadinessView};
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
@@ -11,7 +8,9 @@ use super::clock::{self, ClockOwner};
 use super::finding::{Finding, State, see};
 use super::signer;
 use super::site::Site;
-use crate::view::time;
+use crate::manual;
+use crate::times::{LocalTime, time};
+use crate::wording::quoted;
 
 /// The node does not run: how to start it.
 pub(super) fn not_running(site: &Site<'_>, findings: &mut Vec<Finding>) {

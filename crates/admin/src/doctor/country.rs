@@ -1,11 +1,11 @@
 //! Whether `country` still fits the stored data.
 
-use interlock_admin::wording::quoted;
 use interlock_i18n::msg;
 use interlock_record::Country;
 
 use super::finding::Finding;
 use super::site::Site;
+use crate::wording::quoted;
 
 pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
     let config = site.config;

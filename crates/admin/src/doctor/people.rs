@@ -3,9 +3,9 @@
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
 
-use super::super::token::is_for_staff;
 use super::finding::Finding;
 use super::site::Site;
+use crate::token::is_for_staff;
 
 pub(super) fn check(site: &Site<'_>, tokens: &[v1::Token], findings: &mut Vec<Finding>) {
     if site.config.sso.is_none() || !site.config.local.four_eyes() {

@@ -1,11 +1,11 @@
 //! Whether the look-up log is kept long enough.
 
-use interlock_admin::wording::quoted;
 use interlock_i18n::msg;
 use interlock_record::Span;
 
 use super::finding::Finding;
 use super::site::Site;
+use crate::wording::quoted;
 
 /// Any six consecutive months (People's Bank of China decree 3 of 2025, article 30).
 const MIN_KEEP: Span = Span::from_days(184);

@@ -3,10 +3,6 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use interlock_admin::clock::now;
-use interlock_admin::manual;
-use interlock_admin::times::LocalTime;
-use interlock_admin::wording::quoted;
 use interlock_i18n::{Message, msg};
 use interlock_node::certificate_end;
 use interlock_node::protection::expiry_notice;
@@ -15,7 +11,10 @@ use interlock_wire::v1;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
-use crate::view::time;
+use crate::clock::now;
+use crate::manual;
+use crate::times::{LocalTime, time};
+use crate::wording::quoted;
 
 const DAY: i64 = Span::from_days(1).micros();
 

@@ -1,13 +1,10 @@
-//! `interlock counter doctor`.
+//! A counter: its configuration, its database, and whether this instance listens.
 
+use std::path::Path;
 use std::time::Duration;
 
-use clap::Args;
-use interlock_admin::exit::Exit;
-use interlock_admin::manual;
-use interlock_admin::wording::quoted;
-use interlock_counter::{Health, Limits};
-use interlock_i18n::{Language, Message, msg};
+use interlock_counter::{Config, Health, Limits, Options};
+use interlock_i18n::{Message, msg};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
@@ -15,71 +12,51 @@ use super::counter::{budget, groups, old_policy};
 use super::database::Database;
 use super::files::source;
 use super::finding::{Finding, see};
-use crate::commands::operator::counter::CounterArgs;
-use crate::language;
-use crate::output::Output;
+use crate::manual;
+use crate::wording::quoted;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The counter's alert on budgets has the same threshold.
 const BUDGET_WARNING_PERCENT: u64 = 80;
 
-/// Diagnose a counter: what is wrong, why it matters, and how to fix it.
-///
-/// Checks the configuration, the database and its replication, the policy, the members' budgets, and
-/// whether this instance is listening. Exits with code 1 if it finds a problem. It changes nothing.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example:
-  sudo -u interlock interlock counter doctor")]
-pub(crate) struct CounterDoctor {
-    #[command(flatten)]
-    counter: CounterArgs,
-    /// Language of the findings. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
-    lang: Option<Language>,
-}
-
-impl CounterDoctor {
-    pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        super::print(&self.examine().await, None, self.lang, output)
-    }
-
-    async fn examine(&self) -> Vec<Finding> {
-        let path = &self.counter.config;
-        let wrong = |check, what, fix| Finding::wrong(check, what, msg!(doctor_instance_why), fix);
-        let start = Message::verbatim(format!("interlock counter run --config {}", quoted(path)));
-        let (config, options) = match self.counter.open() {
-            Ok(opened) => opened,
-            Err(error) => {
-                let what = msg!(doctor_config_invalid, config = source(path));
-                return vec![
-                    wrong("CONFIGURATION", what, see(manual::COUNTER_SETTINGS)).saying(&error),
-                ];
-            }
-        };
-        let mut findings = vec![Finding::good(
-            "CONFIGURATION",
-            msg!(doctor_config_valid, config = source(path)),
-        )];
-        match options.health().await {
-            Ok(health) => check_health(&health, &options.limits, &mut findings),
-            Err(error) => {
-                let fix = see(manual::COUNTER_OUTAGES);
-                findings.push(
-                    wrong("COUNTER_DATABASE", msg!(doctor_instance_database), fix).saying(&error),
-                );
-            }
+/// Checks a counter. `opened` is the result of reading its configuration at `path`.
+pub async fn examine_counter(
+    path: &Path,
+    opened: anyhow::Result<(Config, Options)>,
+) -> Vec<Finding> {
+    let wrong = |check, what, fix| Finding::wrong(check, what, msg!(doctor_instance_why), fix);
+    let start = Message::verbatim(format!("interlock counter run --config {}", quoted(path)));
+    let (config, options) = match opened {
+        Ok(opened) => opened,
+        Err(error) => {
+            let what = msg!(doctor_config_invalid, config = source(path));
+            return vec![
+                wrong("CONFIGURATION", what, see(manual::COUNTER_SETTINGS)).saying(&error),
+            ];
         }
-        let address = config.listen;
-        findings.push(
-            match timeout(CONNECT_TIMEOUT, TcpStream::connect(&address)).await {
-                Ok(Ok(_)) => Finding::good("RUNNING", msg!(doctor_instance_running, address)),
-                _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), start),
-            },
-        );
-        findings
+    };
+    let mut findings = vec![Finding::good(
+        "CONFIGURATION",
+        msg!(doctor_config_valid, config = source(path)),
+    )];
+    match options.health().await {
+        Ok(health) => check_health(&health, &options.limits, &mut findings),
+        Err(error) => {
+            let fix = see(manual::COUNTER_OUTAGES);
+            findings.push(
+                wrong("COUNTER_DATABASE", msg!(doctor_instance_database), fix).saying(&error),
+            );
+        }
     }
+    let address = config.listen;
+    findings.push(
+        match timeout(CONNECT_TIMEOUT, TcpStream::connect(&address)).await {
+            Ok(Ok(_)) => Finding::good("RUNNING", msg!(doctor_instance_running, address)),
+            _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), start),
+        },
+    );
+    findings
 }
 
 fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {

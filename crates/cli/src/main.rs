@@ -11,10 +11,13 @@ mod client;
 mod commands;
 
 mod consent;
+mod event_file;
 mod founding;
 mod gain;
+mod import;
 mod passphrase;
 mod private_file;
+mod process;
 mod screen;
 mod table;
 mod term;

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{CureKind, FeedNumber, Measure, MemberId, Position, Time};
+use interlock_record::{BadId, CureKind, FeedNumber, Measure, MemberId, Position, Time};
 use interlock_rules::evidence::{Cure, Evidence, Flag, Origin};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 
-use crate::events::{FlagContent, Op};
+use crate::events::{Event, Events, FlagContent, Op};
 use crate::plain;
 
 /// A member that copies another: what it flags after the other has is derived from the other's flag.
@@ -64,6 +64,25 @@ impl LogEvidence {
             copies,
             ..Self::default()
         }
+    }
+
+    /// What a file's events say, where these members copy.
+    ///
+    /// # Errors
+    /// If an issuer's name is not a valid member id.
+    pub fn of_events(events: &Events, copies: Vec<Copying>) -> Result<Self, BadId> {
+        let mut ordered: Vec<(MemberId, &Event)> = Vec::new();
+        for (issuer, events) in events {
+            let issuer = issuer.parse()?;
+            ordered.extend(events.iter().map(|event| (issuer, event)));
+        }
+        ordered.sort_by_key(|(issuer, event)| (event.at, *issuer, event.line));
+
+        let mut evidence = Self::with_copies(copies);
+        for (issuer, event) in ordered {
+            evidence.event(event.at, issuer, event.op, &event.subject, event.said);
+        }
+        Ok(evidence)
     }
 
     /// Adds what happened next: events come in order of time and, at one instant, of members.

@@ -11,12 +11,13 @@ use interlock_node::custody::file_lock::KeyLock;
 use interlock_node::custody::guard::Guard;
 use interlock_node::custody::last_signed::{LastSigned, LastSignedError};
 use interlock_node::custody::serve;
+use interlock_node_transport::system::private_socket;
 use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, SigningKey};
 
-use super::node::ignore_hangups;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 use crate::passphrase::{PassphraseArgs, read_seed};
+use crate::process::ignore_hangups;
 
 /// Run a separate process that holds a node's key and signs for it.
 ///
@@ -102,7 +103,7 @@ impl Signer {
         let guard =
             Guard::new(key, self.consortium, self.feed, last).signing_again(self.sign_again);
         if let Some(path) = self.socket {
-            let listener = serve::bind(&path)?;
+            let listener = private_socket::bind(&path)?;
             tracing::info!(feed = %self.feed, %public_key, socket = %path.display(), "signs");
             serve::serve(guard, &listener).context("the socket failed")?;
         } else {

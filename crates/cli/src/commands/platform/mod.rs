@@ -8,7 +8,6 @@ mod demo;
 mod dev;
 mod dispute;
 mod flag;
-pub(super) mod import;
 mod loan;
 mod local_counter;
 mod local_runtime;
@@ -19,6 +18,7 @@ use clap::Subcommand;
 use interlock_admin::exit::Exit;
 
 use crate::cli::block_on;
+use crate::import::history::ImportsCommand;
 use crate::output::Output;
 
 /// Commands of platforms, in the order of `interlock --help`.
@@ -44,7 +44,7 @@ pub(crate) enum PlatformCommand {
     Customers(customers::CustomersCommand),
     /// List the imports of files, or undo one.
     #[command(subcommand)]
-    Imports(import::history::ImportsCommand),
+    Imports(ImportsCommand),
     Watch(watch::Watch),
 }
 

@@ -11,17 +11,17 @@ use interlock_admin::file::read_text;
 use interlock_client::NodeAddress;
 use interlock_console::{Config, Error, Transport};
 use interlock_i18n::Language;
-use interlock_node::runtime::service_manager;
+use interlock_node_server::runtime::service_manager;
 use interlock_oidc::{Provider, RelyingParty};
 use interlock_outbound::Proxy;
 use interlock_record::Span;
 use serde::Serialize;
 
 use crate::client::{NODE_OPTION, connect_anonymously, duration};
-use crate::commands::operator::node::{harden, stop_signal};
 use crate::language;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
+use crate::process::{harden, stop_signal};
 
 /// Serve the web console for staff, until SIGTERM or Ctrl-C.
 ///

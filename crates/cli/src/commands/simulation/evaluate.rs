@@ -15,8 +15,7 @@ use interlock_tables::Zone;
 use serde::Serialize;
 
 use crate::commands::simulation::policy::schedule;
-use crate::commands::simulation::replay::events::{SaidArgs, read_and_tell};
-use crate::commands::simulation::replay::log_evidence;
+use crate::event_file::{SaidArgs, read_and_tell};
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
@@ -116,7 +115,7 @@ impl Evaluate {
             return Err(Failure::usage(message).into());
         }
 
-        let told = log_evidence::log_evidence(&events, self.derived.clone())?;
+        let told = LogEvidence::of_events(&events, self.derived.clone())?;
         if let Counts {
             idle: idle @ 1..,
             withdrawals,

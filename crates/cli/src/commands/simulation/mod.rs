@@ -1,10 +1,9 @@
 //! Policies, events and the protocol, tried without real borrowers.
 
-pub(super) mod replay;
-
 mod evaluate;
 mod events;
-pub(super) mod policy;
+mod policy;
+mod replay;
 mod sim;
 
 use clap::Subcommand;

@@ -4,17 +4,18 @@ use anyhow::Context as _;
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_counter::Counter;
-use interlock_node::StartFailureKind;
-use interlock_node::runtime::service_manager;
+use interlock_node_server::StartFailureKind;
+use interlock_node_server::runtime::service_manager;
 use interlock_node_transport::config::Environment;
 use interlock_rules::charter::BadCharter;
 
 use super::CounterArgs;
 use crate::cli::block_on;
-use crate::commands::operator::node::{bad_input, harden, stop_signal};
+use crate::commands::operator::node::bad_input;
 use crate::exit::say;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
+use crate::process::{harden, stop_signal};
 
 /// Run an instance of the counter until SIGTERM or Ctrl-C.
 ///

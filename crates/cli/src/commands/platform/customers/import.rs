@@ -10,9 +10,9 @@ use interlock_import::customers::{Changes, CustomerList, Others, Plan};
 use interlock_import::{Kind, Map};
 use serde::Serialize;
 
-use super::super::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::client::NodeArgs;
 use crate::exit::say;
+use crate::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
 use crate::output::Output;
 
 /// Import this platform's customer list.

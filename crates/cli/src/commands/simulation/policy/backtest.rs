@@ -28,9 +28,9 @@ use serde::Serialize;
 
 use self::maps::{ListFile, MapArgs};
 use super::eval::{read_policy, schedule};
-use crate::commands::platform::import::remarks;
 use crate::exit::say;
 use crate::gain::laid_out;
+use crate::import::remarks;
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;

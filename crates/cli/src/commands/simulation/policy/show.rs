@@ -2,17 +2,11 @@
 
 use clap::{Args, ValueEnum};
 use interlock_admin::exit::Exit;
+use interlock_admin::samples;
 use serde::Serialize;
-use toml_edit::DocumentMut;
 
 use crate::output::Output;
 use crate::table::Table;
-
-/// Replaces a sample's own introduction, which may describe its activity rules.
-const FLAGS_ONLY_INTRODUCTION: &str = "\
-# A policy for a consortium without a counter: how much the members' flags on a borrower weigh together, and which measure
-# that triggers at all of them. It has no rules on applications and loans, which only a counter can count.
-";
 
 /// Print a sample policy, or list the samples.
 #[derive(Debug, Args)]
@@ -32,7 +26,7 @@ pub(crate) struct Show {
 
 /// A policy that the program carries with it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(in crate::commands) enum Sample {
+pub(in crate::commands::simulation) enum Sample {
     /// measures apply at once; only CLOSE waits for a person at each member
     Automatic,
     /// the same, but whatever takes all credit away waits for a person at each member
@@ -52,23 +46,13 @@ struct Listed {
 }
 
 impl Sample {
-    pub(in crate::commands) const fn text(self) -> &'static str {
+    pub(in crate::commands::simulation) const fn text(self) -> &'static str {
         match self {
-            Self::Automatic => include_str!("../../../../../../node-config/policy.toml"),
-            Self::Reviewed => include_str!("../../../../../../node-config/policy-reviewed.toml"),
-            Self::Fast => include_str!("../../../../../../node-config/policy-fast.toml"),
-            Self::Cautious => include_str!("../../../../../../node-config/policy-cautious.toml"),
+            Self::Automatic => samples::AUTOMATIC,
+            Self::Reviewed => samples::REVIEWED,
+            Self::Fast => samples::FAST,
+            Self::Cautious => samples::CAUTIOUS,
         }
-    }
-
-    /// Its text without the activity rules.
-    pub(in crate::commands) fn flags_only(self) -> String {
-        let mut policy: DocumentMut = self.text().parse().expect("every sample is TOML");
-        policy.remove("activity");
-        if let Some(mut first) = policy.key_mut("version") {
-            first.leaf_decor_mut().set_prefix(FLAGS_ONLY_INTRODUCTION);
-        }
-        policy.to_string()
     }
 
     /// Its name and description, as `--help` has them.
@@ -89,7 +73,7 @@ impl Show {
         match self.sample {
             Some(sample) => {
                 let text = if self.flags_only {
-                    sample.flags_only()
+                    samples::flags_only(sample.text())
                 } else {
                     sample.text().to_owned()
                 };
@@ -114,28 +98,5 @@ impl Show {
             }
         }
         Ok(Exit::Done)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use interlock_rules::policy::Policy;
-
-    use super::*;
-    use crate::commands::governance::charter::check_first_policy;
-
-    #[test]
-    fn every_sample_can_found_a_consortium_with_or_without_a_counter() -> anyhow::Result<()> {
-        for sample in Sample::value_variants() {
-            let flags_only = sample.flags_only();
-            check_first_policy(("sample", sample.text()), true)?;
-            check_first_policy(("sample", &flags_only), false)?;
-
-            let mut expected = Policy::from_toml("sample", sample.text())?;
-            expected.activities.clear();
-            assert_eq!(Policy::from_toml("sample", &flags_only)?, expected);
-            assert!(flags_only.starts_with(FLAGS_ONLY_INTRODUCTION));
-        }
-        Ok(())
     }
 }

@@ -1,7 +1,5 @@
 //! `interlock events replay`: a file of events played through running nodes, and what came of it.
 
-pub(crate) mod events;
-pub(crate) mod log_evidence;
 mod map;
 mod observer;
 mod player;
@@ -32,6 +30,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::client::{connect, duration};
+use crate::event_file;
 use crate::exit::say_as_program;
 use crate::output::Output;
 use crate::term::term;
@@ -74,7 +73,7 @@ pub(crate) struct Replay {
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
     #[command(flatten)]
-    said: events::SaidArgs,
+    said: event_file::SaidArgs,
     /// The cause given for withdrawals.
     #[arg(long, value_name = "CAUSE", ignore_case = true, default_value = "ERROR", value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
@@ -119,7 +118,7 @@ impl Replay {
             zone: &zone,
             purpose,
         };
-        let events = events::read_and_tell(&self.file, &reading).inspect_err(|_| {
+        let events = event_file::read_and_tell(&self.file, &reading).inspect_err(|_| {
             if asked.is_err() && matches!(self.id_type, Some(IdType::IdNumber | IdType::Phone)) {
                 say_as_program("a node could not be asked for its country, so China is assumed");
             }

@@ -15,8 +15,7 @@ use interlock_tables::Zone;
 use serde::Serialize;
 
 use super::source::cores;
-use crate::commands::simulation::replay::events::read;
-use crate::commands::simulation::replay::log_evidence;
+use crate::event_file::read;
 use crate::output::Output;
 use crate::table::Table;
 
@@ -137,8 +136,8 @@ fn read_log(path: &Path) -> anyhow::Result<(LogEvidence, LogEvidence)> {
         source: SOURCE.parse()?,
     };
     Ok((
-        log_evidence::log_evidence(&events, Vec::new())?,
-        log_evidence::log_evidence(&events, vec![copying])?,
+        LogEvidence::of_events(&events, Vec::new())?,
+        LogEvidence::of_events(&events, vec![copying])?,
     ))
 }
 

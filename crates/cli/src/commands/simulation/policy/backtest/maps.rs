@@ -11,10 +11,10 @@ use interlock_import::{Draft, Error, Guesses, Kind, Map, NodeContext, Source};
 use interlock_record::{Measure, MemberId, Time};
 use interlock_tables::{Zone, moment};
 
-use crate::commands::platform::import::map_file::{self, Destination};
-use crate::commands::platform::import::{confirmation, failure};
 use crate::consent::Consent;
 use crate::exit::say;
+use crate::import::map_file::{self, Destination};
+use crate::import::{confirmation, failure};
 use crate::screen;
 
 #[derive(Debug, Args)]

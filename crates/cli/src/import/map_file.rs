@@ -13,7 +13,7 @@ use crate::exit::say;
 use crate::private_file::PrivateFile;
 
 /// Where a confirmed map is saved.
-pub(in crate::commands) struct Destination<'a> {
+pub(crate) struct Destination<'a> {
     /// The file to write without asking.
     pub chosen: Option<&'a Path>,
     /// The file that the map was read from. Any other is replaced only after a question.
@@ -24,12 +24,12 @@ pub(in crate::commands) struct Destination<'a> {
     pub prefix: &'a str,
 }
 
-pub(in crate::commands) fn read(path: &Path) -> anyhow::Result<Map> {
+pub(crate) fn read(path: &Path) -> anyhow::Result<Map> {
     Map::parse(&path.display().to_string(), &read_toml_text(path)?).map_err(failure)
 }
 
 /// Checks that a map can be written to a file, and returns the map that it has already, if any.
-pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<String>> {
+pub(crate) fn check_target(path: &Path) -> anyhow::Result<Option<String>> {
     PrivateFile::replacing(path)?;
     if !path.exists() {
         return Ok(None);
@@ -48,7 +48,7 @@ pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<St
 
 /// Writes the draft of a table's map, with its open questions. An existing file keeps its entries
 /// and comments. `prefix` is as in [`Destination`], and `required` as in [`Draft::require`].
-pub(in crate::commands) fn write_draft(
+pub(crate) fn write_draft(
     path: &Path,
     prefix: &str,
     source: &Source,
@@ -93,7 +93,7 @@ pub(in crate::commands) fn write_draft(
 
 impl Destination<'_> {
     /// Saves a confirmed map. If that fails, it asks for another file, so that no answer is lost.
-    pub(in crate::commands) async fn save(mut self, map: &Map) -> Result<(), Failure> {
+    pub(crate) async fn save(mut self, map: &Map) -> Result<(), Failure> {
         loop {
             let path = match self.chosen.take() {
                 Some(path) => path.to_owned(),

@@ -12,7 +12,7 @@ use crate::client::NodeArgs;
 use crate::exit::say;
 
 /// How one command reads a table.
-pub(in crate::commands::platform) struct Reading<R, T> {
+pub(crate) struct Reading<R, T> {
     pub kind: Kind,
     /// The value of `--as-of`, if the command has it.
     pub as_of: Option<String>,
@@ -29,7 +29,7 @@ pub(in crate::commands::platform) struct Reading<R, T> {
 impl ImportArgs {
     /// Connects to the node, and reads the table. `preview` asks the node about its rows, if a person
     /// has to confirm the map.
-    pub(in crate::commands::platform) async fn read<T>(
+    pub(crate) async fn read<T>(
         &self,
         node: &NodeArgs,
         map: Map,

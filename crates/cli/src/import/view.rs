@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::times::reader_zone;
 use interlock_admin::wording::{counted, printable};
 use interlock_import::{Counts, Input, Measures, Remark, RowOutcome};
 use interlock_tables::{Cause, CauseKind};
@@ -9,7 +10,6 @@ use serde::Serialize;
 
 use super::Summary;
 use crate::language;
-use crate::times::reader_zone;
 
 /// How many refused rows, and how many other causes, are named in text. JSON has all.
 const MAX_NAMED: usize = 20;
@@ -209,7 +209,7 @@ pub(super) fn wording() -> impl Fn(&Cause) -> String {
 }
 
 /// Skipped rows and warnings by cause, then each refused row, then the warnings about the whole import.
-pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
+pub(crate) fn remarks(input: &Input) -> Vec<String> {
     let word = wording();
     let has_sheets = input.layout.sheets.len() > 1;
     let place = |sheet: Option<&str>, line: u32| match sheet {

@@ -1,8 +1,8 @@
 //! What the import commands share: options, files, the progress bar and the prompt.
 
-pub(in crate::commands) mod confirmation;
-pub(super) mod history;
-pub(in crate::commands) mod map_file;
+pub(crate) mod confirmation;
+pub(crate) mod history;
+pub(crate) mod map_file;
 mod reading;
 mod view;
 
@@ -20,8 +20,8 @@ use interlock_client::view::EffectView;
 use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Stage};
 use serde::Serialize;
 
-pub(super) use self::reading::Reading;
-pub(in crate::commands) use self::view::remarks;
+pub(crate) use self::reading::Reading;
+pub(crate) use self::view::remarks;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::is_gzipped;
 use interlock_admin::wording::counted;
@@ -36,7 +36,7 @@ use crate::view::Render as _;
 
 /// The options of every import.
 #[derive(Debug, Args)]
-pub(super) struct ImportArgs {
+pub(crate) struct ImportArgs {
     /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -56,7 +56,7 @@ pub(super) struct ImportArgs {
     refused: Option<PathBuf>,
     /// Show the plan and change nothing.
     #[arg(long)]
-    pub(super) dry_run: bool,
+    pub(crate) dry_run: bool,
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
@@ -64,7 +64,7 @@ pub(super) struct ImportArgs {
 }
 
 /// A planned or finished import.
-pub(super) struct Summary<'a, C> {
+pub(crate) struct Summary<'a, C> {
     pub input: &'a Input,
     pub measures: Option<&'a Measures>,
     /// What is particular to the command.
@@ -72,11 +72,11 @@ pub(super) struct Summary<'a, C> {
 }
 
 /// A progress bar on stderr, drawn only on a terminal.
-pub(super) struct Bar(ProgressBar);
+pub(crate) struct Bar(ProgressBar);
 
 impl ImportArgs {
     /// Reads the map, after checking that the output files can be written.
-    pub(super) fn map(&self) -> anyhow::Result<Map> {
+    pub(crate) fn map(&self) -> anyhow::Result<Map> {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
@@ -109,7 +109,7 @@ impl ImportArgs {
     }
 
     /// Shows the plan to a person at a terminal, and asks before a change.
-    pub(super) async fn confirm(
+    pub(crate) async fn confirm(
         &self,
         plan: &Summary<'_, impl Display>,
         is_empty: bool,
@@ -123,7 +123,7 @@ impl ImportArgs {
     }
 
     /// Prints a plan or a result, writes the refused rows, and returns the exit code that they require.
-    pub(super) fn finish(
+    pub(crate) fn finish(
         &self,
         output: &mut Output,
         summary: &Summary<'_, impl Display + Serialize>,
@@ -174,7 +174,7 @@ impl ImportArgs {
 }
 
 /// Tells an approver that a dry run has read the rows of a pending import.
-pub(super) fn say_pending(import: PendingImport) {
+pub(crate) fn say_pending(import: PendingImport) {
     match import {
         PendingImport::None => {}
         PendingImport::Other => {
@@ -189,7 +189,7 @@ pub(super) fn say_pending(import: PendingImport) {
 }
 
 /// The error with the advice and exit code of the command line.
-pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
+pub(crate) fn failure(error: Error) -> anyhow::Error {
     let advice = match error {
         Error::File(errors) | Error::MapOutdated(errors) => return errors.into(),
         Error::Node(error) => return error.into(),
@@ -234,7 +234,7 @@ fn pending(state: &str, approval: u64) -> anyhow::Error {
 }
 
 impl Bar {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         if !io::stderr().is_terminal() {
             return Self(ProgressBar::hidden());
         }
@@ -245,7 +245,7 @@ impl Bar {
     }
 
     /// A callback that moves the bar, and removes it when dropped.
-    pub(super) fn callback(self) -> impl Fn(Progress) + Sync {
+    pub(crate) fn callback(self) -> impl Fn(Progress) + Sync {
         move |progress| self.show(progress)
     }
 

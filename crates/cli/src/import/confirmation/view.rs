@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::times::reader_zone;
 use interlock_admin::wording::printable;
 use interlock_i18n::Language::English;
 use interlock_i18n::Message;
@@ -9,7 +10,6 @@ use interlock_import::{Draft, Entry, Example, Section};
 
 use super::edit::question;
 use crate::table::Table;
-use crate::times::reader_zone;
 
 /// Stands for the value of an entry that the person has to give.
 pub(super) const OPEN: &str = "?";

@@ -18,7 +18,7 @@ use super::failure;
 use crate::consent::{is_interactive, prompt};
 
 /// The table whose map is confirmed.
-pub(in crate::commands) struct List<'a> {
+pub(crate) struct List<'a> {
     pub name: &'a str,
     pub source: &'a Source,
     /// The date that the command line gives a list of loans.
@@ -35,7 +35,7 @@ enum Command {
 }
 
 /// Checks that `--confirm-map` has somebody to ask.
-pub(in crate::commands) fn require_terminal() -> Result<(), Failure> {
+pub(crate) fn require_terminal() -> Result<(), Failure> {
     if is_interactive() {
         return Ok(());
     }
@@ -45,7 +45,7 @@ pub(in crate::commands) fn require_terminal() -> Result<(), Failure> {
 }
 
 /// How to confirm a map: by this very command line with further options, or by editing a draft.
-pub(in crate::commands) fn advice(options: &[&str], draft_option: &str) -> String {
+pub(crate) fn advice(options: &[&str], draft_option: &str) -> String {
     let added = [options, &["--confirm-map"]].concat();
     let given = env::args_os().skip(1).map(|it| quoted(it.as_ref()));
     let kept: Vec<_> = given
@@ -60,13 +60,13 @@ pub(in crate::commands) fn advice(options: &[&str], draft_option: &str) -> Strin
 
 /// Whether a table fits a confirmed map. Any other needs a draft, because even below our own titles,
 /// a caption or a notation can raise a question.
-pub(in crate::commands) fn is_certain(read: Result<&Input, &Error>) -> bool {
+pub(crate) fn is_certain(read: Result<&Input, &Error>) -> bool {
     read.is_ok_and(|input| input.map().is_confirmed() && !input.has_questions())
 }
 
 /// Shows the draft until the person confirms it or stops. `preview` gives some rows as a map would
 /// read them.
-pub(in crate::commands) async fn confirm(
+pub(crate) async fn confirm(
     List {
         name,
         source,

@@ -7,6 +7,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_bytes;
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
 use interlock_client::view::{
@@ -21,7 +22,6 @@ use crate::consent::Consent;
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::times::LocalTime;
 use crate::view::{Render, time_or_dash};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -148,10 +148,7 @@ impl Undo {
 }
 
 /// Undoes an import, and waits until the node has finished.
-pub(in crate::commands::platform) async fn undo(
-    node: &Client,
-    id: u64,
-) -> Result<ImportView, Failure> {
+pub(crate) async fn undo(node: &Client, id: u64) -> Result<ImportView, Failure> {
     let mut import = ImportView::from(node.call(&v1::UndoImportRequest { id }).await?);
     let mut polls = 0;
     while import.state == ImportState::Undoing {

@@ -16,6 +16,7 @@
 mod changes;
 mod counting;
 pub mod index;
+pub mod key_hash;
 pub mod limits;
 mod links;
 pub mod operations;

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
+use interlock_counter_core::key_hash::KeyHash;
 use interlock_counter_core::limits::Limits;
 use interlock_files::SecretAccess;
-use interlock_node::CounterKey;
 use interlock_node_transport::config::{
     ConfigFile, DatabaseConfig, Environment, MetricsConfig, RetiredKeys, required_host_and_port,
     secret,
@@ -128,7 +128,7 @@ impl Config {
             .values()
             .flat_map(|it| it.feeds.values());
         ensure!(
-            feeds.all(|it| it.key != signer.public()) && CounterKey::new(seed).check() != key_check,
+            feeds.all(|it| it.key != signer.public()) && KeyHash::new(seed).check() != key_check,
             "signing_key: expected a key of the counter's own: its operator must have neither a feed key nor the lenders' counter key"
         );
 

@@ -168,6 +168,8 @@ fn own_dependencies(name: &str) -> BTreeSet<String> {
     let mut all = BTreeSet::new();
     for dependency in direct.into_iter().flat_map(toml::Table::keys) {
         if let Some(own) = dependency.strip_prefix("interlock-") {
+            // The crates whose logs belong to a node have its name as a prefix, but their folders do not.
+            let own = own.strip_prefix("node-").unwrap_or(own);
             all.extend(own_dependencies(own));
             all.insert(own.to_owned());
         }
@@ -178,13 +180,22 @@ fn own_dependencies(name: &str) -> BTreeSet<String> {
 #[test]
 fn protocols_and_clients_do_not_depend_on_the_engine() {
     assert!(
-        own_dependencies("counter").contains("engine"),
+        own_dependencies("counter").contains("outbound"),
         "indirect dependencies are followed"
     );
     for name in [
         "wire", "client", "tables", "import", "report", "console", "gateway", "forward",
     ] {
         assert!(!own_dependencies(name).contains("engine"), "{name}");
+    }
+}
+
+#[test]
+fn the_counter_needs_nothing_of_a_node_but_its_transport() {
+    let needed = own_dependencies("counter");
+    assert!(needed.contains("transport"));
+    for name in ["node", "engine", "store"] {
+        assert!(!needed.contains(name), "{name}");
     }
 }
 

@@ -23,7 +23,7 @@ impl CharterWatch {
     }
 
     /// A member's address in the newest version; empty if that does not name the member.
-    pub(crate) fn address_of(&self, member: MemberId) -> String {
+    pub fn address_of(&self, member: MemberId) -> String {
         let charters = self.0.borrow();
         let member = charters.newest().members.get(&member);
         member
@@ -32,14 +32,14 @@ impl CharterWatch {
     }
 
     /// Waits until a member's address is not `from`.
-    pub(crate) async fn moved(&mut self, member: MemberId, from: &str) {
+    pub async fn moved(&mut self, member: MemberId, from: &str) {
         while self.address_of(member) == from {
             self.changed().await;
         }
     }
 
     /// Waits until the charters change.
-    pub(crate) async fn changed(&mut self) {
+    pub async fn changed(&mut self) {
         if self.0.changed().await.is_err() {
             // The writer has ended: nothing changes any more.
             std::future::pending::<()>().await;

@@ -12,7 +12,7 @@ mod local;
 mod materials;
 mod problems;
 mod retention;
-pub(crate) mod sandbox;
+pub mod sandbox;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -194,7 +194,7 @@ fn default_path(path: &mut PathBuf, beside: &Path, name: &str) {
 /// The node's files do not fit its configuration. The message names the command that fixes it.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(crate) struct NeedsOperator(pub String);
+pub struct NeedsOperator(pub String);
 
 impl Config {
     /// Reads a configuration file and applies the `INTERLOCK__*` variables over it.
@@ -286,7 +286,7 @@ impl Config {
     }
 
     /// Opens the store, or creates it.
-    pub(crate) fn open_store(&self) -> anyhow::Result<Store> {
+    pub fn open_store(&self) -> anyhow::Result<Store> {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
         Ok(Store::open_with_cache(
             &self.data,

@@ -1,23 +1,22 @@
-//! The node: configuration, clock, writer, peers and services around the engine's replica.
+//! The node itself: the writer around the engine's replica, its peers, custody of keys, storage and configuration.
 //!
-//! One thread owns the replica ([`writer`]); everything else sends it commands over bounded
-//! channels. [`run`](run()) starts all parts and ends them.
+//! One thread owns the replica ([`writer`]); everything else sends it commands over bounded channels.
+//! `interlock-node-api` has the gRPC services, and `interlock-node-server` starts and stops all parts.
 
-mod access;
+// `writer/stopped.rs` is compiled in another crate too, so it names this one.
+#[cfg(test)]
+extern crate self as interlock_node;
+
+pub mod access;
 mod charter_watch;
-mod checks;
-pub mod cluster;
+pub mod checks;
 pub mod config;
-mod counter;
+pub mod counter;
 pub mod custody;
-mod listeners;
-pub mod metrics;
 pub mod peers;
 pub mod protection;
 pub mod readiness;
-pub mod runtime;
-mod sentences;
-mod services;
+pub mod sentences;
 pub mod storage;
 pub mod writer;
 
@@ -27,9 +26,4 @@ pub use config::sandbox::{SLOW_LOOKUP, Sandbox};
 pub use config::{Config, LoadedConfig};
 pub use counter::CounterKey;
 pub use interlock_store::StoreError;
-pub use listeners::certificate_hosts;
-pub use runtime::handles::NodeHandles;
-pub use runtime::run::{FirstSignature, run};
-pub use runtime::start_fault::StartFailureKind;
-pub use runtime::store_files::{check_store, repair_store};
 pub use storage::backup::{RestoreOptions, restore};

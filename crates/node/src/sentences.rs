@@ -21,7 +21,7 @@ thread_local! {
 }
 
 /// The sentence for a diagnostic.
-pub(crate) fn sentence(diagnostic: &Diagnostic) -> String {
+pub fn sentence(diagnostic: &Diagnostic) -> String {
     CACHE.with_borrow_mut(|cache| {
         if cache.len() >= MAX_CACHED {
             cache.clear();
@@ -46,20 +46,20 @@ fn render(diagnostic: &Diagnostic) -> String {
 }
 
 /// The values of a sentence field and of its `_diagnostic` field. Both are empty for `None`.
-pub(crate) fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
+pub fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
     let diagnostic = value.map(Diagnose::diagnostic);
     let text = diagnostic.as_ref().map(sentence).unwrap_or_default();
     (text, diagnostic)
 }
 
 /// The fields `why` and `why_diagnostic` of an outcome that has these diagnostics.
-pub(crate) fn why(diagnostics: &[Diagnostic]) -> (String, Option<Diagnostic>) {
+pub fn why(diagnostics: &[Diagnostic]) -> (String, Option<Diagnostic>) {
     let sentences: Vec<String> = diagnostics.iter().map(sentence).collect();
     (sentences.join(SEPARATOR), diagnostics.first().cloned())
 }
 
 /// Notes invalid fields whose problem has a code.
-pub(crate) trait AddCoded {
+pub trait AddCoded {
     /// Notes that `field` has this problem.
     fn add_coded(&mut self, field: impl Into<String>, problem: &impl Diagnose);
 }

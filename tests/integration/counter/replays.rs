@@ -1,4 +1,4 @@
-//! New and resent writes at a restored node. `crates/node/tests/simulated` replays every short history.
+//! New and resent writes at a restored node. `crates/server/tests/simulated` replays every short history.
 
 use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};

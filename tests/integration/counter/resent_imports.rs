@@ -163,7 +163,7 @@ impl Imports {
 
 /// Each history has steps before the backup, lost steps, and new ones before and after the acknowledgement.
 /// The same steps without a restore give the expected result. These histories test that the importer sends
-/// rows which the counter already has; `crates/node/tests/simulated` has many more.
+/// rows which the counter already has; `crates/server/tests/simulated` has many more.
 #[tokio::test(flavor = "multi_thread")]
 async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() {
     use v1::ActivityKind::{Applied, Granted};

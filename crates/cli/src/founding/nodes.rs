@@ -1,7 +1,8 @@
 //! The nodes of a whole consortium in this process.
 
 use anyhow::{Context as _, anyhow};
-use interlock_node::{FirstSignature, LoadedConfig};
+use interlock_node::LoadedConfig;
+use interlock_node_server::FirstSignature;
 use interlock_node_transport::connection::Tcp;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -24,7 +25,8 @@ impl Nodes {
                 // An error says that nobody is left who could stop it.
                 let _ = stopped.wait_for(|is_stopped| *is_stopped).await;
             };
-            let node = interlock_node::run(materials, FirstSignature::Careful, Tcp, stop, |_| {});
+            let node =
+                interlock_node_server::run(materials, FirstSignature::Careful, Tcp, stop, |_| {});
             running.spawn(async move {
                 Box::pin(node)
                     .await

@@ -20,7 +20,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 type TokenEnd = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// The body of an answer. `R` is dropped with it.
-pub(crate) struct CallBody<R> {
+pub struct CallBody<R> {
     body: Body,
     call: CountedCall,
     /// For a stream of a token's holder: when the token ends, and its place among the open ones.
@@ -30,7 +30,7 @@ pub(crate) struct CallBody<R> {
 }
 
 impl<R> CallBody<R> {
-    pub(crate) fn new(
+    pub fn new(
         (body, headers): (Body, &HeaderMap),
         AdmittedCall {
             caller,

@@ -14,7 +14,7 @@ tokio::task_local! {
 
 /// Who made a call, as established by [`Access::admit`](super::Access::admit).
 #[derive(Debug, Clone)]
-pub(crate) enum Caller {
+pub enum Caller {
     /// The node's system user on the Unix socket. Has every role.
     Owner,
     /// The holder of a stored token or an ID token. Has the token's roles.
@@ -26,7 +26,7 @@ pub(crate) enum Caller {
 impl Caller {
     /// Runs `future` on behalf of this caller. Spawned tasks and response streams do not inherit the
     /// caller: they need a scope of their own.
-    pub(crate) fn scope<F: Future>(self, future: F) -> impl Future<Output = F::Output> {
+    pub fn scope<F: Future>(self, future: F) -> impl Future<Output = F::Output> {
         CALLER.scope(self, future)
     }
 
@@ -34,7 +34,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED` outside [`Self::scope`], and for a guest.
-    pub(crate) fn require() -> Result<Self, Status> {
+    pub fn require() -> Result<Self, Status> {
         match CALLER.try_with(Clone::clone) {
             Ok(caller @ (Self::Owner | Self::Token(_))) => Ok(caller),
             Ok(Self::Guest) | Err(_) => {
@@ -45,7 +45,7 @@ impl Caller {
     }
 
     /// Fails if the current caller's token has been revoked since the call was admitted.
-    pub(crate) fn check_revoked() -> Result<(), Status> {
+    pub fn check_revoked() -> Result<(), Status> {
         let is_revoked = CALLER.try_with(|it| it.token().is_some_and(|token| token.is_revoked()));
         if is_revoked.unwrap_or(false) {
             Err(super::bad_token())
@@ -55,7 +55,7 @@ impl Caller {
     }
 
     /// The token that the caller presented.
-    pub(crate) const fn token(&self) -> Option<&Arc<Token>> {
+    pub const fn token(&self) -> Option<&Arc<Token>> {
         match self {
             Self::Token(token) => Some(token),
             Self::Owner | Self::Guest => None,
@@ -63,24 +63,24 @@ impl Caller {
     }
 
     /// The token's name, for the audit log and the look-up log.
-    pub(crate) fn name(&self) -> Option<&str> {
+    pub fn name(&self) -> Option<&str> {
         self.token().map(|token| token.shown.name.as_str())
     }
 
     /// The person to whom the token belongs.
-    pub(crate) fn person(&self) -> Option<&str> {
+    pub fn person(&self) -> Option<&str> {
         self.token()
             .map(|token| token.shown.person.as_str())
             .filter(|name| !name.is_empty())
     }
 
     /// Whether the caller may see decisions on borrowers.
-    pub(crate) fn may_look_up(&self) -> bool {
+    pub fn may_look_up(&self) -> bool {
         self.has_any(&[Role::Lookup, Role::Review])
     }
 
     /// Whether the caller has one of these roles.
-    pub(crate) fn has_any(&self, roles: &[Role]) -> bool {
+    pub fn has_any(&self, roles: &[Role]) -> bool {
         match self {
             Self::Owner => true,
             Self::Token(token) => token.has_any(roles),

@@ -22,7 +22,7 @@ const HTTP_1_1: &[u8] = b"http/1.1";
 
 /// The files with which the API speaks TLS.
 #[derive(Debug, Clone)]
-pub(crate) struct ApiTlsFiles {
+pub struct ApiTlsFiles {
     pub certificate: PathBuf,
     pub key: PathBuf,
     pub clients: Option<PathBuf>,
@@ -32,7 +32,7 @@ pub(crate) struct ApiTlsFiles {
 ///
 /// # Errors
 /// When a file cannot be read, or they do not fit together.
-pub(crate) fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<ApiCertificate>)> {
+pub fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<ApiCertificate>)> {
     let provider = Arc::new(ring::default_provider());
     let builder = ServerConfig::builder_with_provider(provider.clone());
     let builder = builder.with_safe_default_protocol_versions()?;
@@ -71,7 +71,7 @@ pub(crate) fn check_certificate(files: &ApiTlsFiles) -> anyhow::Result<()> {
 
 /// The certificate and its key, as they are on disk now.
 #[derive(Debug)]
-pub(crate) struct ApiCertificate {
+pub struct ApiCertificate {
     certificate: PathBuf,
     key: PathBuf,
     provider: Arc<CryptoProvider>,
@@ -134,7 +134,7 @@ impl ApiCertificate {
     }
 
     /// From when on clients refuse it: the first end in its chain.
-    pub(crate) fn ends_at(&self) -> Option<Time> {
+    pub fn ends_at(&self) -> Option<Time> {
         first_end(&self.current().cert)
     }
 }

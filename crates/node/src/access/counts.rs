@@ -31,7 +31,7 @@ pub(crate) struct CallCounts {
 
 /// How many seconds the calls of each method took. Streams are left out. All clones share it.
 #[derive(Debug, Clone)]
-pub(crate) struct CallDurations(pub Family<[(&'static str, &'static str); 1], Histogram>);
+pub struct CallDurations(pub Family<[(&'static str, &'static str); 1], Histogram>);
 
 impl Default for CallDurations {
     fn default() -> Self {
@@ -42,7 +42,7 @@ impl Default for CallDurations {
 }
 
 impl CallDurations {
-    pub(crate) fn observe(&self, method: &'static str, took: Duration) {
+    pub fn observe(&self, method: &'static str, took: Duration) {
         let histogram = self.0.get_or_create(&[("method", method)]);
         histogram.observe(took.as_secs_f64());
     }

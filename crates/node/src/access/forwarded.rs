@@ -20,10 +20,10 @@ const SYSTEM_USER: &str = "interlock-system-user";
 
 /// The id of the system user who has called at a node's Unix socket.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct SystemUser(pub u32);
+pub struct SystemUser(pub u32);
 
 impl SystemUser {
-    pub(crate) fn of(extensions: &Extensions) -> Option<Self> {
+    pub fn of(extensions: &Extensions) -> Option<Self> {
         let local = extensions
             .get::<UdsConnectInfo>()
             .and_then(|info| info.peer_cred);
@@ -32,7 +32,7 @@ impl SystemUser {
             .or_else(|| extensions.get().copied())
     }
 
-    pub(crate) fn forwarded(headers: &HeaderMap) -> Option<Self> {
+    pub fn forwarded(headers: &HeaderMap) -> Option<Self> {
         headers
             .get(SYSTEM_USER)?
             .to_str()
@@ -45,7 +45,7 @@ impl SystemUser {
 
 impl Caller {
     /// Names this caller in the headers of a forwarded call.
-    pub(crate) fn forward(&self, user: Option<SystemUser>, headers: &mut HeaderMap) {
+    pub fn forward(&self, user: Option<SystemUser>, headers: &mut HeaderMap) {
         let name = match self {
             Self::Owner => "owner".to_owned(),
             Self::Token(token) => match token.sha256() {
@@ -65,7 +65,7 @@ impl Caller {
 
 impl Access {
     /// The caller that another node of the cluster has named.
-    pub(crate) fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
+    pub fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
         let name = headers
             .get(CALLER)
             .and_then(|name| name.to_str().ok())

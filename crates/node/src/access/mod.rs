@@ -3,7 +3,7 @@
 
 mod call_body;
 mod caller;
-pub(crate) mod certificate;
+pub mod certificate;
 mod counts;
 mod failures;
 mod forwarded;
@@ -28,14 +28,16 @@ use tonic::Status;
 
 use crate::custody::SecretAccess;
 
-pub(crate) use call_body::CallBody;
-pub(crate) use caller::Caller;
-pub(crate) use counts::{CallCounts, CallDurations, CountedCall};
-pub(crate) use forwarded::SystemUser;
-pub(crate) use sso::PREFIX as SSO_PREFIX;
-pub(crate) use sso::Sso;
-pub(crate) use token_file::Holder;
-pub(crate) use tokens::{OpenStream, Token, TokenError, TokenStore};
+pub use call_body::CallBody;
+pub use caller::Caller;
+pub use counts::CallDurations;
+pub(crate) use counts::{CallCounts, CountedCall};
+pub use forwarded::SystemUser;
+pub use sso::PREFIX as SSO_PREFIX;
+pub use sso::Sso;
+pub use token_file::Holder;
+pub(crate) use tokens::{OpenStream, Token};
+pub use tokens::{TokenError, TokenStore};
 
 /// How long a caller waits who has too many streams open.
 const STREAM_RETRY: Duration = Duration::from_secs(5);
@@ -52,7 +54,7 @@ const PUBLIC_METHODS: [&str; 5] = [
 
 /// Who may call this node's API. Cheap to clone.
 #[derive(Debug, Clone)]
-pub(crate) struct Access {
+pub struct Access {
     tokens: Arc<TokenStore>,
     sso: Option<Arc<Sso>>,
     counts: Arc<CallCounts>,
@@ -60,7 +62,7 @@ pub(crate) struct Access {
 
 /// A call that is let in.
 #[derive(Debug)]
-pub(crate) struct AdmittedCall {
+pub struct AdmittedCall {
     pub caller: Caller,
     /// The stream that the call opens.
     pub stream: Option<OpenStream>,
@@ -73,7 +75,7 @@ impl Access {
     ///
     /// # Errors
     /// When the file cannot be read.
-    pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
+    pub fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
         Ok(Self {
             tokens: Arc::new(TokenStore::open(file, access)?),
             sso: None,
@@ -82,30 +84,27 @@ impl Access {
     }
 
     /// Also accepts the ID tokens that `sso` verifies.
-    pub(crate) fn with_sso(self, sso: Option<Arc<Sso>>) -> Self {
+    pub fn with_sso(self, sso: Option<Arc<Sso>>) -> Self {
         Self { sso, ..self }
     }
 
     /// What a call should wait for if its ID token names an unknown key, which may be a new one.
-    pub(crate) fn key_reload(
-        &self,
-        headers: &HeaderMap,
-    ) -> Option<impl Future<Output = ()> + use<>> {
+    pub fn key_reload(&self, headers: &HeaderMap) -> Option<impl Future<Output = ()> + use<>> {
         let sso = self.sso.as_ref()?;
         sso.key_reload(bearer(headers.get(AUTHORIZATION)?).filter(|text| sso::is_id_token(text))?)
     }
 
-    pub(crate) const fn tokens(&self) -> &Arc<TokenStore> {
+    pub const fn tokens(&self) -> &Arc<TokenStore> {
         &self.tokens
     }
 
     /// The calls that have ended.
-    pub(crate) fn counts(&self) -> &CallCounts {
+    pub fn counts(&self) -> &CallCounts {
         &self.counts
     }
 
     /// Whether a call has a token that this node does not know. In a cluster, it may be a new one.
-    pub(crate) fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
+    pub fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
         let given = headers.get(AUTHORIZATION).and_then(bearer);
         given.is_some_and(|text| !sso::is_id_token(text) && self.tokens.find(text).is_none())
     }
@@ -115,7 +114,7 @@ impl Access {
     ///
     /// # Errors
     /// The status for the caller.
-    pub(crate) fn admit(
+    pub fn admit(
         &self,
         path: &str,
         headers: &HeaderMap,
@@ -253,7 +252,7 @@ fn bad_token() -> Status {
 ///
 /// # Errors
 /// The status for the caller, with the time after which there is one.
-pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
+pub fn take_call(token: &Token) -> Result<(), Status> {
     token.rate().take().map_err(|wait| {
         let why = format!(
             "the token {:?} has exceeded its limit of calls per second",
@@ -264,7 +263,7 @@ pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
 }
 
 /// Who may call the method at this path; `None`: there is no such method.
-pub(crate) fn callers(path: &str) -> Option<Callers> {
+pub fn callers(path: &str) -> Option<Callers> {
     access_rule(Method::from_path(path), path).map(|(_, callers)| callers)
 }
 
@@ -272,7 +271,7 @@ pub(crate) fn callers(path: &str) -> Option<Callers> {
 ///
 /// # Errors
 /// The status that the call itself would get.
-pub(crate) fn require_role_of(method: Method, caller: &Caller) -> Result<(), Status> {
+pub fn require_role_of(method: Method, caller: &Caller) -> Result<(), Status> {
     let Callers::Roles(roles) = method.spec().callers else {
         return Err(Status::unimplemented(""));
     };
@@ -281,7 +280,7 @@ pub(crate) fn require_role_of(method: Method, caller: &Caller) -> Result<(), Sta
 }
 
 /// A role as people write it.
-pub(crate) fn role_name(role: Role) -> String {
+pub fn role_name(role: Role) -> String {
     role.as_str_name()
         .trim_start_matches("ROLE_")
         .to_lowercase()

@@ -16,13 +16,13 @@ use super::provider_keys::ProviderKeys;
 use super::sso_config::SsoConfig;
 
 /// Begins these callers' names and ids. A stored token's name cannot contain a slash.
-pub(crate) const PREFIX: &str = "sso/";
+pub const PREFIX: &str = "sso/";
 /// The label that all these callers share in metrics.
 pub(super) const METRIC_LABEL: &str = "sso/*";
 
 /// Verifies ID tokens.
 #[derive(Debug)]
-pub(crate) struct Sso {
+pub struct Sso {
     config: SsoConfig,
     keys: ProviderKeys,
 }
@@ -37,7 +37,7 @@ impl Sso {
     ///
     /// # Errors
     /// When a configured file is unusable.
-    pub(crate) fn new(config: &SsoConfig) -> anyhow::Result<Arc<Self>> {
+    pub fn new(config: &SsoConfig) -> anyhow::Result<Arc<Self>> {
         Ok(Arc::new(Self {
             keys: ProviderKeys::new(config)?,
             config: config.clone(),
@@ -50,7 +50,7 @@ impl Sso {
     }
 
     /// Keeps the provider's keys current until the node shuts down.
-    pub(crate) async fn reload_keys(self: Arc<Self>, shutdown: CancellationToken) {
+    pub async fn reload_keys(self: Arc<Self>, shutdown: CancellationToken) {
         tokio::select! {
             () = self.keys.keep_current() => {}
             () = shutdown.cancelled() => {}

@@ -63,7 +63,7 @@ impl SsoConfig {
             .context("sso.proxy")
     }
 
-    pub(crate) fn check(&self) -> anyhow::Result<()> {
+    pub fn check(&self) -> anyhow::Result<()> {
         secure_url(&self.issuer).context("sso.issuer")?;
         self.keys_url
             .as_deref()

@@ -15,7 +15,7 @@ const NEWER_ROLES: &[&str] = &["DISCLOSE", "AUDIT", "PROTECT"];
 
 /// Who holds a token, according to its mark.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) enum Holder {
+pub enum Holder {
     #[default]
     Unmarked,
     Backend,
@@ -24,7 +24,7 @@ pub(crate) enum Holder {
 
 impl Holder {
     /// From the API's fields `backend` and `person`.
-    pub(crate) fn new(backend: bool, person: &str) -> Self {
+    pub fn new(backend: bool, person: &str) -> Self {
         match (backend, person) {
             (false, "") => Self::Unmarked,
             (true, "") => Self::Backend,

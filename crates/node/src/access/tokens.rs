@@ -22,7 +22,7 @@ const PREFIX: &str = "ilk_";
 
 /// A valid credential.
 #[derive(Debug)]
-pub(crate) struct Token {
+pub struct Token {
     /// What others may know of it.
     pub shown: v1::Token,
     /// `None` for an ID token.
@@ -112,7 +112,7 @@ impl Token {
     }
 
     /// Whether its holder has one of these roles.
-    pub(crate) fn has_any(&self, roles: &[Role]) -> bool {
+    pub fn has_any(&self, roles: &[Role]) -> bool {
         self.shown.roles().any(|role| roles.contains(&role))
     }
 
@@ -164,7 +164,7 @@ impl Drop for OpenStream {
 
 /// Why a token was not made, marked or revoked.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum TokenError {
+pub enum TokenError {
     #[error("there is a token {0:?}: revoke it first, or take another name")]
     NameTaken(String),
     #[error("there is no token {0:?}")]
@@ -179,7 +179,7 @@ type Tokens = BTreeMap<String, (TokenRow, Arc<Token>)>;
 
 /// All tokens of a node.
 #[derive(Debug)]
-pub(crate) struct TokenStore {
+pub struct TokenStore {
     file: PathBuf,
     /// By their names, with their rows.
     tokens: Mutex<Tokens>,
@@ -215,7 +215,7 @@ impl TokenStore {
     }
 
     /// The token with this text.
-    pub(crate) fn find(&self, text: &str) -> Option<Arc<Token>> {
+    pub fn find(&self, text: &str) -> Option<Arc<Token>> {
         self.find_by_hash(&hash(text))
     }
 
@@ -229,19 +229,19 @@ impl TokenStore {
     }
 
     /// Changes whenever a token is made, marked or revoked at this node.
-    pub(crate) fn version(&self) -> u64 {
+    pub fn version(&self) -> u64 {
         self.version.load(Ordering::SeqCst)
     }
 
     /// A version, and the text of a file that has at least its changes.
-    pub(crate) fn export(&self) -> anyhow::Result<(u64, String)> {
+    pub fn export(&self) -> anyhow::Result<(u64, String)> {
         let version = self.version();
         Ok((version, token_file::to_text(self.rows())?))
     }
 
     /// Takes the tokens that another node has exported, and revokes all others. The inner error says
     /// that they are in use but not in the file.
-    pub(crate) fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
+    pub fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
         let mut new = read(text)?;
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
@@ -268,7 +268,7 @@ impl TokenStore {
     }
 
     /// All tokens, by name.
-    pub(crate) fn list(&self) -> Vec<v1::Token> {
+    pub fn list(&self) -> Vec<v1::Token> {
         let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         tokens
             .values()
@@ -280,7 +280,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// When the name is taken, or the file cannot be written.
-    pub(crate) fn create(
+    pub fn create(
         &self,
         asked: &v1::CreateTokenRequest,
         (now, expires_at): (Time, Option<Time>),
@@ -322,7 +322,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// When there is none of that name, or the file cannot be written. Nothing has changed then.
-    pub(crate) fn mark(&self, name: &str, holder: Holder) -> Result<v1::Token, TokenError> {
+    pub fn mark(&self, name: &str, holder: Holder) -> Result<v1::Token, TokenError> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let mut tokens = self
             .tokens
@@ -346,7 +346,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// When there is none of that name, or the file cannot be written.
-    pub(crate) fn revoke(&self, name: &str) -> Result<v1::Token, TokenError> {
+    pub fn revoke(&self, name: &str) -> Result<v1::Token, TokenError> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let removed = self
             .tokens

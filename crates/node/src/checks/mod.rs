@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use self::rows::{findings_of, new_row, note_degradation, reasons, recorded_check};
+pub use self::rows::{findings_of, new_row, note_degradation, reasons, recorded_check};
 use crate::readiness::disk_space::DiskWatch;
 use crate::writer::WriterView;
 
@@ -29,7 +29,7 @@ const BATCH_DELAY: Duration = Duration::from_millis(250);
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The checks that are not in the store yet.
-pub(crate) struct CheckLog {
+pub struct CheckLog {
     queue: Mutex<Queue>,
     added: Notify,
     /// Held while the front of the queue is being written.
@@ -39,7 +39,7 @@ pub(crate) struct CheckLog {
 
 /// How many checks have been stored and dropped since the node started.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct CheckCounts {
+pub struct CheckCounts {
     pub stored: u64,
     pub dropped: u64,
 }
@@ -67,7 +67,7 @@ impl Queue {
 }
 
 impl CheckLog {
-    pub(crate) fn new(disk: DiskWatch) -> Self {
+    pub fn new(disk: DiskWatch) -> Self {
         let writing = tokio::sync::Mutex::new(());
         Self {
             queue: Mutex::default(),
@@ -78,19 +78,19 @@ impl CheckLog {
     }
 
     /// Queues a check, unless its application is too old to be kept.
-    pub(crate) fn push(&self, row: CheckRow, now: Time) {
+    pub fn push(&self, row: CheckRow, now: Time) {
         if now.micros() < row.expires_at {
             self.queue().push(row);
             self.added.notify_one();
         }
     }
 
-    pub(crate) fn counts(&self) -> CheckCounts {
+    pub fn counts(&self) -> CheckCounts {
         self.queue().counts
     }
 
     /// The stored and the queued checks under these tags, the oldest first. Blocks.
-    pub(crate) fn read(
+    pub fn read(
         &self,
         store: &Store,
         tags: &[SubjectTag],
@@ -118,7 +118,7 @@ impl CheckLog {
     }
 
     /// Writes the checks that are queued now. If that fails or takes long, they stay queued.
-    pub(crate) async fn flush(&self, writer: &WriterView) {
+    pub async fn flush(&self, writer: &WriterView) {
         let _ = Box::pin(timeout(FLUSH_TIMEOUT, self.write_queued(writer))).await;
     }
 
@@ -151,11 +151,7 @@ impl CheckLog {
 }
 
 /// Writes queued checks until the node shuts down.
-pub(crate) async fn write_checks(
-    checks: Arc<CheckLog>,
-    writer: WriterView,
-    shutdown: CancellationToken,
-) {
+pub async fn write_checks(checks: Arc<CheckLog>, writer: WriterView, shutdown: CancellationToken) {
     let write = async {
         loop {
             checks.added.notified().await;

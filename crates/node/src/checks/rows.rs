@@ -8,7 +8,7 @@ use interlock_wire::{timestamp, v1};
 use prost::Message as _;
 
 /// The part of a row that follows from its counts. An undated application has [`Time::MAX`] as `observed_at`.
-pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: Time) -> CheckRow {
+pub fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: Time) -> CheckRow {
     let counts = findings.and_then(|it| it.counts);
     CheckRow {
         summary: CheckSummary {
@@ -27,10 +27,7 @@ pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: T
 }
 
 /// Records in a check's summary that a degraded node gave this response.
-pub(crate) fn note_degradation(
-    summary: &mut CheckSummary,
-    response: &v1::CheckApplicationResponse,
-) {
+pub fn note_degradation(summary: &mut CheckSummary, response: &v1::CheckApplicationResponse) {
     let readiness = response.freshness.iter().flat_map(|it| &it.readiness);
     for reason in readiness.flat_map(v1::Readiness::reasons) {
         summary.degraded_reasons |= 1 << i32::from(reason);
@@ -43,7 +40,7 @@ pub(crate) fn note_degradation(
 }
 
 /// The counts of a check, the measure that they required, and the node's faults. `None` if it has none of these.
-pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
+pub fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
     let summary = row.summary;
     let findings = match row.findings.as_deref() {
         Some(bytes) => v1::LastCheck::decode(bytes).ok()?,
@@ -65,7 +62,7 @@ pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
 }
 
 /// What a borrower may see of the findings: not how many others have used an identifier.
-pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
+pub fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
     // The findings called for less than the answer, so they are not its reasons.
     if check.raised_by_degradation {
         return Some(v1::CheckReasons {
@@ -100,7 +97,7 @@ pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
 }
 
 /// A row as reports and exports show it.
-pub(crate) fn recorded_check(row: &CheckRow) -> v1::RecordedCheck {
+pub fn recorded_check(row: &CheckRow) -> v1::RecordedCheck {
     let in_api = |number: u32| i32::from(v1::Measure::from(measure(number)));
     v1::RecordedCheck {
         subject: row.subject.clone(),

@@ -43,7 +43,7 @@ impl ApiConfig {
     ///
     /// # Errors
     /// When one of them is missing.
-    pub(crate) fn tls(&self) -> anyhow::Result<Option<ApiTlsFiles>> {
+    pub fn tls(&self) -> anyhow::Result<Option<ApiTlsFiles>> {
         let clients = self.client_certificates.clone();
         match (self.certificate.clone(), self.key.clone()) {
             (Some(certificate), Some(key)) => {

@@ -72,11 +72,11 @@ impl ClusterConfig {
         self.advertise.as_deref().unwrap_or(&self.listen)
     }
 
-    pub(crate) fn read_timeout(&self) -> Duration {
+    pub fn read_timeout(&self) -> Duration {
         self.read_timeout.map_or(READ_TIMEOUT, duration)
     }
 
-    pub(crate) fn log_retention(&self) -> Duration {
+    pub fn log_retention(&self) -> Duration {
         self.log_retention.map_or(LOG_RETENTION, duration)
     }
 

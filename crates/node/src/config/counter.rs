@@ -44,13 +44,13 @@ pub struct CounterConfig {
 }
 
 impl CounterConfig {
-    pub(crate) fn timeout(&self) -> Duration {
+    pub fn timeout(&self) -> Duration {
         self.timeout.map_or(TIMEOUT, |span| {
             Duration::from_micros(span.micros().unsigned_abs())
         })
     }
 
-    pub(crate) fn needs_review(&self, shared: &SharedIdentifier) -> bool {
+    pub fn needs_review(&self, shared: &SharedIdentifier) -> bool {
         let windows = shared
             .windows
             .iter()
@@ -139,7 +139,7 @@ impl Config {
     }
 
     /// Refuses to start without the counter that the node has used.
-    pub(crate) fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
+    pub fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
         let marker = self.counter_marker();
         ensure!(
             self.counter.is_some() || !(marker.exists() || Feature::Counter.is_used_by(store)?),

@@ -36,7 +36,7 @@ impl Config {
     }
 
     /// Records the country of an unused store, or warns until an operator confirms the change.
-    pub(crate) fn keep_country(&self, store: &Store, now: Time) -> anyhow::Result<()> {
+    pub fn keep_country(&self, store: &Store, now: Time) -> anyhow::Result<()> {
         let marked = self.marked_country()?;
         if marked.unwrap_or(Country::CHINA) == self.country {
             return Ok(());

@@ -40,7 +40,7 @@ impl Config {
     }
 
     /// Reads the API's tokens.
-    pub(crate) fn open_access(&self) -> anyhow::Result<Access> {
+    pub fn open_access(&self) -> anyhow::Result<Access> {
         Access::open(&self.api.tokens, self.secret_access())
     }
 

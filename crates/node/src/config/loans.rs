@@ -100,7 +100,7 @@ impl FromStr for Amount {
 
 impl Amount {
     /// An amount, or a sum too large for one, with at least two decimals.
-    pub(crate) fn decimal(units: u128) -> String {
+    pub fn decimal(units: u128) -> String {
         let decimals = format!("{:04}", units % u128::from(UNIT));
         format!(
             "{}.{:0<2}",

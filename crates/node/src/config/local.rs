@@ -72,7 +72,7 @@ impl Default for BrakeConfig {
 }
 
 impl BrakeConfig {
-    pub(crate) fn settings(self) -> anyhow::Result<Option<BrakeSettings>> {
+    pub fn settings(self) -> anyhow::Result<Option<BrakeSettings>> {
         let Some(customers) = self.customers else {
             return Ok(None);
         };
@@ -98,7 +98,7 @@ impl LocalConfig {
     }
 
     /// What it comes to, the overlay read.
-    pub(crate) fn settings(&self) -> anyhow::Result<LocalSettings> {
+    pub fn settings(&self) -> anyhow::Result<LocalSettings> {
         let overlay = match &self.overlay {
             None => None,
             Some(path) => {

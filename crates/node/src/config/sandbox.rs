@@ -28,7 +28,7 @@ pub struct Sandbox {
 
 impl Sandbox {
     /// Fails as an unavailable counter does, if a check of these subjects is to.
-    pub(crate) fn disturb_counter(
+    pub fn disturb_counter(
         &self,
         mut subjects: impl Iterator<Item = SubjectTag>,
     ) -> Result<(), Status> {
@@ -39,7 +39,7 @@ impl Sandbox {
         Ok(())
     }
 
-    pub(crate) fn disturbs_lookups(&self) -> bool {
+    pub fn disturbs_lookups(&self) -> bool {
         !self.slow.is_empty() || !self.unavailable.is_empty()
     }
 
@@ -47,7 +47,7 @@ impl Sandbox {
     ///
     /// # Errors
     /// The status for the caller.
-    pub(crate) async fn disturb(&self, subjects: &[SubjectTag]) -> Result<(), Status> {
+    pub async fn disturb(&self, subjects: &[SubjectTag]) -> Result<(), Status> {
         if subjects.iter().any(|tag| self.slow.contains(tag)) {
             tokio::time::sleep(SLOW_LOOKUP).await;
         }

@@ -33,7 +33,7 @@ const MAX_BATCH_BYTES: usize = 1 << 20;
 
 /// The responses that are not stored yet, the oldest first.
 #[derive(Default)]
-pub(crate) struct CopyBuffer {
+pub struct CopyBuffer {
     queue: Mutex<VecDeque<Arc<Buffered>>>,
     pub(super) dropped: AtomicU64,
 }
@@ -73,7 +73,7 @@ impl CopyBuffer {
     }
 
     /// Takes over a standby's batch.
-    pub(crate) fn push_forwarded(&self, mut encoded: &[u8]) -> Result<(), Status> {
+    pub fn push_forwarded(&self, mut encoded: &[u8]) -> Result<(), Status> {
         while !encoded.is_empty() {
             let mut response = CallResponse::decode_length_delimited(&mut encoded)
                 .map_err(|error| Status::invalid_argument(error.to_string()))?;
@@ -157,7 +157,7 @@ impl CopyBuffer {
 }
 
 /// Runs on every node of a cluster, and passes the buffer on while another node leads.
-pub(crate) async fn forward_copies(node: CounterContext, leader: impl Fn() -> Option<Channel>) {
+pub async fn forward_copies(node: CounterContext, leader: impl Fn() -> Option<Channel>) {
     let Some(counter) = &node.configured else {
         return;
     };
@@ -173,7 +173,7 @@ pub(crate) async fn forward_copies(node: CounterContext, leader: impl Fn() -> Op
 
 /// What the leader needs to change its copies.
 #[derive(Clone, Copy)]
-pub(crate) struct CopyWriter<'a> {
+pub struct CopyWriter<'a> {
     pub counter: &'a Counter,
     pub node: &'a CounterContext,
     pub writer: &'a WriterHandle,

@@ -1,16 +1,74 @@
-//! Converts the counter's answers to stored checks.
+//! Converts the counter's answers to measures and to stored checks.
 
 use interlock_engine::ledger::rows::{CheckRow, LenderRange};
-use interlock_record::{ActivityKind, IdType, Span, SubjectTag, Time};
+use interlock_record::{ActivityKind, IdType, Measure, Span, SubjectTag, Time};
 use interlock_rules::policy::Policy;
 use interlock_wire::counter::{Answer, Entry, LINK_LIFE, time};
-use interlock_wire::v1;
+use interlock_wire::{timestamp, v1};
 
 use super::{Counter, CounterContext};
 use crate::checks::new_row;
 
+impl Counter {
+    /// The measure that an answer requires under this member's current settings, with its reasons.
+    pub fn findings(&self, mut answer: Answer) -> v1::LastCheck {
+        let measure = self
+            .measures(&mut answer)
+            .into_iter()
+            .map(|(_, measure, _)| measure)
+            .max();
+        v1::LastCheck {
+            at: Some(timestamp(time(answer.at))),
+            measure: v1::Measure::from(measure.unwrap_or(Measure::None)).into(),
+            counts: answer.counts,
+            counts_partial: answer.is_partial || answer.is_recovering,
+            activities: answer
+                .rules
+                .into_iter()
+                .filter_map(|it| it.account)
+                .collect(),
+            shared_identifiers: answer
+                .shared
+                .into_iter()
+                .map(|it| v1::SharedIdentifier { index: 0, ..it })
+                .collect(),
+            ..Default::default()
+        }
+    }
+
+    /// Applies this member's limits to an answer. Returns each measure that the answer requires, with the
+    /// index of its identifier and the time at which it ends. The counter is not trusted with more than
+    /// `REDUCE_LIMIT`.
+    pub fn measures(&self, answer: &mut Answer) -> Vec<(usize, Measure, Option<Time>)> {
+        let mut measures = Vec::new();
+        for rule in &mut answer.rules {
+            let Some(account) = &mut rule.account else {
+                continue;
+            };
+            let measure = Measure::try_from(account.measure())
+                .unwrap_or(Measure::None)
+                .min(Measure::ReduceLimit);
+            account.set_measure(measure.into());
+            measures.push((
+                rule.identifier as usize,
+                measure,
+                account.until.and_then(|it| interlock_wire::time(&it).ok()),
+            ));
+        }
+
+        for shared in &mut answer.shared {
+            shared.review =
+                self.config.needs_review(shared) && !answer.exempt.contains(&shared.index);
+            if shared.review {
+                measures.push((shared.index as usize, Measure::Review, None));
+            }
+        }
+        measures
+    }
+}
+
 /// As [`new_row`], for an answer of the counter.
-pub(crate) fn counted_row(
+pub fn counted_row(
     node: &CounterContext,
     counter: &Counter,
     answer: &Answer,

@@ -18,11 +18,11 @@ use crate::writer::WriterView;
 
 /// Read access to the node for this module. A node without `[counter]` has one too. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct CounterContext(Shared<CounterState>);
+pub struct CounterContext(Shared<CounterState>);
 
 /// The contents of a [`CounterContext`].
 #[derive(Clone)]
-pub(crate) struct CounterState {
+pub struct CounterState {
     /// What `[counter]` names. [`CounterContext::counter`] says whether it is used.
     pub configured: Option<Arc<Counter>>,
     /// Which instances and members are ready for the counter.

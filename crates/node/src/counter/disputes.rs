@@ -19,7 +19,7 @@ const MAX_DISPUTE_PAGES: usize = 16;
 
 impl Counter {
     /// Brings the queue of disputes up to date.
-    pub(crate) async fn copy_disputes(
+    pub async fn copy_disputes(
         &self,
         node: &CounterContext,
         writer: &WriterHandle,

@@ -47,7 +47,7 @@ struct WantedEntry {
 
 impl Counter {
     /// Sets the `entry` of each report. `loans` names the loan of each.
-    pub(crate) async fn add_entries(
+    pub async fn add_entries(
         self: &Arc<Self>,
         node: &CounterContext,
         loans: &[NamedLoan],

@@ -26,16 +26,16 @@ use crate::storage::reads::{read_for_stream, shutting_down};
 const AUDIT_ENTRIES_PER_PAGE: u64 = 16_384;
 
 /// A loan's number, and its borrower's tags.
-pub(crate) type NamedLoan = (String, Vec<SubjectTag>);
+pub type NamedLoan = (String, Vec<SubjectTag>);
 
 /// When an entry was last erased.
-pub(crate) fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, LedgerError> {
+pub fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, LedgerError> {
     CopyDraft::new(ledger).get(&CopyKey::Erasure.of(id))
 }
 
 impl CopyWriter<'_> {
     /// Bars those of these loans that were erased. It does not call the counter.
-    pub(crate) async fn bar_erased_loans(self, loans: Vec<NamedLoan>) -> Result<(), Status> {
+    pub async fn bar_erased_loans(self, loans: Vec<NamedLoan>) -> Result<(), Status> {
         self.search_audit_log().await?;
         let finder = self.erasure_finder();
         self.change_erasures(move |draft| {
@@ -48,7 +48,7 @@ impl CopyWriter<'_> {
     }
 
     /// Erases the loans that were shared again after an erasure that left only an audit entry.
-    pub(crate) async fn erase_returned_loans(self) -> Result<(), Status> {
+    pub async fn erase_returned_loans(self) -> Result<(), Status> {
         const PENDING: &[u8] = CopyKey::ErasuresPending.prefix();
         self.search_audit_log().await?;
         if self

@@ -14,7 +14,7 @@ use crate::storage::reads::{CALLS, read_store_in, turn};
 
 impl Counter {
     /// The planner for these cases. A node in simulated mode has no entries.
-    pub(crate) async fn planner(
+    pub async fn planner(
         &self,
         node: &CounterContext,
         mut cases: Vec<CaseIds>,
@@ -40,7 +40,7 @@ impl Counter {
     }
 
     /// The same for entries that the caller has fetched.
-    pub(crate) async fn planner_with(
+    pub async fn planner_with(
         &self,
         node: &CounterContext,
         cases: &[CaseIds],
@@ -85,7 +85,7 @@ impl Counter {
 }
 
 impl CounterContext {
-    pub(crate) async fn replay_state(&self, cases: Vec<CaseIds>) -> Result<ReplayState, Status> {
+    pub async fn replay_state(&self, cases: Vec<CaseIds>) -> Result<ReplayState, Status> {
         if self.settings.mode == Mode::Simulated {
             return Ok(ReplayState::default());
         }

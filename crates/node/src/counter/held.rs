@@ -21,11 +21,7 @@ use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// This node's copies and tombstones for these ids.
-    pub(crate) async fn held(
-        &self,
-        node: &CounterContext,
-        ids: &[Vec<u8>],
-    ) -> Result<Copies, Status> {
+    pub async fn held(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Copies, Status> {
         let buffer = self.buffer.clone();
         let store = node.store.clone();
         let ids: BTreeSet<_> = ids.iter().cloned().collect();
@@ -34,7 +30,7 @@ impl Counter {
 
     /// Whether the stored copies have an entry for the loan with this key. An unshared loan's row
     /// lacks its number, so this searches the borrower's entries. Blocks.
-    pub(crate) fn has_copy_of_loan(
+    pub fn has_copy_of_loan(
         &self,
         node: &CounterContext,
         key: &[u8],
@@ -65,7 +61,7 @@ impl Counter {
 
     /// Whether this node has a copy of one of these entries that still runs. Also asks the counter, because
     /// a copy may lack a dispute or a deletion. Waits no longer than a check does.
-    pub(crate) async fn is_any_running(
+    pub async fn is_any_running(
         &self,
         node: &CounterContext,
         ids: &[Vec<u8>],

@@ -1,8 +1,8 @@
 //! Everything that is derived from the lenders' counter key. The counter never has this key.
 
-use chacha20poly1305::XChaCha20Poly1305;
 use chacha20poly1305::aead::Aead as _;
-use hmac::{Hmac, KeyInit as _, Mac as _};
+use chacha20poly1305::{KeyInit as _, XChaCha20Poly1305};
+use interlock_counter_core::key_hash::KeyHash;
 use interlock_engine::ledger::rows::{ImportRow, LoanRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::IdentifierTags;
@@ -21,12 +21,12 @@ const PADDING: usize = 96;
 #[derive(Clone)]
 pub struct CounterKey {
     secret: Zeroizing<[u8; 32]>,
-    mac: Hmac<Sha256>,
+    mac: KeyHash,
     check: Digest,
 }
 
 /// What only an entry's owner reads in it.
-pub(crate) struct UnsealedEntry {
+pub struct UnsealedEntry {
     pub subject: SubjectTag,
     /// Empty if it has none.
     pub case_ref: String,
@@ -34,16 +34,12 @@ pub(crate) struct UnsealedEntry {
 
 impl CounterKey {
     /// The key of 32 random bytes.
-    #[expect(clippy::missing_panics_doc, reason = "HMAC takes keys of any length")]
     pub fn new(secret: &[u8; 32]) -> Self {
-        let key = Self {
-            secret: Zeroizing::new(*secret),
-            mac: Hmac::new_from_slice(secret).expect("HMAC takes keys of any length"),
-            check: Digest([0; 32]),
-        };
+        let mac = KeyHash::new(secret);
         Self {
-            check: Digest(key.hash("check", &[])),
-            ..key
+            secret: Zeroizing::new(*secret),
+            check: mac.check(),
+            mac,
         }
     }
 
@@ -59,10 +55,10 @@ impl CounterKey {
 
     /// The name of a tag at the counter.
     pub fn pseudonym(&self, tag: SubjectTag) -> Vec<u8> {
-        self.hash("subject", &[&tag.0]).to_vec()
+        self.mac.hash("subject", &[&tag.0]).to_vec()
     }
 
-    pub(crate) fn person(&self, identifiers: &[IdentifierTags]) -> Person {
+    pub fn person(&self, identifiers: &[IdentifierTags]) -> Person {
         let identifiers = identifiers
             .iter()
             .take(MAX_IDENTIFIERS)
@@ -79,7 +75,7 @@ impl CounterKey {
     }
 
     /// The ids that a member's entry would have under each of these tags.
-    pub(crate) fn ids(
+    pub fn ids(
         &self,
         member: MemberId,
         kind: ActivityKind,
@@ -87,7 +83,7 @@ impl CounterKey {
         tags: impl Iterator<Item = SubjectTag>,
     ) -> Vec<Vec<u8>> {
         let hash = |tag: SubjectTag| {
-            self.hash(
+            self.mac.hash(
                 "entry",
                 &[
                     member.as_str().as_bytes(),
@@ -135,7 +131,7 @@ impl CounterKey {
             observed_at: observed_at.micros().max(0),
             journey: journey
                 .as_ref()
-                .map(|it| self.hash("journey", &[it.as_bytes()])[..16].to_vec())
+                .map(|it| self.mac.hash("journey", &[it.as_bytes()])[..16].to_vec())
                 .unwrap_or_default(),
             sealed: self.seal(member, *subject, case_ref.as_deref().unwrap_or_default()),
             documents: documents
@@ -166,7 +162,7 @@ impl CounterKey {
     }
 
     /// The entry for an activity in the feeds, under the tag that it has there.
-    pub(crate) fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
+    pub fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
         let activity = &moved.activity;
         let unique = Self::unnumbered_case(moved.id);
         let case = activity.case_ref.as_deref().unwrap_or(&unique);
@@ -181,12 +177,12 @@ impl CounterKey {
     }
 
     /// What stands for the case number of an activity in the feeds that has none.
-    pub(crate) fn unnumbered_case(id: StatementId) -> String {
+    pub fn unnumbered_case(id: StatementId) -> String {
         format!("\0{id}")
     }
 
     /// `None` if the entry is not this member's.
-    pub(crate) fn open(&self, member: MemberId, entry: &Entry) -> Option<UnsealedEntry> {
+    pub fn open(&self, member: MemberId, entry: &Entry) -> Option<UnsealedEntry> {
         let (nonce, sealed) = entry.sealed.split_first_chunk::<NONCE_BYTES>()?;
         let text = self.cipher(member).decrypt(nonce.into(), sealed).ok()?;
         let (subject, [length, case @ ..]) = text.split_first_chunk()? else {
@@ -205,7 +201,9 @@ impl CounterKey {
         let length = u8::try_from(case.len()).expect("a case number has at most 128 bytes");
         let mut text = [&subject.0[..], &[length], case.as_bytes()].concat();
         text.resize(text.len().next_multiple_of(PADDING), 0);
-        let hash = self.hash("nonce", &[member.as_str().as_bytes(), &[0], &text]);
+        let hash = self
+            .mac
+            .hash("nonce", &[member.as_str().as_bytes(), &[0], &text]);
         let nonce = hash
             .first_chunk::<NONCE_BYTES>()
             .expect("a hash has 32 bytes");
@@ -220,22 +218,7 @@ impl CounterKey {
     }
 
     fn cipher(&self, member: MemberId) -> XChaCha20Poly1305 {
-        XChaCha20Poly1305::new(&self.hash("seal", &[member.as_str().as_bytes()]).into())
-    }
-
-    fn hash(&self, domain: &str, parts: &[&[u8]]) -> [u8; 32] {
-        let mac = self
-            .mac
-            .clone()
-            .chain_update("interlock/counter-")
-            .chain_update(domain)
-            .chain_update("/v1\0");
-        parts
-            .iter()
-            .fold(mac, Hmac::chain_update)
-            .finalize()
-            .into_bytes()
-            .into()
+        XChaCha20Poly1305::new(&self.mac.hash("seal", &[member.as_str().as_bytes()]).into())
     }
 }
 
@@ -248,7 +231,7 @@ impl std::fmt::Debug for CounterKey {
 }
 
 /// The counter's name for an import. Import ids are used again after a restore.
-pub(crate) fn sender_of(import: &ImportRow) -> u64 {
+pub fn sender_of(import: &ImportRow) -> u64 {
     let hash = Sha256::new()
         .chain_update(&import.file.items_digest)
         .chain_update(import.id.to_be_bytes())
@@ -261,7 +244,7 @@ pub(crate) fn sender_of(import: &ImportRow) -> u64 {
 }
 
 /// The request that undoes an import at the counter.
-pub(crate) fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
+pub fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
     let repeats = import
         .repeats(ledger)?
         .iter()

@@ -14,7 +14,7 @@ use super::{Counter, CounterContext, NamedLoan};
 
 impl Counter {
     /// For each loan, the dispute that keeps its entry from counting. Blocks.
-    pub(crate) fn lost_entries(
+    pub fn lost_entries(
         &self,
         node: &CounterContext,
         loans: &[NamedLoan],
@@ -45,7 +45,7 @@ impl Counter {
     }
 
     /// The loans whose entries have lost a dispute, each with the tag of its entry. Blocks.
-    pub(crate) fn loans_with_lost_entries(
+    pub fn loans_with_lost_entries(
         &self,
         node: &CounterContext,
     ) -> Result<Vec<(NamedLoan, Entry)>, LedgerError> {
@@ -68,7 +68,7 @@ impl Counter {
     }
 
     /// The numbers of the loans under these tags whose entries have ever been disputed. Blocks.
-    pub(crate) fn disputed_loans_of(
+    pub fn disputed_loans_of(
         &self,
         node: &CounterContext,
         tags: impl Iterator<Item = SubjectTag>,

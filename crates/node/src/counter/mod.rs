@@ -15,11 +15,11 @@ mod held;
 pub(crate) mod keys;
 mod lost;
 mod mode;
-pub(crate) mod monitor;
+pub mod monitor;
 mod moves;
 mod offers;
 mod outbox;
-pub(crate) mod plan;
+pub mod plan;
 mod progress;
 mod reconcile;
 mod refusals;
@@ -45,25 +45,24 @@ use tonic_types::StatusExt as _;
 
 use self::batching::InstanceClient;
 use self::buffer::CopyBuffer;
-pub(crate) use self::buffer::{CopyWriter, forward_copies};
-pub(crate) use self::checks::counted_row;
-pub(crate) use self::context::{CounterContext, CounterState};
-pub(crate) use self::erasures::{NamedLoan, erased_at};
-pub use self::keys::CounterKey;
-pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
+pub use self::buffer::{CopyWriter, forward_copies};
+pub use self::checks::counted_row;
+pub use self::context::{CounterContext, CounterState};
+pub use self::erasures::{NamedLoan, erased_at};
+pub use self::keys::{CounterKey, UnsealedEntry, sender_of, undo_of};
 use self::offers::CharterOffer;
-pub(crate) use self::outbox::{keep_connected, sync_with_counter};
-pub(crate) use self::progress::ReconcileStage;
+pub use self::outbox::{keep_connected, sync_with_counter};
+pub use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
-pub(crate) use self::updates::decode_update;
+pub use self::updates::decode_update;
 use crate::config::CounterConfig;
 
 /// How long a call that no applicant waits for may take.
 const SLOW_TIMEOUT: Duration = Duration::from_secs(4);
-pub(crate) const SIMULATED: &str = "a node in simulated mode does not call the counter";
+pub const SIMULATED: &str = "a node in simulated mode does not call the counter";
 
 /// The connection to the consortium's counter.
-pub(crate) struct Counter {
+pub struct Counter {
     pub config: CounterConfig,
     pub key: CounterKey,
     /// A cluster switches as a whole, when a leader with `[counter]` has marked the store.
@@ -106,7 +105,7 @@ impl Roster for OnlyCounter {
 
 impl CounterContext {
     /// `None` if the member uses no counter.
-    pub(crate) fn counter_status(&self) -> Option<v1::CounterStatus> {
+    pub fn counter_status(&self) -> Option<v1::CounterStatus> {
         let health = match self.counter() {
             Ok(Some(counter)) => {
                 let sent = if self.writer.is_mirror() {
@@ -152,7 +151,7 @@ impl CounterContext {
 }
 
 impl Counter {
-    pub(crate) fn new(config: CounterConfig, key: CounterKey) -> Self {
+    pub fn new(config: CounterConfig, key: CounterKey) -> Self {
         Self {
             config,
             key,
@@ -173,7 +172,7 @@ impl Counter {
     }
 
     /// Prepares the node's channels, which connect when they are used.
-    pub(crate) fn connect(
+    pub fn connect(
         &self,
         consortium: ConsortiumId,
         network: &impl Network,
@@ -201,12 +200,12 @@ impl Counter {
     }
 
     /// Whether this node's cluster is known to use it.
-    pub(crate) fn is_active(&self) -> bool {
+    pub fn is_active(&self) -> bool {
         self.is_active.load(Relaxed)
     }
 
     /// Runs an operation at the first instance that answers.
-    pub(crate) async fn call(
+    pub async fn call(
         &self,
         node: &CounterContext,
         operation: Operation,
@@ -299,11 +298,7 @@ impl Counter {
     }
 
     /// This member's entries with these ids, once all earlier writes have arrived.
-    pub(crate) async fn get(
-        &self,
-        node: &CounterContext,
-        ids: &[Vec<u8>],
-    ) -> Result<Vec<Entry>, Status> {
+    pub async fn get(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
         self.flush(node).await?;
         self.get_sent(node, ids).await
     }
@@ -338,7 +333,7 @@ impl Counter {
     }
 
     /// Joins at most `pages` pages of a list.
-    pub(crate) async fn list(
+    pub async fn list(
         &self,
         node: &CounterContext,
         of: Of,
@@ -373,7 +368,7 @@ impl Counter {
     }
 }
 
-pub(crate) fn unavailable(why: &str) -> Status {
+pub fn unavailable(why: &str) -> Status {
     refusal(ErrorReason::CounterUnavailable, why)
 }
 

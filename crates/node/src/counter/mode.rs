@@ -23,7 +23,7 @@ impl CounterContext {
     ///
     /// # Errors
     /// When the charter or its cluster requires one, but this node lacks the settings.
-    pub(crate) fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
+    pub fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
         let started = self.started_counter();
         let is_in_store = || {
             Feature::Counter
@@ -52,18 +52,18 @@ impl CounterContext {
         Ok((counter.is_active() || started.is_some()).then_some(counter))
     }
 
-    pub(crate) fn uses_counter(&self) -> bool {
+    pub fn uses_counter(&self) -> bool {
         !matches!(self.counter(), Ok(None))
     }
 
     /// Whether the policy has activity rules that no counter applies. Checks then fail.
-    pub(crate) fn lacks_counter(&self) -> bool {
+    pub fn lacks_counter(&self) -> bool {
         !self.uses_counter() && lacks_counter(&self.charters.now(), self.now())
     }
 
     /// Whether explanations count activity in the feeds. Where members share only flags,
     /// counts of zero would mislead.
-    pub(crate) fn counts_in_feeds(&self) -> bool {
+    pub fn counts_in_feeds(&self) -> bool {
         !self.uses_counter() && (self.feeds_have_activity() || self.lacks_counter())
     }
 
@@ -81,7 +81,7 @@ impl CounterContext {
     }
 
     /// See [`OutboxRow::awaits_move`].
-    pub(crate) fn awaits_activity_move(&self) -> bool {
+    pub fn awaits_activity_move(&self) -> bool {
         OutboxRow::read(&self.store).is_ok_and(|it| it.awaits_move)
     }
 

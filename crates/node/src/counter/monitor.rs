@@ -35,7 +35,7 @@ const MAX_SEARCHED_STATEMENTS: usize = 10_000;
 
 /// What the tasks of this module have found.
 #[derive(Debug, Default)]
-pub(crate) struct CounterMonitor {
+pub struct CounterMonitor {
     /// By index in `counter.addresses`.
     instances: watch::Sender<Vec<v1::CounterInstance>>,
     /// The last result of [`compare_members`].
@@ -46,7 +46,7 @@ pub(crate) struct CounterMonitor {
 
 impl CounterContext {
     /// Whether a counter has only some members' activity.
-    pub(crate) fn counts_are_partial(&self) -> bool {
+    pub fn counts_are_partial(&self) -> bool {
         let comparison = match &self.cluster {
             Some(cluster) if self.writer.is_mirror() => cluster.member_comparison(),
             _ => *self.monitor.comparison.borrow(),
@@ -58,7 +58,7 @@ impl CounterContext {
             || (is_unknown && (self.awaits_counter_start() || self.feeds_have_activity()))
     }
 
-    pub(crate) fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
+    pub fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
         self.configured
             .as_ref()
             .map(|counter| v1::ConfiguredCounter {
@@ -68,7 +68,7 @@ impl CounterContext {
     }
 
     /// What this member tells its peers about itself.
-    pub(crate) fn capabilities(&self) -> PeerCapabilities {
+    pub fn capabilities(&self) -> PeerCapabilities {
         let is_real = self.settings.mode != Mode::Simulated;
         PeerCapabilities {
             newest_rules: self
@@ -82,7 +82,7 @@ impl CounterContext {
 }
 
 /// Starts the tasks of every node with a `[counter]`. `marker` is created when the member switches.
-pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
+pub fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
     let Some(counter) = &node.configured else {
         return;
     };
@@ -175,7 +175,7 @@ impl Counter {
 }
 
 /// Runs beside the writer: keeps the peers informed of this member's mode, and compares theirs with it.
-pub(crate) async fn compare_members(node: CounterContext, links: Arc<Links>) {
+pub async fn compare_members(node: CounterContext, links: Arc<Links>) {
     let compare = async {
         let mut searched = BTreeMap::new();
         loop {

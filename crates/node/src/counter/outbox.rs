@@ -33,7 +33,7 @@ const BARRIER_POLL: Duration = Duration::from_millis(5);
 const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
 
 /// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
-pub(crate) async fn keep_connected(node: CounterContext) {
+pub async fn keep_connected(node: CounterContext) {
     let Some(counter) = &node.configured else {
         return;
     };
@@ -68,7 +68,7 @@ pub(crate) async fn keep_connected(node: CounterContext) {
 }
 
 /// Runs wherever the writer does: sends the outbox, and copies disputes and entries from the counter.
-pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle) {
+pub async fn sync_with_counter(node: CounterContext, writer: WriterHandle) {
     let Some(counter) = &node.configured else {
         return;
     };
@@ -153,7 +153,7 @@ impl Counter {
     }
 
     /// Waits until the counter, if it is in use, has everything that is queued now. Only a leader may call this.
-    pub(crate) async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
+    pub async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
         if !node.uses_counter() {
             return Ok(());
         }
@@ -177,7 +177,7 @@ impl Counter {
 
     /// Waits for the queued writes that a check of this application must not overtake, such as its close.
     /// A standby may call this too.
-    pub(crate) async fn await_barrier(
+    pub async fn await_barrier(
         &self,
         node: &CounterContext,
         number: &str,
@@ -188,7 +188,7 @@ impl Counter {
     }
 
     /// As [`Self::await_barrier`], for all writes that are queued now.
-    pub(crate) async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
+    pub async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
         let last = OutboxRow::read(&node.store)
             .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
             .last;
@@ -220,7 +220,7 @@ impl Counter {
 
     /// Waits for the outbox for at most a check's timeout, so that the next check normally counts a new write.
     /// It does not wait while sending fails.
-    pub(crate) async fn flush_briefly(&self, node: &CounterContext) {
+    pub async fn flush_briefly(&self, node: &CounterContext) {
         if self.sent.borrow().is_ok() {
             let _ = timeout(self.config.timeout(), self.flush(node)).await;
         }

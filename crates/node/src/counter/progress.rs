@@ -9,7 +9,7 @@ use super::copies::CopyDraft;
 /// The stages that follow a loss, in order. A node without copies goes through them too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
 #[repr(i32)]
-pub(crate) enum ReconcileStage {
+pub enum ReconcileStage {
     ResendTombstones = 0,
     ResendEntries = 1,
     Copy = 2,

@@ -132,7 +132,7 @@ impl CopyWriter<'_> {
 
     /// Works until the node has copied all changes and has reached the stage `until`. Returns false if the
     /// counter keeps no history.
-    pub(crate) async fn reconcile(self, until: ReconcileStage) -> Result<bool, Status> {
+    pub async fn reconcile(self, until: ReconcileStage) -> Result<bool, Status> {
         if !Box::pin(self.counter.keeps_history(self.node)).await? {
             return Ok(false);
         }

@@ -14,7 +14,7 @@ use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// The indexes of the outcomes whose running loans the counter refuses. `loans` names the loan of each.
-    pub(crate) async fn refused_loans(
+    pub async fn refused_loans(
         self: &Arc<Self>,
         node: &CounterContext,
         loans: Vec<NamedLoan>,

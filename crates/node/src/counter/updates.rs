@@ -301,7 +301,7 @@ pub(super) fn update_to_send(
 
 /// Decodes an item's update. It also validates it, because the counter would refuse a whole batch for one
 /// invalid update.
-pub(crate) fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
+pub fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
     let corrupt = |what| LedgerError::Corrupt {
         column: Column::Meta.name(),
         what,

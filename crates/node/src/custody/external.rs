@@ -128,7 +128,7 @@ impl ExternalSigner {
     }
 
     /// Why the signer cannot be used, according to the latest requests. Never waits for the signer.
-    pub(crate) fn problem(&self) -> Option<String> {
+    pub fn problem(&self) -> Option<String> {
         self.health.problem()
     }
 

@@ -116,7 +116,7 @@ impl LastCommitFile {
     }
 
     /// Takes the secret that all nodes of a cluster share.
-    pub(crate) fn set_salts(&mut self, salts: Salts) {
+    pub fn set_salts(&mut self, salts: Salts) {
         self.salts = salts;
     }
 

@@ -211,7 +211,7 @@ impl LastSigned {
     }
 
     /// Remembers a record that another holder of the key has signed, unless a later one is known.
-    pub(crate) fn catch_up(&mut self, head: Option<SignedHead>) -> Result<(), LastSignedError> {
+    pub fn catch_up(&mut self, head: Option<SignedHead>) -> Result<(), LastSignedError> {
         let known = self.head.map_or(0, |head| head.sequence);
         head.filter(|head| head.sequence > known)
             .map_or(Ok(()), |head| self.remember(head))

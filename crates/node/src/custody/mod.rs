@@ -24,7 +24,7 @@ use std::path::Path;
 use interlock_files::sync_parent;
 
 pub use interlock_files::SecretAccess;
-pub(crate) use signer_monitor::monitor_signer;
+pub use signer_monitor::monitor_signer;
 
 /// Makes the directory of a file, for its owner only, if there is none.
 ///

@@ -15,7 +15,7 @@ use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 use interlock_rules::charter::{Charter, Charters};
 use tokio_util::sync::CancellationToken;
 
-pub(crate) use self::required::RequiredPeppers;
+pub use self::required::RequiredPeppers;
 use crate::charter_watch::CharterWatch;
 
 /// What an operator does about a missing or wrong pepper.
@@ -143,7 +143,7 @@ impl Peppers {
     }
 
     /// Whether it is the tag of one of [`Placeholders::hashed`]. Registered customers have only tags.
-    pub(crate) fn is_hashed_placeholder(&self, subject: SubjectTag) -> bool {
+    pub fn is_hashed_placeholder(&self, subject: SubjectTag) -> bool {
         let tags = self.hashed_placeholders.get_or_init(|| {
             let peppers = self.all().map(|(_, pepper)| pepper);
             peppers
@@ -186,7 +186,7 @@ impl Peppers {
 
     /// The ids to store with a customer who is registered under this version. Without its pepper, a
     /// node accepts only tags, which are taken to be current.
-    pub(crate) fn ids(&self, in_force: &Charter) -> Vec<PepperId> {
+    pub fn ids(&self, in_force: &Charter) -> Vec<PepperId> {
         let held = self
             .held
             .iter()
@@ -209,7 +209,7 @@ impl Peppers {
     }
 
     /// Logs an error at the start and whenever a charter version arrives, if its pepper is missing.
-    pub(crate) async fn warn_of_missing(
+    pub async fn warn_of_missing(
         self: Arc<Self>,
         mut charters: CharterWatch,
         shutdown: CancellationToken,

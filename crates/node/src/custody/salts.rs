@@ -21,7 +21,7 @@ impl Salts {
         Self(Zeroizing::new(secret))
     }
 
-    pub(crate) fn secret(&self) -> &[u8; 32] {
+    pub fn secret(&self) -> &[u8; 32] {
         &self.0
     }
 

@@ -19,7 +19,7 @@ const BACK_OFF: ExponentialBuilder = ExponentialBuilder::new()
     .without_max_times();
 
 /// Runs until the node shuts down.
-pub(crate) async fn monitor_signer(
+pub async fn monitor_signer(
     signer: Arc<ExternalSigner>,
     keys: TransportKeys,
     credentials: Arc<Credentials>,

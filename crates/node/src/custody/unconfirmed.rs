@@ -18,7 +18,7 @@ pub struct UnconfirmedMarker(PathBuf);
 
 impl UnconfirmedMarker {
     /// Finds the marker beside `last_signed`, or creates it if that file is empty.
-    pub(crate) fn open(last_signed: &LastSigned) -> Result<Option<Self>, LastSignedError> {
+    pub fn open(last_signed: &LastSigned) -> Result<Option<Self>, LastSignedError> {
         let path = path_beside(last_signed);
         let exists = if last_signed.head().is_none() {
             create(&path).map(|()| true)
@@ -32,13 +32,13 @@ impl UnconfirmedMarker {
     }
 
     /// Creates the marker, because another holder of the key may have signed later records.
-    pub(crate) fn set(last_signed: &LastSigned) -> Result<(), LastSignedError> {
+    pub fn set(last_signed: &LastSigned) -> Result<(), LastSignedError> {
         let path = path_beside(last_signed);
         create(&path).map_err(|error| LastSignedError::Io { path, error })
     }
 
     /// Removes the marker, if there is one.
-    pub(crate) fn clear(last_signed: &LastSigned) {
+    pub fn clear(last_signed: &LastSigned) {
         let path = path_beside(last_signed);
         if path.exists() {
             Self(path).remove();
@@ -46,7 +46,7 @@ impl UnconfirmedMarker {
     }
 
     /// Removes the file. A failure is only logged, because a leftover marker is safe.
-    pub(crate) fn remove(self) {
+    pub fn remove(self) {
         if let Err(error) = std::fs::remove_file(&self.0).and_then(|()| sync_parent(&self.0)) {
             tracing::warn!(
                 file = %self.0.display(),

@@ -152,7 +152,7 @@ impl Admission {
     }
 
     /// A permit for a connection; `None` if the member has `most` open.
-    pub(crate) fn admit_connection(
+    pub fn admit_connection(
         self: &Arc<Self>,
         member: MemberId,
         most: usize,

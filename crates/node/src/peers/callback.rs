@@ -23,7 +23,7 @@ const MAX_WAITING_REQUESTS: usize = 1_024;
 type Connecting = Pin<Box<dyn Future<Output = Result<Dialled, DialError>> + Send>>;
 
 /// Pending callbacks, in both directions.
-pub(crate) struct Callbacks {
+pub struct Callbacks {
     /// The callbacks that this node has requested, oldest first.
     expected: Mutex<Vec<(FeedId, oneshot::Sender<Connecting>)>>,
     /// The members that have requested one, and their addresses.
@@ -56,7 +56,7 @@ impl Callbacks {
     }
 
     /// Passes a callback to the task that requested it. Closes it if there is none.
-    pub(crate) fn accept<S>(&self, connection: PeerConnection<S>)
+    pub fn accept<S>(&self, connection: PeerConnection<S>)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
@@ -74,7 +74,7 @@ impl Callbacks {
     }
 
     /// Waits for the next member to call back, and returns it with its address.
-    pub(crate) async fn next_request(&self) -> (MemberId, String) {
+    pub async fn next_request(&self) -> (MemberId, String) {
         self.queued
             .lock()
             .await
@@ -102,7 +102,7 @@ impl Links {
     }
 
     /// Whether any node of a member reaches this node by callback.
-    pub(crate) fn is_heard_by_callback(&self, member: MemberId) -> bool {
+    pub fn is_heard_by_callback(&self, member: MemberId) -> bool {
         self.inbound
             .of(member)
             .values()

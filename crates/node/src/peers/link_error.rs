@@ -8,7 +8,7 @@ use super::verify_frames::FrameRefused;
 
 /// Why there is no stream to a peer.
 #[derive(Debug, Clone)]
-pub(crate) enum LinkError {
+pub enum LinkError {
     Unreachable { reason: &'static str, error: String },
     Failed { reason: String, error: String },
     Left,
@@ -67,7 +67,7 @@ impl Diagnose for LinkError {
 
 /// The node cannot listen on its address in the charter.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct NotListening {
+pub struct NotListening {
     pub address: String,
     pub error: String,
 }

@@ -13,19 +13,19 @@ mod dial;
 mod hello;
 mod inbound;
 pub mod joining;
-pub(crate) mod link_error;
+pub mod link_error;
 mod offer_charters;
 mod offer_drafts;
 mod pull;
 mod push;
-pub(crate) mod retired;
+pub mod retired;
 mod route;
 mod serve_peppers;
 mod serve_pull;
 mod service;
 mod timeouts;
 mod verify_frames;
-pub(crate) mod withholding;
+pub mod withholding;
 
 use std::sync::Arc;
 
@@ -59,7 +59,7 @@ pub const PROTOCOL: u32 = 1;
 
 /// What a member says about itself in its hello.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct PeerCapabilities {
+pub struct PeerCapabilities {
     /// The newest charter rules that all its nodes can read.
     pub newest_rules: u32,
     /// Whether it shares activity through a counter; `None` in simulated mode.

@@ -35,9 +35,9 @@ pub struct Links {
     /// Held from such a change until the writer is told, so that it sees changes in order.
     pub(super) changing: tokio::sync::Mutex<()>,
     pub(super) inbound: InboundStreams,
-    pub(crate) callbacks: Callbacks,
+    pub callbacks: Callbacks,
     /// The replica's mailbox, as of its last committed step.
-    pub(crate) mailbox: watch::Sender<Arc<Mailbox>>,
+    pub mailbox: watch::Sender<Arc<Mailbox>>,
     /// This member's capabilities. Peers get a new hello when they change.
     pub(super) announced: watch::Sender<PeerCapabilities>,
     /// Notified when a peer's capabilities change.
@@ -166,7 +166,7 @@ impl Links {
     }
 
     /// Whether streams to and from a node are open, and the last offer of drafts to it did not fail.
-    pub(crate) fn exchanges_drafts(&self, node: FeedId) -> bool {
+    pub fn exchanges_drafts(&self, node: FeedId) -> bool {
         self.inbound.of(node.member).contains_key(&node)
             && self
                 .state()
@@ -188,7 +188,7 @@ impl Links {
     }
 
     /// The current charter drafts and votes.
-    pub(crate) fn mailbox(&self) -> Arc<Mailbox> {
+    pub fn mailbox(&self) -> Arc<Mailbox> {
         self.mailbox.borrow().clone()
     }
 
@@ -198,7 +198,7 @@ impl Links {
     }
 
     /// The numbers of a member's feeds whose nodes are reached by callback.
-    pub(crate) fn callback_feeds(&self, peer: MemberId) -> Vec<u32> {
+    pub fn callback_feeds(&self, peer: MemberId) -> Vec<u32> {
         let state = self.state();
         let callbacks = state
             .queues(peer)
@@ -223,7 +223,7 @@ impl Links {
     }
 
     /// Why there is no direct stream to a peer.
-    pub(crate) fn error(&self, peer: MemberId) -> Option<LinkError> {
+    pub fn error(&self, peer: MemberId) -> Option<LinkError> {
         self.state().errors.get(&peer).cloned()
     }
 
@@ -244,13 +244,13 @@ impl Links {
     }
 
     /// Sets what this member's hellos say.
-    pub(crate) fn announce(&self, own: PeerCapabilities) {
+    pub fn announce(&self, own: PeerCapabilities) {
         self.announced
             .send_if_modified(|it| std::mem::replace(it, own) != own);
     }
 
     /// A peer's capabilities, if it has said hello since this node's start.
-    pub(crate) fn capabilities(&self, peer: MemberId) -> Option<PeerCapabilities> {
+    pub fn capabilities(&self, peer: MemberId) -> Option<PeerCapabilities> {
         self.state().capabilities.get(&peer).copied()
     }
 
@@ -264,12 +264,12 @@ impl Links {
     }
 
     /// Why this node does not listen where the charter says it is; none: it does.
-    pub(crate) fn not_listening(&self) -> Option<NotListening> {
+    pub fn not_listening(&self) -> Option<NotListening> {
         self.state().not_listening.clone()
     }
 
     /// Sets [`Self::not_listening`].
-    pub(crate) fn set_not_listening(&self, why: Option<NotListening>) {
+    pub fn set_not_listening(&self, why: Option<NotListening>) {
         self.state().not_listening = why;
     }
 
@@ -331,7 +331,7 @@ impl PeerEffects {
     }
 
     /// Runs an effect, without waiting for anybody.
-    pub(crate) fn run(&mut self, effect: Effect) {
+    pub fn run(&mut self, effect: Effect) {
         match effect {
             Effect::Push(record) => {
                 let records = peer::Records {

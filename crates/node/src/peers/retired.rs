@@ -27,7 +27,7 @@ const MAX_RETIRED_CONNECTIONS: usize = 4;
 const FEED_ENDED: &str = "FEED_ENDED";
 
 /// The listener's roster: every feed in the charter. Each call is authorized separately.
-pub(crate) struct IncludingRetired(pub CharterWatch);
+pub struct IncludingRetired(pub CharterWatch);
 
 impl Roster for IncludingRetired {
     fn consortium(&self) -> ConsortiumId {
@@ -45,7 +45,7 @@ impl Roster for IncludingRetired {
 
 impl PeerContext {
     /// The accounts that a feed's connections count against, and their limit.
-    pub(crate) fn admission_of(&self, feed: FeedId, limit: usize) -> (&Arc<Admission>, usize) {
+    pub fn admission_of(&self, feed: FeedId, limit: usize) -> (&Arc<Admission>, usize) {
         match self.roster.key(feed) {
             Some(_) => (&self.links.admission, limit),
             None => (&self.retired_admission, limit.min(MAX_RETIRED_CONNECTIONS)),
@@ -54,7 +54,7 @@ impl PeerContext {
 
     /// This node's address in the last version before its retirement; `None` while it is active.
     /// Later addresses belong to its successor or trustee.
-    pub(crate) fn retired_address(&self) -> Option<String> {
+    pub fn retired_address(&self) -> Option<String> {
         let charters = self.charters.now();
         let previous = charters.retired_by(self.feed)?.previous?;
         let previous = charters

@@ -9,7 +9,7 @@ use interlock_record::{MemberId, Span, Time};
 const CHECK_INTERVAL: Span = Span::from_secs(2);
 
 /// For how many seconds a peer could have announced the oldest record that it has not announced.
-pub(crate) fn lag_seconds(view: &Withholding, now: Time) -> u64 {
+pub fn lag_seconds(view: &Withholding, now: Time) -> u64 {
     let lag = view
         .lag_since
         .map_or(0, |since| now.since(since).micros() / 1_000_000);

@@ -102,7 +102,7 @@ pub fn stacking_gap(charters: &Charters, now: Time) -> Option<ProtectionGap> {
 }
 
 /// Whether more than a tenth of the loans lack a report. A few always leave a list without a last one.
-pub(crate) const fn are_too_many_unreported(reporting: &v1::ReportingStatus) -> bool {
+pub const fn are_too_many_unreported(reporting: &v1::ReportingStatus) -> bool {
     reporting.unreported_loans > reporting.open_loans / 10
 }
 

@@ -11,7 +11,7 @@ use interlock_wire::v1;
 use crate::writer::Report;
 
 /// The absence as seen by the node that signs the feed `own`.
-pub(crate) fn absence(charter: &Charter, own: FeedId, report: &Report) -> v1::Absence {
+pub fn absence(charter: &Charter, own: FeedId, report: &Report) -> v1::Absence {
     v1::Absence {
         pending_erasures: report.pending_erasures,
         ..of_peers(charter, own, &report.peers)

@@ -8,7 +8,7 @@ use crate::sentences::sentence;
 use crate::writer::WriterHandle;
 
 /// Follows the verdict until the node shuts down.
-pub(crate) async fn watch_clock(writer: WriterHandle, shutdown: CancellationToken) {
+pub async fn watch_clock(writer: WriterHandle, shutdown: CancellationToken) {
     let mut fresh = writer.watch_freshness();
     let mut logged = Alarm::None;
     let shutdown = shutdown.cancelled();

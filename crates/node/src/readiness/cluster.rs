@@ -9,7 +9,7 @@ use tonic::transport::Channel;
 
 /// The result of comparing how the members share their activity. The default stands for none yet.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct MemberComparison {
+pub struct MemberComparison {
     /// Whether a counter had only some members' activity.
     pub is_partial: bool,
     /// Whether this member already used the counter.
@@ -18,7 +18,7 @@ pub(crate) struct MemberComparison {
 
 /// This node as a part of its cluster.
 #[tonic::async_trait]
-pub(crate) trait ClusterNode: std::fmt::Debug + Send + Sync {
+pub trait ClusterNode: std::fmt::Debug + Send + Sync {
     /// Waits, for a limited time, until a look-up would see every acknowledged write.
     async fn before_read(&self) -> Overdue<'_>;
 
@@ -49,7 +49,7 @@ pub(crate) trait ClusterNode: std::fmt::Debug + Send + Sync {
 
 /// A node's place in its cluster.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Health {
+pub struct Health {
     pub is_leader: bool,
     /// Whether the node has not been current for so long that its watches must end.
     pub is_cut_off: bool,
@@ -59,7 +59,7 @@ pub(crate) struct Health {
 
 /// Keeps the node's answers degraded during a read that may lack acknowledged writes.
 #[must_use = "it must be held until the read has its answer"]
-pub(crate) struct Overdue<'a>(pub Option<&'a AtomicU64>);
+pub struct Overdue<'a>(pub Option<&'a AtomicU64>);
 
 impl Drop for Overdue<'_> {
     fn drop(&mut self) {
@@ -70,7 +70,7 @@ impl Drop for Overdue<'_> {
 }
 
 /// The status for a watch on a node that may lack entries of the journal.
-pub(crate) fn not_current() -> Status {
+pub fn not_current() -> Status {
     let why =
         "this node cannot confirm that it has the latest writes: use another node, or try again";
     refusal(ErrorReason::NotCurrent, why)

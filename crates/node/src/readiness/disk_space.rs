@@ -145,7 +145,7 @@ impl DiskWatch {
     }
 
     /// Refuses a write of the platform while the disk is full.
-    pub(crate) fn check(&self) -> Result<(), Status> {
+    pub fn check(&self) -> Result<(), Status> {
         let DiskSpace { free, total, state } = self.now();
         if state != DiskState::Full {
             return Ok(());

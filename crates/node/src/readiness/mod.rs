@@ -2,12 +2,12 @@
 //!
 //! Every answer, probe and metric takes it from `Readiness::judge`.
 
-pub(crate) mod absence;
-pub(crate) mod clock_watch;
-pub(crate) mod cluster;
+pub mod absence;
+pub mod clock_watch;
+pub mod cluster;
 mod content;
 pub mod disk_space;
-pub(crate) mod probes;
+pub mod probes;
 mod signing;
 pub(crate) mod sync;
 
@@ -26,7 +26,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use self::cluster::{ClusterNode, Health};
-pub(crate) use self::signing::SigningProblem;
+pub use self::signing::SigningProblem;
 pub use self::sync::SyncStatus;
 use crate::charter_watch::CharterWatch;
 use crate::custody::peppers::Peppers;
@@ -40,7 +40,7 @@ const PUBLISH_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The node's readiness at one instant.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Verdict {
+pub struct Verdict {
     /// Why the node is degraded; empty if it is ready.
     pub reasons: Vec<DegradedReason>,
     /// Whether it is about to stop. Its answers are still right.
@@ -68,7 +68,7 @@ impl Verdict {
     }
 
     /// Adds the reasons from another instant, for an answer that was read between the two.
-    pub(crate) fn add_reasons(&mut self, reasons: &[DegradedReason]) {
+    pub fn add_reasons(&mut self, reasons: &[DegradedReason]) {
         for reason in reasons {
             if !self.reasons.contains(reason) {
                 self.reasons.push(*reason);
@@ -91,13 +91,13 @@ impl From<Verdict> for v1::Readiness {
 }
 
 /// A reason's name in logs, probes and metrics.
-pub(crate) fn reason_name(reason: DegradedReason) -> &'static str {
+pub fn reason_name(reason: DegradedReason) -> &'static str {
     reason.as_str_name().trim_start_matches("DEGRADED_REASON_")
 }
 
 /// What the verdict depends on.
 #[derive(Debug)]
-pub(crate) struct Readiness {
+pub struct Readiness {
     feed: FeedId,
     writer: WriterHandle,
     charters: CharterWatch,
@@ -113,7 +113,7 @@ pub(crate) struct Readiness {
 }
 
 impl Readiness {
-    pub(crate) fn new(
+    pub fn new(
         feed: FeedId,
         side: WriterSide,
         disk: &DiskWatch,
@@ -146,22 +146,22 @@ impl Readiness {
 
     /// Counts the node as isolated while these are empty. Silence alone does not count if there is
     /// only one peer, which may be down, but this fault is certainly the node's own.
-    pub(crate) fn require_credentials(&self, credentials: &Arc<Credentials>) {
+    pub fn require_credentials(&self, credentials: &Arc<Credentials>) {
         self.credentials.get_or_init(|| credentials.clone());
     }
 
     /// The state that the verdict is on.
-    pub(crate) fn freshness(&self) -> Freshness {
+    pub fn freshness(&self) -> Freshness {
         self.writer.freshness()
     }
 
     /// The verdict now.
-    pub(crate) fn verdict(&self) -> Verdict {
+    pub fn verdict(&self) -> Verdict {
         self.judge(&self.writer.freshness())
     }
 
     /// The verdict, given the writer's latest state.
-    pub(crate) fn judge(&self, fresh: &Freshness) -> Verdict {
+    pub fn judge(&self, fresh: &Freshness) -> Verdict {
         let charters = self.charters.now();
         let now = fresh.clock.time(self.clock.now());
         let in_force = charters.at(now);
@@ -237,7 +237,7 @@ impl Readiness {
     }
 
     /// After `stop`, fails the probes for `delay` while the node still answers.
-    pub(crate) async fn drain_after(&self, stop: impl Future<Output = ()>, delay: Option<Span>) {
+    pub async fn drain_after(&self, stop: impl Future<Output = ()>, delay: Option<Span>) {
         stop.await;
         self.published
             .send_modify(|verdict| verdict.is_draining = true);
@@ -247,7 +247,7 @@ impl Readiness {
     }
 
     /// Publishes and logs each change of the verdict until the node shuts down.
-    pub(crate) async fn publish(self: Arc<Self>, shutdown: CancellationToken) {
+    pub async fn publish(self: Arc<Self>, shutdown: CancellationToken) {
         loop {
             let verdict = self.verdict();
             if self.published.borrow().reasons != verdict.reasons {
@@ -280,7 +280,7 @@ fn suspects_old_charter(fresh: &Freshness, links: &Links) -> bool {
 }
 
 /// Refuses a write that could fork the feed of such a node.
-pub(crate) fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), Status> {
+pub fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), Status> {
     if !suspects_old_charter(&writer.freshness(), links) {
         return Ok(());
     }

@@ -15,7 +15,7 @@ use tonic_health::server::HealthReporter;
 use super::Verdict;
 
 /// The services that answer about borrowers. Their health follows `/readyz`.
-pub(crate) const BORROWER_SERVICES: [&str; 10] = [
+pub const BORROWER_SERVICES: [&str; 10] = [
     "interlock.v1.Platform",
     "interlock.v1.Customers",
     "interlock.v1.Activities",
@@ -28,7 +28,7 @@ pub(crate) const BORROWER_SERVICES: [&str; 10] = [
     "interlock.v1.Reports",
 ];
 /// The services that operators need to repair a node. They are healthy while it runs.
-pub(crate) const OPERATOR_SERVICES: [&str; 5] = [
+pub const OPERATOR_SERVICES: [&str; 5] = [
     "interlock.v1.Operator",
     "interlock.v1.Governance",
     "interlock.v1.Backup",
@@ -37,10 +37,10 @@ pub(crate) const OPERATOR_SERVICES: [&str; 5] = [
 ];
 
 /// Returns the current verdict.
-pub(crate) type VerdictSource = Arc<dyn Fn() -> Verdict + Send + Sync>;
+pub type VerdictSource = Arc<dyn Fn() -> Verdict + Send + Sync>;
 
 /// Answers an HTTP request if it is a probe. Probes need no token.
-pub(crate) fn http(
+pub fn http(
     method: &Method,
     path: &str,
     verdict: impl Fn() -> Verdict,
@@ -49,7 +49,7 @@ pub(crate) fn http(
 }
 
 /// The probes that depend on a node's verdict.
-pub(crate) fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe> {
+pub fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe> {
     match path {
         "/readyz" => {
             let verdict = verdict();
@@ -68,7 +68,7 @@ pub(crate) fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe
 }
 
 /// Sets the gRPC health of every service, and of the whole node, whose name is empty.
-pub(crate) async fn set_health(health: &HealthReporter, verdict: &Verdict) {
+pub async fn set_health(health: &HealthReporter, verdict: &Verdict) {
     let status = if verdict.accepts_traffic() {
         ServingStatus::Serving
     } else {
@@ -85,7 +85,7 @@ pub(crate) async fn set_health(health: &HealthReporter, verdict: &Verdict) {
 }
 
 /// Keeps gRPC health in step with the verdict until the node shuts down.
-pub(crate) async fn update_health(
+pub async fn update_health(
     health: HealthReporter,
     mut verdicts: watch::Receiver<Verdict>,
     shutdown: CancellationToken,

@@ -11,7 +11,7 @@ use crate::writer::{Freshness, Report};
 
 /// Why the node cannot sign.
 #[derive(Debug)]
-pub(crate) enum SigningProblem {
+pub enum SigningProblem {
     Signer(String),
     Replica(NotSigning),
     OldCharter,
@@ -19,7 +19,7 @@ pub(crate) enum SigningProblem {
 
 impl SigningProblem {
     /// The signer comes first: without it, the node cannot reach the peers that the replica awaits.
-    pub(crate) fn find(
+    pub fn find(
         signer: Option<&ExternalSigner>,
         report: &Report,
         fresh: &Freshness,

@@ -54,7 +54,7 @@ pub struct SyncStatus {
 
 impl SyncStatus {
     /// No findings, as of `checked_at`.
-    pub(crate) const fn in_sync(checked_at: Instant) -> Self {
+    pub const fn in_sync(checked_at: Instant) -> Self {
         Self {
             is_unconfirmed: false,
             is_behind: false,

@@ -60,7 +60,7 @@ pub fn replay(
 }
 
 /// As [`replay`], on an open store, which can have one replay at a time.
-pub(crate) fn replay_store(
+pub fn replay_store(
     store: &Store,
     first: Charter,
     now: Time,

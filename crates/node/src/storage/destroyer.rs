@@ -16,7 +16,7 @@ pub use crate::writer::purge::{PurgeHandle, Scope};
 const RETRY: Duration = Duration::from_secs(10);
 
 /// Destroys queued content until the node shuts down, beginning with what the last run has left.
-pub(crate) async fn destroy_forever(
+pub async fn destroy_forever(
     destructions: PurgeHandle,
     store: Store,
     keys: ContentKeys,

@@ -4,7 +4,7 @@
 pub mod audit;
 pub(crate) mod backup;
 pub mod destroyer;
-pub(crate) mod lookup_log;
-pub(crate) mod reads;
+pub mod lookup_log;
+pub mod reads;
 pub mod retention;
-pub(crate) mod tag_filter;
+pub mod tag_filter;

@@ -12,26 +12,26 @@ use crate::writer::WriterGone;
 
 /// How many calls read the store at once. Each does so on a thread, which keeps about a MiB of
 /// memory for itself.
-pub(crate) static CALLS: Semaphore = Semaphore::const_new(32);
+pub static CALLS: Semaphore = Semaphore::const_new(32);
 /// The same for streams, of which there may be hundreds that all wait for the next journal entry.
-pub(crate) static STREAMS: Semaphore = Semaphore::const_new(4);
+pub static STREAMS: Semaphore = Semaphore::const_new(4);
 
 /// A read of the store with its types hidden. Tokio's task code is compiled once for each type of closure
 /// and result, and there are about 150 different reads.
-pub(crate) struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue, LedgerError> + Send>);
+pub struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue, LedgerError> + Send>);
 
 /// The result of a [`BoxedRead`].
-pub(crate) struct BoxedValue(Box<dyn Any + Send>);
+pub struct BoxedValue(Box<dyn Any + Send>);
 
 impl BoxedRead {
-    pub(crate) fn new<T: Send + 'static>(
+    pub fn new<T: Send + 'static>(
         work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
     ) -> Self {
         Self(Box::new(move || Ok(BoxedValue(Box::new(work()?)))))
     }
 
     /// Blocks.
-    pub(crate) fn run(self) -> Result<BoxedValue, LedgerError> {
+    pub fn run(self) -> Result<BoxedValue, LedgerError> {
         (self.0)()
     }
 }
@@ -39,13 +39,13 @@ impl BoxedRead {
 impl BoxedValue {
     /// # Panics
     /// If `T` is not the type that the read has returned.
-    pub(crate) fn unbox<T: 'static>(self) -> T {
+    pub fn unbox<T: 'static>(self) -> T {
         *self.0.downcast().expect("the value has its read's type")
     }
 }
 
 /// Reads the store for a stream or a background task. Calls do not wait for these reads.
-pub(crate) async fn read_for_stream<T: Send + 'static>(
+pub async fn read_for_stream<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
     let value = read_boxed_for_stream(BoxedRead::new(work)).await?;
@@ -56,13 +56,13 @@ async fn read_boxed_for_stream(read: BoxedRead) -> Result<BoxedValue, Status> {
     read_store_in(turn(&STREAMS).await, move || read.run()).await
 }
 
-pub(crate) async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
+pub async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
     readers.acquire().await.expect("it is never closed")
 }
 
 /// Reads the store, in the turn of a caller who may go away before the thread is done.
 /// It is compiled again for each `work`, so a generic caller should pass a [`BoxedRead`] through it.
-pub(crate) async fn read_store_in<T: Send + 'static>(
+pub async fn read_store_in<T: Send + 'static>(
     turn: SemaphorePermit<'static>,
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
@@ -87,6 +87,6 @@ pub(crate) async fn read_store_in<T: Send + 'static>(
     }
 }
 
-pub(crate) fn shutting_down() -> Status {
+pub fn shutting_down() -> Status {
     refusal(ErrorReason::ShuttingDown, WriterGone)
 }

@@ -12,7 +12,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_secs(600);
 
 /// Runs until the node shuts down.
-pub(crate) async fn maintain_tag_filter(store: Store, shutdown: CancellationToken) {
+pub async fn maintain_tag_filter(store: Store, shutdown: CancellationToken) {
     let mut builder = TagFilterBuilder::new(store);
     while !shutdown.is_cancelled() {
         let mut pause = CHECK_EVERY;

@@ -31,11 +31,11 @@ pub struct AfterCommit {
 }
 
 impl AfterCommit {
-    pub(crate) const fn freshness(&self) -> Option<&Freshness> {
+    pub const fn freshness(&self) -> Option<&Freshness> {
         self.freshness.as_ref()
     }
 
-    pub(crate) const fn report(&self) -> Option<&Arc<Report>> {
+    pub const fn report(&self) -> Option<&Arc<Report>> {
         self.report.as_ref()
     }
 }

@@ -5,7 +5,7 @@ use interlock_engine::replica::{QuotaUse, WriteRequest, WriteResponse};
 use tokio::sync::oneshot;
 
 /// A write whose parts are applied in order, one per step.
-pub(crate) trait DivisibleWrite: std::fmt::Debug + Send + Sync {
+pub trait DivisibleWrite: std::fmt::Debug + Send + Sync {
     /// The number of items in the whole write.
     fn items(&self) -> usize;
 

@@ -132,7 +132,7 @@ impl WriterHandle {
 
     /// Commits a write of the platform in several steps. If the writer ends in between, the earlier
     /// parts stay.
-    pub(crate) async fn write_in_parts(
+    pub async fn write_in_parts(
         &self,
         write: Box<dyn DivisibleWrite>,
     ) -> Result<WriteResponse, NotQueued> {
@@ -166,7 +166,7 @@ impl WriterHandle {
     }
 
     /// Publishes, votes for or withdraws a charter draft. The change is on disk when this returns.
-    pub(crate) async fn change_drafts(
+    pub async fn change_drafts(
         &self,
         action: DraftAction,
         person: Actor,

@@ -8,8 +8,8 @@ use prometheus_client::metrics::histogram::Histogram;
 /// The writer's durations. All clones share them.
 #[derive(Debug, Clone)]
 pub struct WriterMeters {
-    pub(crate) step: Histogram,
-    pub(crate) commit: Histogram,
+    pub step: Histogram,
+    pub commit: Histogram,
 }
 
 impl Default for WriterMeters {

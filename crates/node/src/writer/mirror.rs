@@ -12,26 +12,26 @@ use super::queue::{self, Queue};
 use super::{Freshness, Progress, Report, WriterHandle, WriterView};
 
 /// Publishes to the holders of the handle.
-pub(crate) struct Mirror {
+pub struct Mirror {
     journal: watch::Sender<u64>,
     freshness: watch::Sender<Freshness>,
     report: watch::Sender<Arc<Report>>,
 }
 
 /// Receives from the holders of the handle.
-pub(crate) struct MirrorQueue {
+pub struct MirrorQueue {
     queue: Queue,
     report: watch::Receiver<Arc<Report>>,
 }
 
 /// An input for the leader's writer.
-pub(crate) struct Delegated {
+pub struct Delegated {
     pub input: Input,
     /// Who waits until it is committed.
     pub committed: Option<oneshot::Sender<()>>,
 }
 
-pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
+pub fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
     let (sender, queue) =
         queue::channel(interlock_engine::replica::BatchLimits::DEFAULT.queued_commands);
     let mirror = Mirror {
@@ -57,7 +57,7 @@ pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, 
 }
 
 impl Mirror {
-    pub(crate) fn publish(&self, fresh: Freshness, report: Report) {
+    pub fn publish(&self, fresh: Freshness, report: Report) {
         let journal = report.counters.journal;
         self.freshness.send_replace(fresh);
         self.report.send_replace(Arc::new(report));
@@ -68,7 +68,7 @@ impl Mirror {
 
 impl MirrorQueue {
     /// The next input. Requests for a report are answered meanwhile.
-    pub(crate) async fn next(&mut self) -> Option<Delegated> {
+    pub async fn next(&mut self) -> Option<Delegated> {
         loop {
             match self.queue.recv().await? {
                 Command::Submit(input) => {

@@ -11,7 +11,7 @@ mod backlog;
 pub mod commit;
 mod divided;
 mod handle;
-pub(crate) mod meters;
+pub mod meters;
 mod mirror;
 mod progress;
 pub(crate) mod purge;
@@ -47,11 +47,11 @@ use backlog::{Backlog, Fill};
 pub use backlog::{MAX_WAIT, Overloaded};
 use commit::{CommitPipeline, Disk};
 use divided::DividedWrite;
-pub(crate) use divided::DivisibleWrite;
+pub use divided::DivisibleWrite;
 use handle::Command;
 pub use handle::{CharterResult, NotQueued, PendingCommit, WriterGone, WriterHandle};
 use meters::WriterMeters;
-pub(crate) use mirror::{Delegated, Mirror, MirrorQueue, mirror};
+pub use mirror::{Delegated, Mirror, MirrorQueue, mirror};
 pub use progress::Progress;
 use purge::PurgeHandle;
 pub use queue::MAX_BATCH_STATEMENTS;
@@ -107,7 +107,7 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
 
 /// What services need of a writer and its peers.
 #[derive(Clone)]
-pub(crate) struct WriterSide {
+pub struct WriterSide {
     pub writer: WriterHandle,
     pub links: Arc<Links>,
     pub charters: CharterWatch,

@@ -10,7 +10,7 @@ pub struct Progress(Arc<AtomicU64>);
 
 impl Progress {
     /// A commit begins, or is tried again on a full disk: a restart would not help there.
-    pub(crate) fn note(&self) {
+    pub fn note(&self) {
         self.0.fetch_add(1, Ordering::Relaxed);
     }
 

@@ -23,7 +23,7 @@ pub enum Scope {
 }
 
 impl Scope {
-    pub(crate) const fn of(has_unqueued: bool) -> Self {
+    pub const fn of(has_unqueued: bool) -> Self {
         if has_unqueued {
             Self::Everything
         } else {
@@ -36,12 +36,12 @@ impl Scope {
 #[derive(Debug, Clone, Default)]
 pub struct PurgeHandle {
     /// The scope of the purge with which it starts.
-    pub(crate) first: Scope,
+    pub first: Scope,
     queued: Arc<Notify>,
 }
 
 impl PurgeHandle {
-    pub(crate) fn new(first: Scope) -> Self {
+    pub fn new(first: Scope) -> Self {
         Self {
             first,
             queued: Arc::default(),
@@ -49,7 +49,7 @@ impl PurgeHandle {
     }
 
     /// Tells the destroyer that a commit has added to the queue.
-    pub(crate) fn wake(&self) {
+    pub fn wake(&self) {
         self.queued.notify_one();
     }
 

@@ -103,7 +103,7 @@ impl Report {
     }
 
     /// What a store shows without a replica: nothing about peers, signing, the quota or the brake.
-    pub(crate) fn of_store(store: &Store, fresh: &Freshness) -> anyhow::Result<Self> {
+    pub fn of_store(store: &Store, fresh: &Freshness) -> anyhow::Result<Self> {
         let row = |key| store.meta(key).map(Option::unwrap_or_default);
         let mut subjects =
             <MeasureCountsRow as StoredRow>::decode(&row(MetaKey::MeasureCounts)?)?.subjects;
@@ -135,7 +135,7 @@ impl Report {
     }
 
     /// Whether peers may have records that have not arrived yet.
-    pub(crate) fn is_catching_up(&self) -> bool {
+    pub fn is_catching_up(&self) -> bool {
         self.awaits_answers || self.peers.iter().any(|peer| peer.behind > 0)
     }
 }

@@ -36,7 +36,7 @@ pub struct WriterView {
 
 impl WriterView {
     /// The rows of the last step that was acknowledged. Reading them here is cheaper than from the store.
-    pub(crate) fn last_commit(&self) -> Arc<Changes> {
+    pub fn last_commit(&self) -> Arc<Changes> {
         self.last_commit.borrow().clone()
     }
 
@@ -71,7 +71,7 @@ impl WriterView {
     }
 
     /// Whether it only shows what the writer of a cluster's leader has committed.
-    pub(crate) const fn is_mirror(&self) -> bool {
+    pub const fn is_mirror(&self) -> bool {
         self.is_mirror
     }
 
@@ -91,7 +91,7 @@ impl WriterView {
     }
 
     /// How many customers were registered without one of these peppers.
-    pub(crate) fn outdated_customers(&self, peppers: &RequiredPeppers) -> u64 {
+    pub fn outdated_customers(&self, peppers: &RequiredPeppers) -> u64 {
         peppers.count_outdated(&self.report.borrow().customers)
     }
 

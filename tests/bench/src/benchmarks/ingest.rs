@@ -16,9 +16,9 @@ use interlock_engine::ledger::Column;
 use interlock_engine::replica::Input;
 use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::custody::last_signed::LastSigned;
-use interlock_node::metrics::WriterMeters;
 use interlock_node::writer::Progress;
 use interlock_node::writer::commit::{self, StoreDisk};
+use interlock_node::writer::meters::WriterMeters;
 use interlock_node_transport::system::clock::Clock;
 use interlock_record::{
     ConsortiumId, FeedId, SignedRecord, Time, VerifiedRecord, peek_header, verify,

@@ -13,13 +13,13 @@ use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Draft, Entry, Loan, Put, Tombstone, Update};
 
 pub(crate) use self::replay::ReplayState;
-pub(crate) use self::writes::encoded;
+pub use self::writes::encoded;
 use super::keys::CounterKey;
 use super::updates::{state_of, update};
 
 /// An application or loan that a request names.
 #[derive(Clone)]
-pub(crate) struct CaseIds {
+pub struct CaseIds {
     /// Its number; empty if it has none.
     pub number: String,
     /// The ids that its entries may have.
@@ -27,7 +27,7 @@ pub(crate) struct CaseIds {
 }
 
 /// What is known about the cases of one request.
-pub(crate) struct Planner<'a> {
+pub struct Planner<'a> {
     pub(super) key: &'a CounterKey,
     pub(super) member: MemberId,
     pub(super) now: Time,
@@ -41,7 +41,7 @@ pub(crate) struct Planner<'a> {
 
 impl Planner<'_> {
     /// The entries that the counter has now.
-    pub(crate) fn found(&self, ids: &[Vec<u8>]) -> Vec<Entry> {
+    pub fn found(&self, ids: &[Vec<u8>]) -> Vec<Entry> {
         ids.iter()
             .filter_map(|id| self.entries.get(id))
             .cloned()
@@ -49,7 +49,7 @@ impl Planner<'_> {
     }
 
     /// The entries that the counter would have after the case's deferred writes.
-    pub(crate) fn after_deferred(&self, case: &CaseIds) -> Vec<Entry> {
+    pub fn after_deferred(&self, case: &CaseIds) -> Vec<Entry> {
         let found = self.found(&case.ids);
         let loan = self
             .running_loan(case)
@@ -74,7 +74,7 @@ impl Planner<'_> {
 
     /// The entries that deferred writes may add to those `found`. The rest of the replay can still delete
     /// any entry, so each write runs on an empty counter.
-    pub(crate) fn may_be_added(&self, case: &CaseIds, found: &[Entry]) -> Vec<Entry> {
+    pub fn may_be_added(&self, case: &CaseIds, found: &[Entry]) -> Vec<Entry> {
         let mut added = Vec::new();
         if found.is_empty()
             && let Some(loan) = self.running_loan(case)
@@ -118,7 +118,7 @@ impl Planner<'_> {
     }
 
     /// Adds the ids through which lost reports have moved an imported loan.
-    pub(crate) fn follow_move(&self, ids: &mut Vec<Vec<u8>>) {
+    pub fn follow_move(&self, ids: &mut Vec<Vec<u8>>) {
         while let Some(tombstone) = ids
             .iter()
             .filter_map(|id| self.deleted.get(id))
@@ -129,7 +129,7 @@ impl Planner<'_> {
     }
 
     /// The same for a close, which may be old, and so follows only a recording that waits.
-    pub(crate) fn follow_deferred_move(&self, ids: &mut Vec<Vec<u8>>) {
+    pub fn follow_deferred_move(&self, ids: &mut Vec<Vec<u8>>) {
         let named = ids.len();
         self.follow_move(ids);
         if !ids[named..]

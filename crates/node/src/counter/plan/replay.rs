@@ -18,7 +18,7 @@ use crate::counter::updates::{decode_update, lost_period, update_to_send};
 
 /// What a replay means for some cases. It is empty at other times.
 #[derive(Default)]
-pub(crate) struct ReplayState {
+pub struct ReplayState {
     /// The period whose calls may still be resent.
     pub lost: Option<LostPeriod>,
     /// The deferred writes, by the id of their entry.
@@ -33,7 +33,7 @@ pub(crate) struct ReplayState {
 
 /// The deferred writes of one entry, the oldest first.
 #[derive(Default)]
-pub(crate) struct DeferredWrites {
+pub struct DeferredWrites {
     /// What callers have asked for, without the recordings of undone imports.
     pub(super) requested: Vec<Action>,
     /// What their release would send. The undo of a recording follows it directly.

@@ -20,7 +20,7 @@ use crate::counter::updates::{closes_as_mistake, update};
 
 impl Planner<'_> {
     /// Plans the recording of an application or loan. `earlier` has the ids of the request's earlier items.
-    pub(crate) fn record(
+    pub fn record(
         &self,
         activity: &Activity,
         mut draft: Draft,
@@ -52,7 +52,7 @@ impl Planner<'_> {
     }
 
     /// Closes the entries `found` at the counter, and those that the case's deferred writes may add.
-    pub(crate) fn close(
+    pub fn close(
         &self,
         case: &CaseIds,
         found: &[Entry],
@@ -86,7 +86,7 @@ impl Planner<'_> {
     }
 
     /// Applies an action to one entry.
-    pub(crate) fn change(&self, entry: &Entry, action: Action, detail: &str) -> CounterWriteItem {
+    pub fn change(&self, entry: &Entry, action: Action, detail: &str) -> CounterWriteItem {
         let is_error = matches!(action, Action::Close(cause) if closes_as_mistake(cause));
         let deletes = is_error || matches!(action, Action::Erase(_));
 
@@ -204,6 +204,6 @@ impl Planner<'_> {
 }
 
 /// An update in the form in which the replica queues it.
-pub(crate) fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
+pub fn encoded(id: Vec<u8>, action: Action) -> Vec<u8> {
     update(id, action).encode_to_vec()
 }

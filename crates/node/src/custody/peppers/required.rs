@@ -9,7 +9,7 @@ use super::{Peppers, id_of};
 
 /// The peppers under which a customer needs tags at some time.
 #[derive(Debug, Default)]
-pub(crate) struct RequiredPeppers {
+pub struct RequiredPeppers {
     current: PepperId,
     /// The other peppers that may have been used. One that the node lacks degrades all answers instead.
     earlier: Vec<PepperId>,
@@ -19,7 +19,7 @@ pub(crate) struct RequiredPeppers {
 
 impl Peppers {
     /// What customers need at `at`.
-    pub(crate) fn required(&self, charters: &Charters, at: Time) -> RequiredPeppers {
+    pub fn required(&self, charters: &Charters, at: Time) -> RequiredPeppers {
         let current = id_of(charters.at(at));
         let is_earlier = |it: &Charter| {
             id_of(it).check != current.check && it.effective_from <= Some(at) && self.holds(it)
@@ -41,17 +41,17 @@ impl Peppers {
 
 impl RequiredPeppers {
     /// Whether new statements about the customer would not get the current pepper's tags.
-    pub(crate) fn lacks_current(&self, customer: &CustomerRow) -> bool {
+    pub fn lacks_current(&self, customer: &CustomerRow) -> bool {
         !self.has_current(customer.epoch, &customer.peppers)
     }
 
     /// Whether the customer's tags may miss flags.
-    pub(crate) fn is_outdated(&self, customer: &CustomerRow) -> bool {
+    pub fn is_outdated(&self, customer: &CustomerRow) -> bool {
         !self.has_all(customer.epoch, &customer.peppers)
     }
 
     /// The number of customers that are [outdated](Self::is_outdated).
-    pub(crate) fn count_outdated(&self, counts: &CustomerCountsRow) -> u64 {
+    pub fn count_outdated(&self, counts: &CustomerCountsRow) -> u64 {
         let of_epoch = |(&epoch, &total): (&u32, &u64)| {
             let mut others = total;
             let mut outdated = 0;

@@ -43,7 +43,7 @@ impl LookupsConfig {
     ///
     /// # Errors
     /// With the setting that does not.
-    pub(crate) fn check(&self, data: &Path) -> anyhow::Result<()> {
+    pub fn check(&self, data: &Path) -> anyhow::Result<()> {
         ensure!(
             !self.log.starts_with(data),
             "lookups.log: expected a directory outside of data, got {}",

@@ -23,7 +23,7 @@ const DAY: Span = Span::from_days(1);
 
 /// A line of the log: a subject that was looked up.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct LogLine<'a> {
+pub struct LogLine<'a> {
     pub at: Cow<'a, str>,
     /// The name of the caller's token.
     #[serde(default, skip_serializing_if = "str::is_empty")]

@@ -21,8 +21,8 @@ use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 pub use config::{LookupsConfig, RequiredField};
-pub(crate) use files::LogLine;
-pub(crate) use read::{LogQuery, LogReader};
+pub use files::LogLine;
+pub use read::{LogQuery, LogReader};
 
 use crate::access::Caller;
 use crate::writer::WriterHandle;
@@ -41,7 +41,7 @@ const EXPIRE_EVERY: Duration = Duration::from_secs(10);
 
 /// The log. Cheap to clone.
 #[derive(Debug, Clone)]
-pub(crate) struct LookupLog(Arc<OpenLog>);
+pub struct LookupLog(Arc<OpenLog>);
 
 #[derive(Debug)]
 struct OpenLog {
@@ -118,11 +118,11 @@ struct AnsweredLookup {
 /// A look-up that will be in the log, once it is answered.
 #[derive(Debug)]
 #[must_use]
-pub(crate) struct PendingLookup(Option<(Arc<OpenLog>, AnsweredLookup)>);
+pub struct PendingLookup(Option<(Arc<OpenLog>, AnsweredLookup)>);
 
 /// What is known of the log's state.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct LookupLogState {
+pub struct LookupLogState {
     /// How many look-ups wait to be written.
     pub waiting: u64,
     /// How many were answered and are not in the log.
@@ -134,7 +134,7 @@ impl LookupLog {
     ///
     /// # Errors
     /// When its files cannot be used.
-    pub(crate) fn open(config: &LookupsConfig) -> anyhow::Result<Self> {
+    pub fn open(config: &LookupsConfig) -> anyhow::Result<Self> {
         let files = LogFiles::open(&config.log, config.keep)?;
         let (queue, messages) = mpsc::channel(MAX_WAITING);
         let batch = Arc::<Mutex<Batch>>::default();
@@ -153,7 +153,7 @@ impl LookupLog {
     }
 
     /// Removes expired files until the node shuts down. The time is the writer's, which checks the clock.
-    pub(crate) async fn expire_forever(self, writer: WriterHandle, shutdown: CancellationToken) {
+    pub async fn expire_forever(self, writer: WriterHandle, shutdown: CancellationToken) {
         let log = self.0;
         while let Ok(report) = writer.report().await {
             // If the queue is full, the next round makes up for this one.
@@ -169,12 +169,12 @@ impl LookupLog {
         }
     }
 
-    pub(crate) fn directory(&self) -> PathBuf {
+    pub fn directory(&self) -> PathBuf {
         self.0.directory.clone()
     }
 
     /// The fields without which nobody is looked up.
-    pub(crate) fn required(&self) -> &[RequiredField] {
+    pub fn required(&self) -> &[RequiredField] {
         &self.0.require
     }
 
@@ -182,7 +182,7 @@ impl LookupLog {
     ///
     /// # Errors
     /// When there is none, and the log must be complete.
-    pub(crate) fn begin(
+    pub fn begin(
         &self,
         caller: &Caller,
         (purpose, consent): (String, String),
@@ -226,7 +226,7 @@ impl LookupLog {
     }
 
     /// Waits until everything that was answered so far is on disk, but not for long.
-    pub(crate) async fn flush(&self) {
+    pub async fn flush(&self) {
         let (done, written) = oneshot::channel();
         let flushed = async {
             self.0.queue.send(Message::Flush(done)).await.ok()?;
@@ -240,7 +240,7 @@ impl LookupLog {
         }
     }
 
-    pub(crate) fn state(&self) -> LookupLogState {
+    pub fn state(&self) -> LookupLogState {
         let log = &self.0;
         let waiting = MAX_WAITING.saturating_sub(log.room.available_permits());
         LookupLogState {
@@ -268,12 +268,12 @@ impl OpenLog {
 
 impl PendingLookup {
     /// False if the log had no room.
-    pub(crate) const fn will_be_logged(&self) -> bool {
+    pub const fn will_be_logged(&self) -> bool {
         self.0.is_some()
     }
 
     /// Hands it over with its answers: which measure to apply to each subject.
-    pub(crate) fn answered(self, at: Time, apply: impl Iterator<Item = i32>) {
+    pub fn answered(self, at: Time, apply: impl Iterator<Item = i32>) {
         let Some((log, mut lookup)) = self.0 else {
             return;
         };

@@ -16,7 +16,7 @@ const LINES_AT_ONCE: usize = 4_000;
 
 /// Which look-ups are asked for.
 #[derive(Debug, Clone)]
-pub(crate) struct LogQuery {
+pub struct LogQuery {
     pub from: Time,
     /// Exclusive.
     pub to: Time,
@@ -26,7 +26,7 @@ pub(crate) struct LogQuery {
 
 /// A place in the log.
 #[derive(Debug)]
-pub(crate) struct LogReader {
+pub struct LogReader {
     query: LogQuery,
     /// The tags as the lines have them.
     subjects: Vec<String>,
@@ -52,7 +52,7 @@ impl LogReader {
     ///
     /// # Errors
     /// When the directory cannot be read.
-    pub(crate) fn open(directory: PathBuf, query: LogQuery) -> io::Result<Self> {
+    pub fn open(directory: PathBuf, query: LogQuery) -> io::Result<Self> {
         let is_asked_for = |day: &String| {
             begin_of(day).is_some_and(|begin| begin < query.to)
                 && end_of(day).is_some_and(|end| end > query.from)
@@ -80,7 +80,7 @@ impl LogReader {
     ///
     /// # Errors
     /// When a file cannot be read at all.
-    pub(crate) fn next(&mut self, mut keep: impl FnMut(Time, LogLine<'_>)) -> io::Result<bool> {
+    pub fn next(&mut self, mut keep: impl FnMut(Time, LogLine<'_>)) -> io::Result<bool> {
         let mut line = String::new();
         for _ in 0..LINES_AT_ONCE {
             match std::mem::replace(&mut self.place, Place::BetweenFiles) {
@@ -117,7 +117,7 @@ impl LogReader {
     }
 
     /// What could not be read so far.
-    pub(crate) fn damaged(&self) -> &[String] {
+    pub fn damaged(&self) -> &[String] {
         &self.damaged
     }
 

@@ -38,7 +38,7 @@ impl Check {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        match interlock_node::check_store(&config) {
+        match interlock_node_server::check_store(&config) {
             Ok(found) => {
                 output.result(&Whole {
                     data: config.data,

@@ -44,7 +44,7 @@ impl Repair {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        let done = match interlock_node::repair_store(&config)? {
+        let done = match interlock_node_server::repair_store(&config)? {
             None => Done {
                 files: Vec::new(),
                 saved: None,

@@ -1,0 +1,470 @@
+//! The service for manual actions that wait for a second person. The engine decides which ones do.
+
+mod cases;
+mod changes;
+mod reviews;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
+use interlock_engine::replica::{Action, Write, WriteMode};
+use interlock_record::{SubjectTag, Time};
+use interlock_wire::methods::Method;
+use interlock_wire::v1::approvals_server::Approvals;
+use interlock_wire::{Violations, timestamp, v1};
+use tokio::time::timeout;
+use tonic::{Request as Call, Response, Status};
+
+pub(super) use self::cases::{add_pending_answers, approvals_of, is_requester};
+pub(super) use self::changes::pending_reinstatements;
+pub(super) use self::changes::pending_statements;
+use self::changes::{first_borrower, pending_change, pending_recall};
+pub(super) use self::reviews::PendingReviews;
+use interlock_node::access::Caller;
+
+use super::borrower::{Borrower, MAX_IDENTIFIERS};
+use super::common::{effect, person, requests, responses};
+use super::review::audit_entry;
+use super::review::pages::ANY_PAGE;
+use super::write::Submission;
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+
+/// How many items of a change a list shows.
+const ITEMS_LISTED: usize = 10;
+/// How long a list waits for the effects of its requests.
+const EFFECTS_TIMEOUT: Duration = Duration::from_secs(3);
+/// How many of a list's previews can be ahead of a write.
+const CONCURRENT_PREVIEWS: usize = 8;
+
+/// A request for approval.
+enum Request {
+    /// An exemption or an override.
+    Action(ApprovalRow),
+    Change(PendingChangeRow),
+}
+
+impl Request {
+    const fn id(&self) -> u64 {
+        match self {
+            Self::Action(row) => row.id(),
+            Self::Change(row) => row.id,
+        }
+    }
+}
+
+/// The `Approvals` service.
+#[derive(Clone)]
+pub(crate) struct ApprovalsService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+}
+
+deref_to_read_context!(ApprovalsService);
+
+#[tonic::async_trait]
+impl Approvals for ApprovalsService {
+    async fn list_approvals(
+        &self,
+        call: Call<v1::ListApprovalsRequest>,
+    ) -> Reply<v1::ListApprovalsResponse> {
+        let caller = Caller::require()?;
+        let mut request = call.into_inner();
+        let mut violations = Violations::default();
+        let borrower = self
+            .resolve_optional(request.borrower.as_mut(), &mut violations)
+            .await?;
+        let limit = requests::page_limit(request.limit, ANY_PAGE, &mut violations);
+        let after = match request.page.as_str() {
+            "" => Ok(0),
+            page => page
+                .parse::<u64>()
+                .map_err(|_| "expected `next_page` of the previous page"),
+        };
+        let after = violations.check("page", after);
+        let after = violations.finish(after)?;
+
+        let this = self.clone();
+        let id = request.id;
+        let listed = read_store(move || {
+            let mut rows = requests(&this)?;
+            let total = rows.len() as u64;
+            rows.retain(|row| row.id() > after && (id == 0 || row.id() == id));
+            if let Some(borrower) = &borrower {
+                retain_person(&this, &mut rows, borrower)?;
+            }
+
+            let next_page = (rows.len() > limit).then(|| rows[limit - 1].id().to_string());
+            let items = if id == 0 { ITEMS_LISTED } else { usize::MAX };
+            let approvals = rows
+                .iter()
+                .take(limit)
+                .map(|row| this.request(row, &caller, items));
+            Ok(v1::ListApprovalsResponse {
+                approvals: approvals.collect::<Result<_, _>>()?,
+                next_page: next_page.unwrap_or_default(),
+                total,
+            })
+        });
+        let mut listed = listed.await?;
+
+        if let Some(approval) = listed.approvals.iter_mut().find(|it| it.id == id) {
+            let (recall, ()) =
+                tokio::try_join!(pending_recall(self, id), self.add_current_effect(approval))?;
+            if let Some(change) = &mut approval.change {
+                change.recall = recall;
+            }
+        } else if request.with_effects {
+            // The preview of a request about several borrowers can take seconds.
+            let previews: Vec<_> = listed
+                .approvals
+                .iter_mut()
+                .filter(|it| it.borrower.is_some())
+                .map(|it| self.add_current_effect(it))
+                .collect();
+            run_previews(previews).await;
+        }
+        Ok(Response::new(listed))
+    }
+
+    async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
+        let origin = person::origin(&call, self.country)?;
+        self.answer_approval(Action::Approve, call.into_inner(), &origin)
+            .await
+    }
+
+    async fn reject(&self, call: Call<v1::RejectRequest>) -> Reply<v1::ActResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let v1::RejectRequest {
+            id,
+            by,
+            why,
+            idempotency_key,
+        } = call.into_inner();
+        let request = v1::ApproveRequest {
+            id,
+            by,
+            why,
+            idempotency_key,
+            approved_effect: None,
+        };
+        self.answer_approval(Action::Reject, request, &origin).await
+    }
+}
+
+impl ApprovalsService {
+    /// Sets what approving a request would do now, unless that would be refused.
+    async fn add_current_effect(&self, approval: &mut v1::Approval) -> Result<(), Status> {
+        // Without a token, so that the requester can see the effect too.
+        let write = Write::Action {
+            action: Action::Approve(approval.id),
+            token: None,
+            entries: Vec::new(),
+        };
+        let preview = self.write.preview(write, WriteMode::Preview).await?;
+        approval.effect = preview
+            .result
+            .is_ok()
+            .then(|| self.effect(&preview.effect, false));
+        Ok(())
+    }
+
+    async fn answer_approval(
+        &self,
+        action: fn(u64) -> Action,
+        mut request: v1::ApproveRequest,
+        origin: &person::Origin,
+    ) -> Reply<v1::ActResponse> {
+        let mut violations = Violations::default();
+        requests::idempotency_key(&request.idempotency_key, &mut violations);
+        let person = person::required(&request.by, &request.why, origin, &mut violations);
+        let person = violations.finish(person)?;
+
+        if origin.method == Method::Approve && signs(self, request.id).await? {
+            self.write.check_can_sign()?;
+        }
+
+        let borrower = borrower_of_approval(self, request.id).await?;
+        // A retry is the same call, even if its sender can no longer find the effect.
+        let mut approved = request.approved_effect.take();
+        if approved.is_none() && origin.method == Method::Approve {
+            approved = requested_effect(self, request.id).await?;
+        }
+        let limit = approved.map(|it| EffectLimit::of(&effect::from_wire(&it)));
+        let write = Write::Action {
+            action: action(request.id),
+            token: origin.token_name(),
+            entries: Vec::new(),
+        };
+        let key = std::mem::take(&mut request.idempotency_key);
+        let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
+        let submission = Submission {
+            write,
+            person: Some(person),
+            key,
+            limit,
+        };
+        self.write.take_action(origin, borrower, submission).await
+    }
+}
+
+impl ReadContext {
+    /// The audit entry with this number, or an empty one. Blocks.
+    pub(super) fn audit_entry(&self, number: u64) -> Result<v1::AuditEntry, LedgerError> {
+        let key = number_key(number);
+        Ok(self
+            .store
+            .get(Column::Audit, &key)?
+            .map(|it| audit_entry(&key, &it))
+            .unwrap_or_default())
+    }
+
+    fn request(
+        &self,
+        request: &Request,
+        caller: &Caller,
+        items: usize,
+    ) -> Result<v1::Approval, LedgerError> {
+        let entry = self.audit_entry(request.id())?;
+        let approval = match request {
+            Request::Action(row) => approval(self, row, caller.name())?,
+            Request::Change(row) => pending_change(self, row, items)?,
+        };
+        let own = approval.own || caller.person() == Some(&entry.person);
+        Ok(with_requester(v1::Approval { own, ..approval }, entry))
+    }
+}
+
+/// The person whom a request is about, or the first of several. For a closed one, whose answer may
+/// be retried, only the audit log knows.
+pub(super) async fn borrower_of_approval(
+    context: &ReadContext,
+    id: u64,
+) -> Result<Option<Borrower>, Status> {
+    let reader = context.clone();
+    if let Some(row) =
+        read_store(move || ApprovalRow::find(&reader.store, id, reader.now())).await?
+    {
+        return context
+            .affected_by(&row.act(), borrower_of(&row))
+            .await
+            .map(Some);
+    }
+    let reader = context.clone();
+    read_store(
+        move || match PendingChangeRow::find(&reader.store, id, reader.now())? {
+            Some(row) => first_borrower(&reader, &row),
+            None => {
+                Ok(SubjectTag::from_slice(&reader.audit_entry(id)?.subject).map(Borrower::of_tag))
+            }
+        },
+    )
+    .await
+}
+
+/// The caller's pending requests, without their items. Blocks.
+pub(super) fn own_approvals(
+    context: &ReadContext,
+    caller: &Caller,
+) -> Result<Vec<v1::Approval>, LedgerError> {
+    let mut own = Vec::new();
+    for row in requests(context)? {
+        own.extend(Some(context.request(&row, caller, 0)?).filter(|it| it.own));
+    }
+    Ok(own)
+}
+
+/// The ids of all pending requests. Blocks.
+pub(super) fn pending_ids(context: &ReadContext) -> Result<BTreeSet<u64>, LedgerError> {
+    Ok(requests(context)?.iter().map(Request::id).collect())
+}
+
+/// A closed request, for its requester. Only the audit log still has it. Blocks.
+pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Approval, LedgerError> {
+    let entry = context.audit_entry(id)?;
+    let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
+    let approval = v1::Approval {
+        own: true,
+        change: Some(v1::PendingChange {
+            act: entry.requested.clone(),
+            ..Default::default()
+        }),
+        ..borrower
+            .map(|it| approval_for(context, it))
+            .transpose()?
+            .unwrap_or_default()
+    };
+    Ok(with_requester(approval, entry))
+}
+
+/// The effect that a request had when it was made. Those of early releases have none.
+async fn requested_effect(
+    context: &ReadContext,
+    id: u64,
+) -> Result<Option<v1::EffectSummary>, Status> {
+    let context = context.clone();
+    read_store(move || Ok(context.audit_entry(id)?.effect)).await
+}
+
+/// Whether approving a request signs statements.
+async fn signs(context: &ReadContext, id: u64) -> Result<bool, Status> {
+    let context = context.clone();
+    let row = read_store(move || PendingChangeRow::find(&context.store, id, context.now())).await?;
+    Ok(row.is_some_and(|it| !it.change.drafts.is_empty() || !it.change.reports.is_empty()))
+}
+
+/// All pending requests, the oldest first.
+fn requests(context: &ReadContext) -> Result<Vec<Request>, LedgerError> {
+    let actions = ApprovalRow::pending(&context.store, context.now())?
+        .into_iter()
+        .map(Request::Action);
+    let changes = PendingChangeRow::pending(&context.store, context.now())?
+        .into_iter()
+        .map(Request::Change);
+    let mut rows: Vec<_> = actions.chain(changes).collect();
+    rows.sort_by_key(Request::id);
+    Ok(rows)
+}
+
+fn retain_person(
+    context: &ReadContext,
+    rows: &mut Vec<Request>,
+    borrower: &Borrower,
+) -> Result<(), LedgerError> {
+    let tags = context.profile(borrower)?.subjects();
+    rows.retain(|row| match row {
+        Request::Action(row) => row.subjects().any(|tag| tags.contains(&tag)),
+        Request::Change(row) => row.subjects().any(|tag| tags.contains(&tag)),
+    });
+    Ok(())
+}
+
+/// An approval with only the fields that name a borrower.
+fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approval, LedgerError> {
+    let profile = context.profile(&borrower)?;
+    let mut customers: BTreeSet<&String> = profile.customers.keys().collect();
+    if customers.is_empty() {
+        customers.extend(profile.tags.iter().flat_map(TagRows::references));
+    }
+
+    // A customer who has been removed since can only be named by tags.
+    let named = match borrower
+        .customer
+        .filter(|it| profile.customers.contains_key(it))
+    {
+        Some(customer) => v1::Borrower {
+            customer,
+            identifiers: Vec::new(),
+        },
+        None => v1::Borrower {
+            identifiers: borrower
+                .identifiers
+                .iter()
+                .flat_map(by_tags)
+                .take(MAX_IDENTIFIERS)
+                .collect(),
+            customer: String::new(),
+        },
+    };
+
+    let customers = customers.into_iter().cloned().collect();
+    Ok(v1::Approval {
+        borrower: Some(named),
+        customers,
+        ..Default::default()
+    })
+}
+
+fn approval(
+    context: &ReadContext,
+    row: &ApprovalRow,
+    token: Option<&str>,
+) -> Result<v1::Approval, LedgerError> {
+    let kind = if row.is_override {
+        v1::ActKind::Override
+    } else {
+        v1::ActKind::Exemption
+    };
+    Ok(v1::Approval {
+        kind: kind.into(),
+        lift: row.is_lift,
+        measure: responses::measure_number(row.terms.measure()),
+        until: row.terms.ends_at().map(timestamp),
+        expires_at: Time::from_micros(row.expires_at).map(timestamp),
+        own: token == Some(row.token.as_str()),
+        ..approval_for(context, borrower_of(row))?
+    })
+}
+
+/// Gives up on previews that fail or take too long, so that a busy writer cannot hide the requests.
+async fn run_previews<F: Future>(mut previews: Vec<F>) {
+    let all = async move {
+        while !previews.is_empty() {
+            let later = previews.split_off(previews.len().min(CONCURRENT_PREVIEWS));
+            join_all(std::mem::replace(&mut previews, later)).await;
+        }
+    };
+    _ = timeout(EFFECTS_TIMEOUT, all).await;
+}
+
+/// Adds what the request's audit entry records.
+fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval {
+    v1::Approval {
+        id: entry.number,
+        requested_by: if entry.person.is_empty() {
+            entry.by
+        } else {
+            entry.person
+        },
+        why: entry.why,
+        requested_at: entry.at,
+        requested_effect: entry.effect,
+        ..approval
+    }
+}
+
+fn borrower_of(row: &ApprovalRow) -> Borrower {
+    let ActTarget {
+        identifiers,
+        customer,
+    } = row.target();
+    let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
+    Borrower {
+        identifiers,
+        customer,
+        gap: None,
+        by_tag,
+    }
+}
+
+/// An identifier's tags under every pepper, since its evidence may be under any of them.
+fn by_tags(identifier: &IdentifierTags) -> impl Iterator<Item = v1::Identifier> {
+    identifier.all.iter().map(|tag| v1::Identifier {
+        id_type: identifier
+            .id_type
+            .map_or(0, |it| v1::IdType::from(it).into()),
+        by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn slow_previews_are_given_up_and_finished_ones_are_kept() {
+        let mut done = [false; 3 * CONCURRENT_PREVIEWS];
+        let previews = done.iter_mut().map(|it| async move {
+            tokio::time::sleep(EFFECTS_TIMEOUT * 2 / 5).await;
+            *it = true;
+        });
+        run_previews(previews.collect::<Vec<_>>()).await;
+        assert_eq!(
+            done.iter().position(|it| !*it),
+            Some(2 * CONCURRENT_PREVIEWS)
+        );
+    }
+}

@@ -1,0 +1,101 @@
+//! Counts this member's running loans, and those that are at risk, not shared or no longer reported.
+
+use std::collections::BTreeMap;
+
+use interlock_engine::ledger::rows::{PackedLoanRow, StoredRow as _};
+use interlock_engine::ledger::{LedgerError, Row};
+use interlock_node::protection::are_too_many_unreported;
+use interlock_record::{Span, Time};
+use interlock_types::loans::LoanStatus;
+use interlock_wire::counter::time;
+use interlock_wire::{timestamp, v1};
+
+use crate::ReadContext;
+use crate::common::exposure::{ExposureFilter, ExposureReader};
+
+const HOUR: i64 = Span::from_secs(3_600).micros();
+
+/// The totals of a scan so far.
+pub(super) struct BookCounts {
+    context: ReadContext,
+    pub now: Time,
+    report_interval: Option<Span>,
+    /// The running loans, if the node uses a counter.
+    running: u64,
+    /// Those of them that are neither shared nor marked as private.
+    unshared: u64,
+    /// The running loans that are not written off.
+    open: u64,
+    /// Those of them that `ExportExposure` would list.
+    pub at_risk: u64,
+    /// By the hour in which their reports fell due: how many are missing, and when the last fell due.
+    unreported: BTreeMap<i64, (u64, Time)>,
+}
+
+impl BookCounts {
+    pub(super) fn new(context: &ReadContext, report_interval: Option<Span>) -> Self {
+        Self {
+            context: context.clone(),
+            now: context.now(),
+            report_interval,
+            running: 0,
+            unshared: 0,
+            open: 0,
+            at_risk: 0,
+            unreported: BTreeMap::new(),
+        }
+    }
+
+    /// Adds the row of a loan. Blocks.
+    pub(super) fn add(&mut self, (key, value): &Row) -> Result<(), LedgerError> {
+        let PackedLoanRow(loan) = PackedLoanRow::decode(value)?;
+        if !loan.is_running() {
+            return Ok(());
+        }
+
+        if let Ok(Some(counter)) = self.context.counter() {
+            let is_shared = loan.grant.is_some()
+                || counter.has_copy_of_loan(&self.context.counter_context, key, &loan)?;
+            self.running += 1;
+            self.unshared += u64::from(!is_shared && !loan.is_private);
+        }
+
+        // Many lenders list write-offs less often. Those count as stale before their flags decay.
+        if loan.latest.status() == LoanStatus::WrittenOff {
+            return Ok(());
+        }
+        self.open += 1;
+
+        let exposure = ExposureReader::new(&self.context, ExposureFilter::default());
+        if exposure.is_in_book(&loan) && exposure.assess(&loan, loan.borrower())?.is_some() {
+            self.at_risk += 1;
+        }
+
+        if let Some(interval) = self.report_interval
+            && let due = time(loan.reported_at).plus(interval)
+            && due < self.now
+        {
+            let hour = self.unreported.entry(due.micros() / HOUR);
+            let (count, last) = hour.or_insert((0, due));
+            *count += 1;
+            *last = due.max(*last);
+        }
+        Ok(())
+    }
+
+    /// Adds the totals to the scan's result.
+    pub(super) fn finish(self, status: &mut v1::ReportingStatus) {
+        if let Some(sharing) = &mut status.sharing {
+            sharing.running_loans = self.running;
+            sharing.unshared_loans = self.unshared;
+        }
+
+        status.open_loans = self.open;
+        for (count, due) in self.unreported.into_values() {
+            status.unreported_loans += count;
+            if are_too_many_unreported(status) {
+                status.unreported_since.get_or_insert(timestamp(due));
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! Scans flags and loans in the background when somebody asks for the result, and keeps the last one.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use interlock_engine::ledger::{Column, LOANS, LedgerError, Row};
+use interlock_record::{Span, Time};
+use interlock_wire::{timestamp, v1};
+use tokio::sync::{Mutex, OwnedMutexGuard, watch};
+use tonic::Status;
+
+use super::book::BookCounts;
+use super::former_members::FlagsWithoutTrustee;
+use super::summary::Summary;
+use super::{ArrearsReader, ROWS_PER_STEP};
+use crate::{ReadContext, SubjectScan, read_for_stream};
+
+/// How long a call waits for a scan.
+const MAX_WAIT: Duration = Duration::from_secs(3);
+/// How long the list of conditions waits for one, which is enough for a small store.
+const BRIEF_WAIT: Duration = Duration::from_millis(100);
+/// A result is kept this many times as long as its scan took, so that scans use 1% of a core.
+const KEEP_FACTOR: u32 = 100;
+/// A scan that takes longer than this would be noticed by look-ups.
+const SHORT_SCAN: Duration = Duration::from_secs(1);
+/// Its result is kept at least this long.
+const MIN_KEEP: Duration = Duration::from_secs(3_600);
+/// It is kept at most this long, so that a warning still comes before the decay.
+const MAX_KEEP: Duration = Duration::from_secs(12 * 3_600);
+
+/// The state that all scans of a node share.
+pub struct ArrearsMonitor {
+    /// The setting `loans.report_interval`.
+    report_interval: Option<Span>,
+    /// Held by the one scan that is running.
+    running: Arc<Mutex<()>>,
+    last: watch::Sender<Option<FinishedScan>>,
+    /// The loans at risk, and when they were counted by a scan or an export.
+    exposure: watch::Sender<Option<(u64, Time)>>,
+}
+
+#[derive(Clone)]
+struct FinishedScan {
+    status: v1::ReportingStatus,
+    finished_at: Time,
+    /// The same on a clock that runs even while the node's is stepped.
+    finished: Instant,
+    took: Duration,
+}
+
+impl FinishedScan {
+    fn age(&self, now: Time) -> Duration {
+        let age = Duration::from_micros(now.micros().abs_diff(self.finished_at.micros()));
+        age.max(self.finished.elapsed())
+    }
+
+    /// After how long the scan is repeated.
+    fn kept_for(&self) -> Duration {
+        let kept = self.took * KEEP_FACTOR;
+        if self.took < SHORT_SCAN {
+            return kept;
+        }
+        kept.clamp(MIN_KEEP, MAX_KEEP)
+    }
+
+    /// Whether the result may still be shown while the scan is repeated.
+    fn is_recent(&self, now: Time) -> bool {
+        self.age(now) < self.kept_for() + MIN_KEEP
+    }
+}
+
+impl ArrearsMonitor {
+    pub fn new(report_interval: Option<Span>) -> Self {
+        Self {
+            report_interval,
+            running: Arc::default(),
+            last: watch::Sender::default(),
+            exposure: watch::Sender::default(),
+        }
+    }
+
+    /// The latest count of loans at risk.
+    pub(crate) fn exposure(&self) -> Option<v1::ExposureCount> {
+        self.exposure.borrow().map(|(loans, at)| v1::ExposureCount {
+            loans,
+            counted_at: Some(timestamp(at)),
+        })
+    }
+
+    /// Keeps a count of loans at risk that began at `counted_at`.
+    pub(crate) fn note_exposure(&self, loans: u64, counted_at: Time) {
+        self.exposure.send_replace(Some((loans, counted_at)));
+    }
+
+    /// The result of the last scan.
+    pub fn last_reporting_status(&self) -> Option<v1::ReportingStatus> {
+        self.last_scan().map(|it| it.status)
+    }
+
+    /// Starts a scan if one is due, and waits for it if it is brief. Returns the last result, if that is recent.
+    pub async fn update(self: &Arc<Self>, context: &ReadContext) -> Option<v1::ReportingStatus> {
+        let last = self.last_scan();
+        let may_be_brief = last.as_ref().is_none_or(|it| it.took < BRIEF_WAIT);
+        if last.is_none_or(|it| it.age(context.now()) >= it.kept_for())
+            && let Ok(turn) = self.running.clone().try_lock_owned()
+        {
+            let scan = tokio::spawn(self.clone().refresh(context.clone(), turn));
+            if may_be_brief {
+                let _ = tokio::time::timeout(BRIEF_WAIT, scan).await;
+            }
+        }
+        self.recent_status(context.now())
+    }
+
+    /// Scans now. If that takes too long, the scan continues, and a recent result is returned.
+    pub(crate) async fn reporting_status(
+        self: &Arc<Self>,
+        context: &ReadContext,
+    ) -> Result<Option<v1::ReportingStatus>, Status> {
+        let refresh = async {
+            let turn = self.running.clone().lock_owned().await;
+            // A caller that polls for a long scan must not start the next one.
+            if self
+                .last_scan()
+                .is_some_and(|it| it.took > MAX_WAIT && it.age(context.now()) < it.took)
+            {
+                return Ok(Ok(()));
+            }
+            tokio::spawn(self.clone().refresh(context.clone(), turn)).await
+        };
+        if let Ok(Ok(Err(failure))) = tokio::time::timeout(MAX_WAIT, refresh).await {
+            return Err(failure);
+        }
+        Ok(self.recent_status(context.now()))
+    }
+
+    fn recent_status(&self, now: Time) -> Option<v1::ReportingStatus> {
+        let recent = self.last_scan().filter(|it| it.is_recent(now));
+        recent.map(|it| it.status)
+    }
+
+    fn last_scan(&self) -> Option<FinishedScan> {
+        self.last.borrow().clone()
+    }
+
+    async fn refresh(
+        self: Arc<Self>,
+        context: ReadContext,
+        _turn: OwnedMutexGuard<()>,
+    ) -> Result<(), Status> {
+        let started = Instant::now();
+        let status = tokio::select! {
+            status = self.scan_store(&context) => status?,
+            () = context.shutdown.cancelled() => return Ok(()),
+        };
+        let scan = FinishedScan {
+            status,
+            finished_at: context.now(),
+            finished: Instant::now(),
+            took: started.elapsed(),
+        };
+        self.last.send_replace(Some(scan));
+        Ok(())
+    }
+
+    async fn scan_store(&self, context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+        let mut status = scan_arrears(context).await?;
+
+        let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+        let book = BookCounts::new(context, self.report_interval);
+        let book = add_rows(loans, book, BookCounts::add).await?;
+        self.note_exposure(book.at_risk, book.now);
+        book.finish(&mut status);
+
+        if let Some(flags) = FlagsWithoutTrustee::new(context) {
+            let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
+            status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
+                .await?
+                .counts;
+        }
+        Ok(status)
+    }
+}
+
+async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
+    let Some(reader) = ArrearsReader::new(context) else {
+        let checked_at = Some(timestamp(context.now()));
+        return Ok(v1::ReportingStatus {
+            checked_at,
+            ..Default::default()
+        });
+    };
+    let summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
+    Ok(summary.finish())
+}
+
+/// Adds all rows of a scan, a page at a time, so that other readers get their turn.
+async fn add_rows<T: Send + 'static>(
+    mut scan: SubjectScan,
+    mut summary: T,
+    add: fn(&mut T, &Row) -> Result<(), LedgerError>,
+) -> Result<T, Status> {
+    let mut has_more = true;
+    while has_more {
+        (scan, summary, has_more) = read_for_stream(move || {
+            let rows = scan.next()?;
+            rows.iter()
+                .flatten()
+                .try_for_each(|row| add(&mut summary, row))?;
+            Ok((scan, summary, rows.is_some()))
+        })
+        .await?;
+    }
+    Ok(summary)
+}

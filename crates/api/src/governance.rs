@@ -1,0 +1,488 @@
+//! The service for what members decide together: charters, releases of held records, erasures and
+//! forked feeds.
+
+mod drafts;
+mod preview_policy;
+mod review_charter;
+mod voided_effect;
+
+use std::collections::BTreeSet;
+use std::pin::Pin;
+use std::sync::Arc;
+
+use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
+use interlock_engine::ledger::{
+    Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, sequence_of_key,
+};
+use interlock_engine::replica::{
+    flags_revived_by, latest_held, record_at, signed_charters, voided_records,
+};
+use interlock_node::peers::Links;
+use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
+use interlock_rules::charter::{BadCharter, CharterSignature, SignedCharter};
+use interlock_types::loss::MAX_VOIDED_RECORDS;
+use interlock_wire::v1::governance_server::Governance;
+use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use tokio_stream::Stream;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request as Call, Response, Status};
+
+use self::preview_policy::policy_preview;
+use self::review_charter::charter_review;
+use self::voided_effect::read_voided_effect;
+use super::common::{person, requests};
+use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
+
+/// How many held records a listing has by default, and at most.
+const HELD_LISTED: requests::PageSize = (100, 1_000);
+/// How many flags a refused erasure names at most.
+const REVIVED_LISTED: usize = 10;
+
+/// The `Governance` service.
+#[derive(Clone)]
+pub(crate) struct GovernanceService {
+    pub read: ReadContext,
+    pub write: WriteContext,
+    /// The streams to and from peers, and the drafts that they exchange.
+    pub links: Arc<Links>,
+}
+
+deref_to_read_context!(GovernanceService);
+
+#[tonic::async_trait]
+impl Governance for GovernanceService {
+    async fn apply_charter(
+        &self,
+        call: Call<v1::ApplyCharterRequest>,
+    ) -> Reply<v1::ApplyCharterResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let charter = signed(call.into_inner())?;
+        let applied = self.write.submit(&origin, charter).await?;
+        let version = applied.map_err(|error| refused(&error))?;
+        Ok(Response::new(v1::ApplyCharterResponse { version }))
+    }
+
+    type ListChartersStream = Pin<Box<dyn Stream<Item = Result<v1::SignedCharter, Status>> + Send>>;
+
+    async fn list_charters(
+        &self,
+        call: Call<v1::ListChartersRequest>,
+    ) -> Reply<Self::ListChartersStream> {
+        let from = call.into_inner().from_version;
+        let this = self.clone();
+        let charters = read_store(move || this.charters_from(from)).await?;
+        Ok(Response::new(Box::pin(tokio_stream::iter(
+            charters.into_iter().map(Ok),
+        ))))
+    }
+
+    async fn publish_draft(
+        &self,
+        call: Call<v1::PublishDraftRequest>,
+    ) -> Reply<v1::PublishDraftResponse> {
+        let changed = self.change_drafts(call, drafts::publication).await?;
+        Ok(Response::new(v1::PublishDraftResponse { changed }))
+    }
+
+    async fn list_drafts(&self, _: Call<v1::ListDraftsRequest>) -> Reply<v1::ListDraftsResponse> {
+        self.drafts().map(Response::new)
+    }
+
+    async fn vote_for_draft(
+        &self,
+        call: Call<v1::VoteForDraftRequest>,
+    ) -> Reply<v1::VoteForDraftResponse> {
+        let changed = self.change_drafts(call, drafts::vote).await?;
+        Ok(Response::new(v1::VoteForDraftResponse { changed }))
+    }
+
+    async fn withdraw_draft(
+        &self,
+        call: Call<v1::WithdrawDraftRequest>,
+    ) -> Reply<v1::WithdrawDraftResponse> {
+        let changed = self.change_drafts(call, drafts::withdrawal).await?;
+        Ok(Response::new(v1::WithdrawDraftResponse { changed }))
+    }
+
+    async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let mut request = call.into_inner();
+        let statement = requests::release(&request)?;
+        let key = std::mem::take(&mut request.idempotency_key);
+        self.write
+            .publish(
+                &origin,
+                key,
+                &request,
+                vec![statement],
+                Some(origin.account()),
+            )
+            .await
+    }
+
+    async fn list_held(&self, call: Call<v1::ListHeldRequest>) -> Reply<v1::ListHeldResponse> {
+        let request = call.into_inner();
+        let mut violations = Violations::default();
+        let member = match request.member.as_str() {
+            "" => Some(None),
+            member => violations
+                .check("member", member.parse::<MemberId>())
+                .map(Some),
+        };
+        let limit = requests::page_limit(request.limit, HELD_LISTED, &mut violations);
+        let after =
+            held_place(&request.page_token).ok_or("expected a token from the previous page");
+        let after = violations.check("page_token", after);
+        let (member, after) = violations.finish(member.zip(after))?;
+        let this = self.clone();
+        let listed = read_store(move || {
+            let mut listed = this.held(member, after, limit)?;
+            for record in listed
+                .records
+                .iter_mut()
+                .filter(|it| it.sequence == request.describe_sequence)
+            {
+                this.describe_held(record)?;
+            }
+            Ok(listed)
+        });
+        Ok(Response::new(listed.await?))
+    }
+
+    async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
+        let origin = person::origin(&call, self.country)?;
+        let mut request = call.into_inner();
+        let erase = requests::erase(&request)?;
+        check_revives_nothing(self, &erase).await?;
+        let statement = Statement::Erase(erase);
+        let key = std::mem::take(&mut request.idempotency_key);
+        self.write
+            .publish(
+                &origin,
+                key,
+                &request,
+                vec![statement],
+                Some(origin.account()),
+            )
+            .await
+    }
+
+    async fn list_voided_records(
+        &self,
+        call: Call<v1::ListVoidedRecordsRequest>,
+    ) -> Reply<v1::ListVoidedRecordsResponse> {
+        let v1::ListVoidedRecordsRequest {
+            member,
+            feed,
+            after_sequence,
+            with_effect,
+        } = call.into_inner();
+        let mut violations = Violations::default();
+        let member = violations.check("member", member.parse::<MemberId>());
+        if feed == 0 {
+            violations.add("feed", "expected a feed number from 1");
+        }
+        let member = violations.finish(member)?;
+
+        let feed = FeedId {
+            member,
+            number: FeedNumber(feed),
+        };
+        let store = self.store.clone();
+        let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
+        let effect = if with_effect {
+            Some(read_voided_effect(self, feed, after_sequence).await?)
+        } else {
+            None
+        };
+
+        let more = records.len() == MAX_VOIDED_RECORDS;
+        let records = records.into_iter().map(|record| v1::VoidedRecord {
+            sequence: record.sequence,
+            time: Some(timestamp(record.time)),
+            statements: record
+                .statements
+                .into_iter()
+                .map(|(kind, n)| (kind.to_owned(), n))
+                .collect(),
+        });
+        Ok(Response::new(v1::ListVoidedRecordsResponse {
+            records: records.collect(),
+            more,
+            effect,
+        }))
+    }
+
+    type PreviewPolicyStream = ReceiverStream<Result<v1::PreviewPolicyResponse, Status>>;
+
+    async fn preview_policy(
+        &self,
+        call: Call<v1::PreviewPolicyRequest>,
+    ) -> Reply<Self::PreviewPolicyStream> {
+        policy_preview(self, &call.get_ref().policy).map(Response::new)
+    }
+
+    type ReviewCharterStream = ReceiverStream<Result<v1::ReviewCharterResponse, Status>>;
+
+    async fn review_charter(
+        &self,
+        call: Call<v1::ReviewCharterRequest>,
+    ) -> Reply<Self::ReviewCharterStream> {
+        charter_review(self, call.into_inner().document)
+            .await
+            .map(Response::new)
+    }
+
+    async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {
+        let this = self.clone();
+        let forks = read_store(move || this.forks()).await?;
+        Ok(Response::new(v1::ListForksResponse { forks }))
+    }
+}
+
+/// The last record of a page of held ones; `None` for what is no token.
+#[expect(
+    clippy::option_option,
+    reason = "the outer is none for a wrong token, the inner for a missing one"
+)]
+fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
+    if token.is_empty() {
+        return Some(None);
+    }
+    let (feed, sequence) = token.rsplit_once('/')?;
+    let (member, number) = feed.split_once('/')?;
+    let feed = FeedId {
+        member: member.parse().ok()?,
+        number: FeedNumber(number.parse().ok()?),
+    };
+    Some(Some((
+        feed,
+        sequence.parse().ok().filter(|sequence| *sequence > 0)?,
+    )))
+}
+
+pub(super) fn charter_text(document: Vec<u8>) -> Result<String, Status> {
+    String::from_utf8(document).map_err(|_| {
+        refusal(
+            ErrorReason::BadRequest,
+            "document: expected a charter in UTF-8",
+        )
+    })
+}
+
+/// The charter version of a request.
+fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
+    let bad = |detail: String| refusal(ErrorReason::BadRequest, detail);
+    let document = charter_text(request.document)?;
+    let signatures = request
+        .signatures
+        .iter()
+        .enumerate()
+        .map(|(index, signed)| {
+            CharterSignature::try_from(signed)
+                .map_err(|error| bad(format!("signatures[{index}]: {error}")))
+        })
+        .collect::<Result<_, _>>()?;
+    Ok(SignedCharter {
+        document,
+        signatures,
+    })
+}
+
+pub(super) fn refused(error: &BadCharter) -> Status {
+    let reason = match error {
+        BadCharter::Document(_) => ErrorReason::BadCharter,
+        BadCharter::Unreadable(_) => ErrorReason::UnreadableCharter,
+        BadCharter::UnknownPrevious(_) => ErrorReason::UnknownPrevious,
+        BadCharter::NotASuccessor(_) => ErrorReason::NotASuccessor,
+        BadCharter::Unsigned(_) => ErrorReason::Unsigned,
+        BadCharter::TooMany { .. } => ErrorReason::TooMany,
+    };
+    refusal(reason, error)
+}
+
+/// Refuses an erasure that would make flags count again, or for more.
+pub(super) async fn check_revives_nothing(
+    context: &ReadContext,
+    erase: &Erase,
+) -> Result<(), Status> {
+    let context = context.clone();
+    let erase = erase.clone();
+    let read = move || {
+        flags_revived_by(
+            &context.store,
+            &context.charters.now(),
+            &erase,
+            context.me,
+            context.now(),
+        )
+    };
+    let revived = read_store(read).await?;
+    if revived.is_empty() {
+        return Ok(());
+    }
+
+    let mut named: Vec<_> = revived
+        .iter()
+        .take(REVIVED_LISTED)
+        .map(ToString::to_string)
+        .collect();
+    if revived.len() > REVIVED_LISTED {
+        named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
+    }
+    let message = format!(
+        "this erasure would make flags count again, or for more: {}. Erase those first, in this \
+         order. It is also enough to withdraw replaced flags with cause ERROR, or to close an \
+         open dispute. To remove the effect of a false cure or dispute, use the ground ERROR",
+        named.join(", ")
+    );
+    Err(refusal(ErrorReason::RevivesFlags, message))
+}
+
+impl GovernanceService {
+    fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {
+        let charters = self.charters.now();
+        let first = charters.chain()[0].clone();
+        let first = SignedCharter {
+            document: first.text.clone(),
+            signatures: Vec::new(),
+        };
+        let later = signed_charters(&self.store, version.max(2))?;
+        let all = (version <= 1).then_some(first).into_iter().chain(later);
+        let named = all.filter_map(|signed| {
+            let charter = charters
+                .known()
+                .find(|charter| charter.text == signed.document)?;
+            Some(v1::SignedCharter {
+                signatures: signed.signatures.iter().map(Into::into).collect(),
+                document: signed.document.into_bytes(),
+                version: charter.version,
+                hash: charter.id().0.to_vec(),
+                holds: charters
+                    .chain()
+                    .iter()
+                    .any(|held| held.id() == charter.id()),
+            })
+        });
+        Ok(named.collect())
+    }
+
+    fn held(
+        &self,
+        member: Option<MemberId>,
+        after: Option<(FeedId, u64)>,
+        limit: usize,
+    ) -> Result<v1::ListHeldResponse, LedgerError> {
+        let charters = self.charters.now();
+        let mut listed = v1::ListHeldResponse::default();
+        let members = &charters.newest().members;
+        let wanted = members
+            .iter()
+            .filter(|(id, _)| member.is_none_or(|only| only == **id));
+        let feeds = wanted.flat_map(|(member, state)| {
+            state.feeds.keys().map(|number| FeedId {
+                member: *member,
+                number: *number,
+            })
+        });
+        let feeds = feeds.filter(|feed| after.is_none_or(|(last, _)| *feed >= last));
+
+        for feed in feeds.filter(|feed| charters.longest_reach(*feed).is_some()) {
+            let Some(head) = self.store.get(Column::Heads, &feed_key(feed))? else {
+                continue;
+            };
+            let head = decode_row::<HeadRow>(&head)?.head;
+            let head = FeedHead::from_bytes(&head).map_or(0, |head| head.sequence);
+
+            let next = after
+                .filter(|(last, _)| *last == feed)
+                .map(|(_, sequence)| sequence - 1);
+            let mut last = next.unwrap_or(head).min(head);
+            while let Some((sequence, row)) = latest_held(&self.store, feed, last)? {
+                last = sequence - 1;
+                if listed.records.len() == limit {
+                    listed.more = true;
+                    let last = listed.records.last();
+                    let last = last.map(|it| format!("{}/{}/{}", it.member, it.feed, it.sequence));
+                    listed.next_page_token = last.unwrap_or_default();
+                    return Ok(listed);
+                }
+                listed.records.push(self.held_record(feed, sequence, &row)?);
+            }
+        }
+        Ok(listed)
+    }
+
+    fn held_record(
+        &self,
+        feed: FeedId,
+        sequence: u64,
+        row: &LogRow,
+    ) -> Result<v1::HeldRecord, LedgerError> {
+        let header = row.verified()?.header().clone();
+        let from = index_key(feed, sequence);
+        let to = index_key(feed, sequence + 1);
+        let releases = self.store.range(Column::Releases, &from, &to, usize::MAX)?;
+        let mut released_by: Vec<String> = releases
+            .iter()
+            .filter_map(|(_, value)| StatementRow::from_bytes(Column::Releases, value).ok())
+            .map(|release| release.position.member.to_string())
+            .collect();
+        released_by.sort_unstable();
+        released_by.dedup();
+        Ok(v1::HeldRecord {
+            member: feed.member.to_string(),
+            feed: feed.number.0,
+            sequence,
+            flags: header.flags,
+            released_by,
+            needed: self.charters.now().policy_at(header.time).release_k,
+            ..Default::default()
+        })
+    }
+
+    /// Counts a held record's flags by reason, and the customers that they are about.
+    fn describe_held(&self, held: &mut v1::HeldRecord) -> Result<(), LedgerError> {
+        let Ok(member) = held.member.parse() else {
+            return Ok(());
+        };
+        let feed = FeedId {
+            member,
+            number: FeedNumber(held.feed),
+        };
+        let Some(row) = record_at(&self.store, feed, held.sequence)? else {
+            return Ok(());
+        };
+        let record = row.verified()?;
+        let mut customers = BTreeSet::new();
+        for (_, _, statement) in
+            record.statements(self.charters.now().rules_at(record.header().time))
+        {
+            if let Ok(Statement::Flag(flag)) = statement {
+                *held.reasons.entry(flag.reason.to_string()).or_default() += 1;
+                customers.extend(self.references(flag.subject)?);
+            }
+        }
+        held.customers = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+        Ok(())
+    }
+
+    fn forks(&self) -> Result<Vec<v1::Fork>, LedgerError> {
+        let mut forks = Vec::new();
+        for (key, value) in self.store.all(Column::Forks)? {
+            let (Some(feed), Some(sequence)) = (feed_of_key(&key), sequence_of_key(&key)) else {
+                continue;
+            };
+            let head = self.store.get(Column::Heads, &feed_key(feed))?;
+            let head = head.map(|head| decode_row::<HeadRow>(&head)).transpose()?;
+            forks.push(v1::Fork {
+                member: feed.member.to_string(),
+                feed: feed.number.0,
+                sequence,
+                void_from: head.and_then(|head| head.void_from).unwrap_or(0),
+                proof: decode_row::<ForkRow>(&value)?.proof,
+            });
+        }
+        Ok(forks)
+    }
+}

@@ -1,0 +1,163 @@
+//! The API's gRPC services. Each is a struct that holds only what its handlers need: a `ReadContext`
+//! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `handles.rs` builds them.
+//!
+//! `borrower/` turns the identifiers of a request into tags, and `common/` has the other code that several
+//! services use. `protection/` serves the API and the metrics. Every other module is one service.
+
+mod access;
+mod activities;
+mod approvals;
+mod backup;
+mod borrower;
+mod casework;
+mod common;
+mod customers;
+mod governance;
+mod handles;
+mod imports;
+mod loans;
+mod operator;
+mod platform;
+mod proof;
+mod protection;
+mod read;
+mod reports;
+mod review;
+mod stepping;
+mod write;
+
+use interlock_engine::ledger::rows::StoredRow;
+use interlock_engine::ledger::{Column, KEYS_END, Ledger as _, LedgerError, Row, end_of_prefix};
+use interlock_engine::replica::Seed;
+use interlock_node::access::Caller;
+use interlock_node::storage::reads::{
+    BoxedRead, BoxedValue, CALLS, STREAMS, read_for_stream, read_store_in, shutting_down, turn,
+};
+use interlock_node_transport::system::clock::random;
+use interlock_store::Store;
+use interlock_wire::{ErrorReason, refusal};
+use tonic::{Response, Status};
+
+pub(crate) use access::AccessService;
+pub(crate) use activities::ActivitiesService;
+pub(crate) use approvals::ApprovalsService;
+pub use backup::BACKUP_ACT;
+pub(crate) use backup::BackupService;
+pub(crate) use casework::CaseworkService;
+pub use common::arrears::ArrearsMonitor;
+use common::journal_stream::Cursor;
+pub use common::warning;
+pub(crate) use customers::CustomersService;
+pub(crate) use governance::GovernanceService;
+pub use handles::ServiceHandles;
+pub(crate) use imports::ImportsService;
+pub(crate) use loans::LoansService;
+pub(crate) use operator::OperatorService;
+pub(crate) use platform::PlatformService;
+pub(crate) use proof::ProofService;
+pub use protection::{ProtectionMonitor, last_backup_at};
+pub(crate) use read::deref_to_read_context;
+pub use read::{ReadContext, ReadState};
+pub(crate) use reports::ReportsService;
+pub(crate) use review::ReviewService;
+pub use review::audit_entry;
+pub(crate) use stepping::SteppingService;
+pub(crate) use write::WriteContext;
+
+/// The result of a call.
+pub type Reply<T> = Result<Response<T>, Status>;
+
+/// Decodes a row. Rows are protobuf messages too, whose `decode` has another signature.
+fn decode_row<R: StoredRow>(bytes: &[u8]) -> Result<R, LedgerError> {
+    <R as StoredRow>::decode(bytes)
+}
+
+/// Goes through a column with a row for each subject, some rows at a time, so that a response can
+/// be sent in parts and a slow reader costs neither a thread nor memory.
+struct SubjectScan {
+    store: Store,
+    column: Column,
+    rows_at_once: usize,
+    /// The key to read on from; `None` at the end.
+    from: Option<Vec<u8>>,
+    end: Vec<u8>,
+}
+
+impl SubjectScan {
+    fn new(store: &Store, column: Column, rows_at_once: usize) -> Self {
+        Self::from(store, column, &[], rows_at_once)
+    }
+
+    /// Only the keys with this prefix.
+    fn prefixed(store: &Store, column: Column, prefix: &[u8], rows_at_once: usize) -> Self {
+        Self {
+            end: end_of_prefix(prefix),
+            ..Self::from(store, column, prefix, rows_at_once)
+        }
+    }
+
+    /// From this key on.
+    fn from(store: &Store, column: Column, key: &[u8], rows_at_once: usize) -> Self {
+        Self {
+            store: store.clone(),
+            column,
+            rows_at_once,
+            from: Some(key.to_vec()),
+            end: KEYS_END.to_vec(),
+        }
+    }
+
+    /// Reads the next rows; `None` at the end. Blocks.
+    fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerError> {
+        let Some(from) = self.from.take() else {
+            return Ok(None);
+        };
+        let rows = self
+            .store
+            .range(self.column, &from, &self.end, self.rows_at_once)?;
+        if rows.len() == self.rows_at_once {
+            // The least key that is greater than the last one.
+            self.from = rows.last().map(|(key, _)| [key.as_slice(), &[0]].concat());
+        }
+        Ok(Some(rows))
+    }
+}
+
+/// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.
+async fn read_store<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+) -> Result<T, Status> {
+    let value = read_boxed(BoxedRead::new(work)).await?;
+    Ok(value.unbox())
+}
+
+/// The part of [`read_store`] that is compiled only once.
+async fn read_boxed(work: BoxedRead) -> Result<BoxedValue, Status> {
+    Caller::require()?;
+    let read = move || {
+        let (value, gap) = warning::collect_blocking(|| work.run());
+        Ok((value?, gap))
+    };
+    let (value, gap) = read_store_in(turn(&CALLS).await, read).await?;
+    warning::note(gap);
+    Ok(value)
+}
+
+fn random_seed() -> Result<Seed, Status> {
+    random()
+        .map(Seed::new)
+        .map_err(|error| no_randomness(&error))
+}
+
+fn no_randomness(error: &std::io::Error) -> Status {
+    refusal(
+        ErrorReason::NoRandomness,
+        format!("cannot get random bytes: {error}"),
+    )
+}
+
+#[cfg(test)]
+#[path = "../../node/src/writer/stopped.rs"]
+mod stopped_writer;
+#[cfg(test)]
+mod tests;

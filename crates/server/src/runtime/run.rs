@@ -1,0 +1,184 @@
+//! The node as a whole: what is started, in which order, and how it ends.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use interlock_engine::replica::has_unqueued_destruction;
+use interlock_node::config::LoadedConfig;
+use interlock_node::counter::monitor::compare_members;
+use interlock_node::counter::sync_with_counter;
+use interlock_node::custody::monitor_signer;
+use interlock_node::storage::destroyer::{PurgeHandle, Scope};
+use interlock_node::writer::WriterHandle;
+use interlock_node::writer::commit::StoreDisk;
+use interlock_node::writer::meters::WriterMeters;
+use interlock_node_api::ReadContext;
+use interlock_node_transport::connection::Network;
+use tokio::sync::oneshot;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use crate::metrics;
+use crate::runtime::handles::NodeHandles;
+use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
+use crate::{cluster, listeners};
+
+/// How long running calls may take when the node shuts down.
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(3);
+
+/// When the node signs its first record after a start.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum FirstSignature {
+    /// Once it has the record that it signed last, and a quorum of groups has named the head of its
+    /// feed.
+    Careful,
+    /// At once, because its operator says so, for this reason.
+    Forced(String),
+}
+
+/// Runs a node in a network until `stop` is done. `ready` is called once it answers.
+///
+/// # Errors
+/// When the node cannot start, or its disk fails; says why and where.
+pub async fn run(
+    materials: LoadedConfig,
+    first_signature: FirstSignature,
+    network: impl Network,
+    stop: impl Future<Output = ()>,
+    ready: impl FnOnce(&NodeHandles),
+) -> anyhow::Result<()> {
+    let node = Node::from(materials);
+    if node.config.cluster.is_some() {
+        return Box::pin(cluster::run(node, first_signature, network, stop, ready)).await;
+    }
+    let config = &node.config;
+    let (_key_lock, mut last_signed) = node.lock()?;
+    let (store, mut last_commit, content_keys) = node.open_stores()?;
+    let credentials = Arc::new(node.transport_keys().first_credentials()?);
+    node.connect_counter(&network, &credentials);
+    let (start, unconfirmed) = start_of(first_signature, &mut last_signed, &store, node.feed)?;
+    let replica = node.open_replica(start, &store, last_commit.last_run())?;
+    last_commit.follow(&store)?;
+    config.check_peppers_at_start(&node.peppers, replica.charters(), node.clock.now())?;
+    let (writing, side) = Writing::new(replica, &node.clock);
+    let destructions = PurgeHandle::new(Scope::of(has_unqueued_destruction(&store)?));
+    let shutdown = CancellationToken::new();
+    let _running = shutdown.clone().drop_guard();
+    let mut listeners = JoinSet::new();
+    let mut peers = JoinSet::new();
+    let stores = (store.clone(), content_keys, last_commit.salts());
+    let handles = node.handles(stores, side, None, &shutdown, &mut peers)?;
+    handles.read.readiness.require_credentials(&credentials);
+
+    let meters = WriterMeters::default();
+    let context = node.peer_context(&network, &credentials, &handles);
+    let source = metrics::Source::of(&handles, &meters, &config.data);
+    listeners::open_api(config, &network, &handles, source, &mut listeners).await?;
+    let listen = listeners::open_peers(config, &context, &handles, &mut listeners).await?;
+    spawn_local_tasks(&handles, destructions.clone(), &last_commit, &mut peers)?;
+    let writer = handles.writer.clone();
+    let disk = StoreDisk {
+        store,
+        last_signed: last_signed.signed_by(node.signer.clone()),
+        last_commit,
+        meters: meters.clone(),
+        progress: writer.progress().clone(),
+        shutdown: shutdown.clone(),
+    };
+    let parts = (Some(destructions), unconfirmed, meters);
+    let writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
+    if let Some(signer) = node.external_signer.clone() {
+        let keys = node.transport_keys();
+        peers.spawn(monitor_signer(
+            signer,
+            keys,
+            credentials.clone(),
+            shutdown.clone(),
+        ));
+    }
+    peers.spawn(
+        node.transport_keys()
+            .keep_valid(credentials, shutdown.clone()),
+    );
+    peers.spawn(compare_members(
+        handles.read.counter_context.clone(),
+        handles.links.clone(),
+    ));
+    peers.spawn(sync_with_counter(
+        handles.read.counter_context.clone(),
+        handles.writer.clone(),
+    ));
+    tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
+    ready(&handles);
+
+    let stop = handles.read.readiness.drain_after(stop, config.api.drain);
+    let tasks = Tasks {
+        listeners,
+        read: handles.read.clone(),
+        peers,
+        writer,
+        writer_ended,
+    };
+    let ended = tasks.run_until(stop, &shutdown).await;
+    // Aborting the destroyer does not end its thread, for which the process would wait.
+    handles.read.store.cancel_purges(&handles.content_keys);
+    ended
+}
+
+/// What runs as long as the node does.
+struct Tasks {
+    listeners: JoinSet<()>,
+    read: ReadContext,
+    peers: JoinSet<()>,
+    writer: WriterHandle,
+    writer_ended: oneshot::Receiver<anyhow::Result<()>>,
+}
+
+impl Tasks {
+    /// Waits until `stop` is done, and ends all of them.
+    async fn run_until(
+        self,
+        stop: impl Future<Output = ()>,
+        shutdown: &CancellationToken,
+    ) -> anyhow::Result<()> {
+        let Self {
+            listeners,
+            read,
+            peers,
+            writer,
+            mut writer_ended,
+        } = self;
+
+        // The writer ends by itself only when the disk fails; nothing can go on then.
+        let failed = tokio::select! {
+            () = stop => None,
+            ended = &mut writer_ended => Some(ended),
+        };
+
+        // In this order: listeners, peers, writer; the store closes with its last holder.
+        shutdown.cancel();
+        close(listeners, "the listeners").await;
+        read.lookup_log.flush().await;
+        read.checks.flush(&read.writer).await;
+        close(peers, "the tasks for peers").await;
+        writer.shutdown().await;
+
+        let ended = match failed {
+            Some(ended) => ended,
+            None => writer_ended.await,
+        };
+        ended
+            .context("the writer panicked")?
+            .context("the writer failed")
+    }
+}
+
+/// Waits for tasks to end, and aborts those that take too long, for example because a client hangs.
+pub(crate) async fn close(mut tasks: JoinSet<()>, what: &str) {
+    let all = async { while tasks.join_next().await.is_some() {} };
+    if tokio::time::timeout(SHUTDOWN_GRACE, all).await.is_err() {
+        tracing::warn!(what, "aborted at shutdown");
+        tasks.shutdown().await;
+    }
+}

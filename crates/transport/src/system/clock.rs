@@ -112,7 +112,7 @@ impl Clock {
     }
 
     /// The same, but a stepped clock's moves since `start` count.
-    pub async fn sleep_from(&self, start: Time, wait: Duration) {
+    pub(crate) async fn sleep_from(&self, start: Time, wait: Duration) {
         match &self.0 {
             TimeSource::Reading(_) => tokio::time::sleep(wait).await,
             TimeSource::Stepped { clock, .. } => {

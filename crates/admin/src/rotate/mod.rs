@@ -5,14 +5,14 @@ mod step;
 
 use std::path::PathBuf;
 
+use crate::chain::{Chain, CharterFile};
+use crate::charter::{needed, with_feed};
+use crate::exit::{Exit, Failure};
+use crate::public_key;
+use crate::times::{LocalTime, Moment};
+use crate::wording::quoted;
 use anyhow::Context as _;
 use clap::Args;
-use interlock_admin::chain::{Chain, CharterFile};
-use interlock_admin::charter::{needed, with_feed};
-use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::public_key;
-use interlock_admin::times::{LocalTime, Moment};
-use interlock_admin::wording::quoted;
 use interlock_client::Client;
 use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
 use interlock_rules::charter::{Charter, Feed, LastHead};

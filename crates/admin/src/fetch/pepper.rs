@@ -5,9 +5,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use crate::exit::{Exit, Failure};
+use crate::secret::Secret;
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::secret::Secret;
 use interlock_files::directory_of;
 use interlock_node::Config;
 use interlock_node::custody::peppers::PepperKey;
@@ -19,9 +19,9 @@ use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::config_args::ConfigArgs;
-use super::config_edit::set_peppers;
-use super::fetch_secret::{ask_for, save, signer};
+use super::{ask_for, save, signer};
 use crate::cli::block_on;
+use crate::config_edit::set_peppers;
 use crate::exit::say;
 use crate::output::Output;
 

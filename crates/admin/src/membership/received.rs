@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use interlock_admin::chain::Chain;
-use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::secret::{Secret, write_secret};
+use crate::chain::Chain;
+use crate::exit::{Exit, Failure};
+use crate::secret::{Secret, write_secret};
 use interlock_node::custody::peppers::PepperKey;
 use interlock_node::peers::joining::JoinResponse;
 use zeroize::Zeroizing;
 
 use super::files::NodeFiles;
-use crate::commands::operator::config_edit::{replace_owned_like, set_peppers};
+use crate::config_edit::{replace_owned_like, set_peppers};
 
 /// The peppers that a member has sent, each checked against the charter; none: the newest is not among them.
 pub(super) fn secrets(
@@ -65,7 +65,7 @@ pub(super) fn keep_peppers(
 
 #[cfg(test)]
 mod tests {
-    use interlock_admin::secret::write_public;
+    use crate::secret::write_public;
     use interlock_node::Config;
     use interlock_node::config::PepperFiles;
     use interlock_record::Country;
@@ -92,8 +92,7 @@ mod tests {
             panic!("{:?}", config.pepper)
         };
         for (epoch, secret) in peppers {
-            let read =
-                interlock_admin::secret::read_secret(&named[&epoch.to_string()]).expect("a secret");
+            let read = crate::secret::read_secret(&named[&epoch.to_string()]).expect("a secret");
             assert_eq!(read, secret);
         }
     }

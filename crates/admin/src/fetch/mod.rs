@@ -3,15 +3,15 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use interlock_admin::secret::{Secret, write_secret};
-use interlock_admin::wording::printable;
+use crate::secret::{Secret, write_secret};
+use crate::wording::printable;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node_transport::connection::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer};
 use interlock_rules::charter::Charters;
 
-use super::config_edit::replace;
+use crate::config_edit::replace;
 use crate::exit::say;
 
 /// Opens the feed key. Call it outside the runtime, or Ctrl-C does not work at a passphrase prompt.

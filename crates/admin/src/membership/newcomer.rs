@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use interlock_admin::chain::{Chain, write_charters};
-use interlock_admin::charter::{must_sign_beside, with_member};
-use interlock_admin::exit::Failure;
-use interlock_admin::manual;
-use interlock_admin::secret::write_secret;
-use interlock_admin::times::LocalTime;
-use interlock_admin::wording::{printable, quoted};
+use crate::chain::{Chain, write_charters};
+use crate::charter::{must_sign_beside, with_member};
+use crate::exit::Failure;
+use crate::manual;
+use crate::secret::write_secret;
+use crate::times::LocalTime;
+use crate::wording::{printable, quoted};
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::custody::key_file::KeyFile;
@@ -22,9 +22,9 @@ use super::level::level;
 use super::received::{keep_peppers, secrets};
 use super::request::JoinRequest;
 use super::step::Step;
-use crate::commands::operator::config_edit::replace_owned_like;
-use crate::commands::operator::fetch_counter_key::{fetch_counter_key, key_file};
+use crate::config_edit::replace_owned_like;
 use crate::exit::say;
+use crate::fetch::counter_key::{fetch_counter_key, key_file};
 
 /// What the machine of the member has.
 pub(super) struct Newcomer<'a> {

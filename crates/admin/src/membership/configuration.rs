@@ -4,10 +4,10 @@ use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf, absolute};
 
+use crate::exit::Failure;
+use crate::file::read_toml_text;
+use crate::secret::write_public;
 use clap::Args;
-use interlock_admin::exit::Failure;
-use interlock_admin::file::read_toml_text;
-use interlock_admin::secret::write_public;
 use interlock_node::Config;
 use interlock_node::config::{Amount, LoansConfig};
 use interlock_record::{Country, MemberId, PublicKey};
@@ -16,7 +16,7 @@ use toml_edit::{Array, DocumentMut, Value};
 
 use super::files::NodeFiles;
 use super::values;
-use crate::commands::operator::config_edit::replace;
+use crate::config_edit::replace;
 use crate::exit::say;
 
 /// Where the service's API is, and where every command looks for it. Only the service's user can
@@ -243,10 +243,7 @@ mod tests {
             let config = Config::load_file(&path)?;
             assert_eq!(config.api.listen, Some(expected));
             for written in [config.content_keys(), config.api.tokens, config.lookups.log] {
-                assert!(
-                    written.starts_with(interlock_admin::service::STATE),
-                    "{written:?}"
-                );
+                assert!(written.starts_with(crate::service::STATE), "{written:?}");
             }
         }
         Ok(())

@@ -3,9 +3,9 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::service;
-use interlock_admin::wording::quoted;
+use crate::exit::{Exit, Failure};
+use crate::service;
+use crate::wording::quoted;
 
 /// Where a node's files are.
 #[derive(Debug, Clone)]

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use interlock_admin::wording::{counted, printable};
+use crate::wording::{counted, printable};
 use interlock_client::{Client, NodeAddress};
 use interlock_node::Config;
 use interlock_wire::v1;

@@ -95,7 +95,7 @@ impl Drop for NewFiles {
 
 #[cfg(test)]
 mod tests {
-    use interlock_admin::secret::write_public;
+    use crate::secret::write_public;
 
     use super::*;
 

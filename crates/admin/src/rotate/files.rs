@@ -4,13 +4,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::chain::{Chain, CharterFile, write_charters};
+use crate::exit::Failure;
+use crate::file::read_toml_text;
+use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
 use anyhow::Context as _;
-use interlock_admin::chain::{Chain, CharterFile, write_charters};
-use interlock_admin::exit::Failure;
-use interlock_admin::file::read_toml_text;
-use interlock_admin::secret::{
-    fill_random, new_secret, write_encrypted, write_public, write_secret,
-};
 use interlock_node::Config;
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_node::custody::passphrase::PassphraseSource;
@@ -18,7 +16,7 @@ use interlock_record::{FeedId, PublicKey, SigningKey};
 use serde::{Deserialize, Serialize};
 use toml_edit::DocumentMut;
 
-use crate::commands::operator::config_edit::{relative_to, replace, set};
+use crate::config_edit::{relative_to, replace, set};
 
 /// The rotation in progress.
 #[derive(Debug, Serialize, Deserialize)]

@@ -5,16 +5,16 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::{Path, PathBuf};
 
+use crate::file::read_toml_text;
+use crate::secret::write_public;
 use anyhow::Context as _;
-use interlock_admin::file::read_toml_text;
-use interlock_admin::secret::write_public;
 use interlock_files::directory_of;
 use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
 
 /// A path as the configuration file `config` spells it.
-pub(super) fn relative_to(config: &Path, path: &Path) -> String {
+pub(crate) fn relative_to(config: &Path, path: &Path) -> String {
     path.strip_prefix(directory_of(config))
         .unwrap_or(path)
         .display()
@@ -22,7 +22,7 @@ pub(super) fn relative_to(config: &Path, path: &Path) -> String {
 }
 
 /// Sets `pepper` in a configuration file to these files, by epoch.
-pub(super) fn set_peppers(
+pub(crate) fn set_peppers(
     config: &Path,
     files: &BTreeMap<PepperKey, PathBuf>,
 ) -> anyhow::Result<()> {
@@ -38,7 +38,7 @@ pub(super) fn set_peppers(
 }
 
 /// Sets a top-level key and keeps its comments.
-pub(super) fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
+pub(crate) fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
     let mut value = value.into();
     if let Some(old) = document.get(key).and_then(Item::as_value) {
         *value.decor_mut() = old.decor().clone();
@@ -47,7 +47,7 @@ pub(super) fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>
 }
 
 /// Creates or replaces `path`, with the mode of `like` and, when run as root, its owner.
-pub(super) fn replace(
+pub(crate) fn replace(
     path: &Path,
     like: &Path,
     write: impl FnOnce(&Path) -> anyhow::Result<()>,
@@ -59,7 +59,7 @@ pub(super) fn replace(
 }
 
 /// As [`replace`], but the file keeps the mode that `write` gives it.
-pub(super) fn replace_owned_like(
+pub(crate) fn replace_owned_like(
     path: &Path,
     like: &Path,
     write: impl FnOnce(&Path) -> anyhow::Result<()>,

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use interlock_admin::charter::MemberLine;
-use interlock_admin::exit::Failure;
-use interlock_admin::file::{read_text, within_toml_limits};
+use crate::charter::MemberLine;
+use crate::exit::Failure;
+use crate::file::{read_text, within_toml_limits};
 use interlock_record::{ConsortiumId, hex};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

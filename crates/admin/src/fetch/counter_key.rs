@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use crate::exit::{Exit, Failure};
+use crate::secret::Secret;
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::secret::Secret;
 use interlock_files::directory_of;
 use interlock_node::peers::joining::JoinResponse;
 use interlock_node::{Config, CounterKey};
@@ -17,8 +17,8 @@ use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::config_args::ConfigArgs;
-use super::fetch_secret::{ask_for, save, signer};
 use super::node::bad_input;
+use super::{ask_for, save, signer};
 use crate::cli::block_on;
 use crate::output::Output;
 

@@ -4,9 +4,9 @@ use std::fs::Metadata;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::Path;
 
+use crate::exit::Failure;
+use crate::{manual, service};
 use anyhow::Context as _;
-use interlock_admin::exit::Failure;
-use interlock_admin::{manual, service};
 use nix::unistd::{User, geteuid};
 
 /// A user to whom root gives files.

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use interlock_admin::charter::file_steps;
-use interlock_admin::clock::now;
-use interlock_admin::times::LocalTime;
-use interlock_admin::wording::{printable, quoted};
+use crate::charter::file_steps;
+use crate::clock::now;
+use crate::times::LocalTime;
+use crate::wording::{printable, quoted};
 use serde::Serialize;
 
 #[derive(Debug, Serialize)]

@@ -4,11 +4,11 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
+use crate::charter::{MemberLine, QuotaLine};
+use crate::exit::Failure;
+use crate::secret::{Secret, new_secret, write_public, write_secret};
+use crate::{manual, public_key};
 use clap::Args;
-use interlock_admin::charter::{MemberLine, QuotaLine};
-use interlock_admin::exit::Failure;
-use interlock_admin::secret::{Secret, new_secret, write_public, write_secret};
-use interlock_admin::{manual, public_key};
 use interlock_import::loans::hourly_quota;
 use interlock_node::Config;
 use interlock_record::{Country, MemberId, PublicKey, SigningKey};

@@ -286,6 +286,9 @@ impl Config {
     }
 
     /// Opens the store, or creates it.
+    ///
+    /// # Errors
+    /// If the store cannot be opened.
     pub fn open_store(&self) -> anyhow::Result<Store> {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
         Ok(Store::open_with_cache(

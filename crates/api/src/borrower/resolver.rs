@@ -23,7 +23,7 @@ use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Usage {
+pub(crate) enum Usage {
     /// A placeholder will do: it may have been flagged before it was listed as one.
     Read,
     /// At least one real identifier.
@@ -113,7 +113,7 @@ impl ReadContext {
     }
 
     /// Resolves the fields `subject` and `borrower` of a request that only reads.
-    pub async fn resolve(
+    pub(crate) async fn resolve(
         &self,
         (subject, borrower): Fields<'_>,
         usage: Usage,

@@ -12,7 +12,11 @@ use crate::{ReadContext, customers, loans};
 
 impl ReadContext {
     /// The summary for a caller, without its measures if they are to be hidden.
-    pub fn effect(&self, effect: &EffectSummary, measures_hidden: bool) -> v1::EffectSummary {
+    pub(crate) fn effect(
+        &self,
+        effect: &EffectSummary,
+        measures_hidden: bool,
+    ) -> v1::EffectSummary {
         let mut summary = v1::EffectSummary {
             measures_hidden,
             ..to_wire(&effect.people)

@@ -54,7 +54,7 @@ impl RecentPages {
             .map(|(_, page)| page.clone())
     }
 
-    pub fn add(&self, from: u64, page: Arc<JournalPage>) {
+    pub(crate) fn add(&self, from: u64, page: Arc<JournalPage>) {
         let mut pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         pages.truncate(PAGES_KEPT - 1);
         pages.push_front((from, page));
@@ -383,7 +383,7 @@ pub(crate) struct Cursor {
 
 /// Why a client must begin without its cursor.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum BadCursor {
+pub(crate) enum BadCursor {
     /// It is not a cursor.
     #[error("expected a cursor that the node has returned")]
     Malformed,

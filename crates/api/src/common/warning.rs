@@ -29,6 +29,9 @@ tokio::task_local! {
 }
 
 /// Runs a call, and also returns the headers to add to its response.
+///
+/// # Panics
+/// If the catalogue's sentence for a warning has a control character.
 pub async fn collect<F: Future>(call: F) -> (F::Output, HeaderMap) {
     let (output, noted) = NOTED
         .scope(RefCell::default(), async {

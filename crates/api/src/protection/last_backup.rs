@@ -7,6 +7,9 @@ use interlock_record::Time;
 use interlock_store::Store;
 
 /// When the last backup was made, if one is known. Blocks.
+///
+/// # Errors
+/// If the store cannot be read.
 pub fn last_backup_at(store: &Store) -> Result<Option<Time>, LedgerError> {
     let stored = row::<LastBackupRow>(store, LastBackupRow::KEY)?;
     Ok(stored.and_then(|it| Time::from_micros(it.made_at)))

@@ -30,6 +30,7 @@ const SIBLING_TIMEOUT: Duration = Duration::from_millis(500);
 /// The sources of facts that a [`ReadContext`] lacks. One serves all terms of a node.
 pub struct ProtectionMonitor {
     access: Access,
+    /// Counts the loans in arrears, in the background.
     pub arrears: Arc<ArrearsMonitor>,
     /// When the node started.
     started_at: Time,
@@ -38,6 +39,7 @@ pub struct ProtectionMonitor {
 }
 
 impl ProtectionMonitor {
+    /// A monitor for a node that started at `started_at`.
     pub fn new(access: &Access, arrears: ArrearsMonitor, started_at: Time) -> Arc<Self> {
         Arc::new(Self {
             access: access.clone(),
@@ -48,6 +50,9 @@ impl ProtectionMonitor {
     }
 
     /// The member's list. `report` must be that of a single node's writer, or of a leader's.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub async fn list(
         self: &Arc<Self>,
         context: &ReadContext,
@@ -93,6 +98,9 @@ impl ProtectionMonitor {
     }
 
     /// What only this node knows.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub async fn node_facts(self: &Arc<Self>, context: &ReadContext) -> Result<NodeFacts, Status> {
         let this = self.clone();
         let certificate_end = read_for_stream(move || Ok(this.certificate_end())).await?;
@@ -123,6 +131,7 @@ impl ProtectionMonitor {
         self.certificate.get()?.ends_at()
     }
 
+    /// The API's tokens, without their secrets.
     pub fn tokens(&self) -> Vec<v1::Token> {
         self.access.tokens().list()
     }

@@ -15,6 +15,7 @@ const MAX_QUEUED_CHECKED: usize = 10_000;
 /// The items of one kind that wait.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Waiting {
+    /// How many wait.
     pub count: usize,
     /// When the oldest measure was queued, or the earliest deadline of a dispute.
     pub first: Option<Time>,
@@ -22,6 +23,9 @@ pub struct Waiting {
 
 impl ReadContext {
     /// The measures among the first `most` of the review queue, each customer once. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn waiting_measures(&self, most: usize) -> Result<Waiting, LedgerError> {
         let rows = self.store.range_from(Column::Queue, &[], most)?;
         let first = rows
@@ -47,6 +51,9 @@ impl ReadContext {
     }
 
     /// The disputes among the first `most` that need an answer: no copies, and no moot ones. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn waiting_disputes(&self, whose: DisputeOf, most: usize) -> Result<Waiting, LedgerError> {
         let rows = self
             .store

@@ -25,7 +25,7 @@ const MAX_KEPT: usize = 10_000;
 
 /// A node's recent evaluations of open disputes.
 #[derive(Default)]
-pub(crate) struct EvaluatedDisputes(Mutex<Cache>);
+pub struct EvaluatedDisputes(Mutex<Cache>);
 
 #[derive(Default)]
 struct Cache {

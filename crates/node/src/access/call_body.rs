@@ -30,6 +30,7 @@ pub struct CallBody<R> {
 }
 
 impl<R> CallBody<R> {
+    /// Wraps the body of an admitted call's answer. `running` is dropped when the body ends.
     pub fn new(
         (body, headers): (Body, &HeaderMap),
         AdmittedCall {

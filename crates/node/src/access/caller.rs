@@ -45,6 +45,9 @@ impl Caller {
     }
 
     /// Fails if the current caller's token has been revoked since the call was admitted.
+    ///
+    /// # Errors
+    /// If the token is revoked.
     pub fn check_revoked() -> Result<(), Status> {
         let is_revoked = CALLER.try_with(|it| it.token().is_some_and(|token| token.is_revoked()));
         if is_revoked.unwrap_or(false) {

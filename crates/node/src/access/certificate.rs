@@ -23,8 +23,11 @@ const HTTP_1_1: &[u8] = b"http/1.1";
 /// The files with which the API speaks TLS.
 #[derive(Debug, Clone)]
 pub struct ApiTlsFiles {
+    /// The certificate chain, in PEM.
     pub certificate: PathBuf,
+    /// The private key, in PEM.
     pub key: PathBuf,
+    /// The authorities that issue client certificates, if clients need one.
     pub clients: Option<PathBuf>,
 }
 

@@ -24,8 +24,9 @@ type Kind = (&'static str, String, &'static str);
 
 /// The calls that have ended since the node's start.
 #[derive(Debug, Default)]
-pub(crate) struct CallCounts {
+pub struct CallCounts {
     ended: Mutex<EndedCalls>,
+    /// How long they took.
     pub durations: CallDurations,
 }
 
@@ -42,6 +43,7 @@ impl Default for CallDurations {
 }
 
 impl CallDurations {
+    /// Records how long a call took.
     pub fn observe(&self, method: &'static str, took: Duration) {
         let histogram = self.0.get_or_create(&[("method", method)]);
         histogram.observe(took.as_secs_f64());
@@ -76,12 +78,12 @@ impl CallCounts {
     }
 
     /// All counts.
-    pub(crate) fn all(&self) -> Vec<(Kind, u64)> {
+    pub fn all(&self) -> Vec<(Kind, u64)> {
         self.lock().counts.clone().into_iter().collect()
     }
 
     /// The programs most of whose recent calls have failed, each with the time when that began.
-    pub(crate) fn failing_callers(&self, now: Time) -> Vec<(String, Time)> {
+    pub fn failing_callers(&self, now: Time) -> Vec<(String, Time)> {
         self.lock().recent.failing(now)
     }
 

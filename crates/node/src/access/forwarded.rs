@@ -23,6 +23,7 @@ const SYSTEM_USER: &str = "interlock-system-user";
 pub struct SystemUser(pub u32);
 
 impl SystemUser {
+    /// The user of a request, whether it came to this node's socket or was forwarded.
     pub fn of(extensions: &Extensions) -> Option<Self> {
         let local = extensions
             .get::<UdsConnectInfo>()
@@ -32,6 +33,7 @@ impl SystemUser {
             .or_else(|| extensions.get().copied())
     }
 
+    /// The user whom another node of the cluster has named.
     pub fn forwarded(headers: &HeaderMap) -> Option<Self> {
         headers
             .get(SYSTEM_USER)?
@@ -65,6 +67,9 @@ impl Caller {
 
 impl Access {
     /// The caller that another node of the cluster has named.
+    ///
+    /// # Errors
+    /// If the headers name no valid token.
     pub fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
         let name = headers
             .get(CALLER)

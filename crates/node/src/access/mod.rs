@@ -30,8 +30,8 @@ use crate::custody::SecretAccess;
 
 pub use call_body::CallBody;
 pub use caller::Caller;
-pub use counts::CallDurations;
-pub(crate) use counts::{CallCounts, CountedCall};
+pub(crate) use counts::CountedCall;
+pub use counts::{CallCounts, CallDurations};
 pub use forwarded::SystemUser;
 pub use sso::PREFIX as SSO_PREFIX;
 pub use sso::Sso;
@@ -63,11 +63,12 @@ pub struct Access {
 /// A call that is let in.
 #[derive(Debug)]
 pub struct AdmittedCall {
+    /// Who makes the call.
     pub caller: Caller,
     /// The stream that the call opens.
-    pub stream: Option<OpenStream>,
+    pub(crate) stream: Option<OpenStream>,
     /// Counts how it ends.
-    pub call: CountedCall,
+    pub(crate) call: CountedCall,
 }
 
 impl Access {
@@ -94,6 +95,7 @@ impl Access {
         sso.key_reload(bearer(headers.get(AUTHORIZATION)?).filter(|text| sso::is_id_token(text))?)
     }
 
+    /// The stored tokens.
     pub const fn tokens(&self) -> &Arc<TokenStore> {
         &self.tokens
     }

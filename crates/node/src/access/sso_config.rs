@@ -63,6 +63,10 @@ impl SsoConfig {
             .context("sso.proxy")
     }
 
+    /// Validates the settings.
+    ///
+    /// # Errors
+    /// If a setting is invalid, or contradicts another.
     pub fn check(&self) -> anyhow::Result<()> {
         secure_url(&self.issuer).context("sso.issuer")?;
         self.keys_url

@@ -16,9 +16,12 @@ const NEWER_ROLES: &[&str] = &["DISCLOSE", "AUDIT", "PROTECT"];
 /// Who holds a token, according to its mark.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Holder {
+    /// The token has no mark.
     #[default]
     Unmarked,
+    /// A program.
     Backend,
+    /// The person with this name.
     Person(String),
 }
 

@@ -165,12 +165,16 @@ impl Drop for OpenStream {
 /// Why a token was not made, marked or revoked.
 #[derive(Debug, thiserror::Error)]
 pub enum TokenError {
+    /// A token with this name exists.
     #[error("there is a token {0:?}: revoke it first, or take another name")]
     NameTaken(String),
+    /// No token has this name.
     #[error("there is no token {0:?}")]
     Unknown(String),
+    /// The file of tokens could not be written.
     #[error("{0:#}")]
     File(anyhow::Error),
+    /// The token is revoked in memory, but not in the file.
     #[error("the token is revoked, but may become valid again after a restart: {0:#}")]
     MayReturn(anyhow::Error),
 }
@@ -234,6 +238,9 @@ impl TokenStore {
     }
 
     /// A version, and the text of a file that has at least its changes.
+    ///
+    /// # Errors
+    /// If the tokens cannot be encoded.
     pub fn export(&self) -> anyhow::Result<(u64, String)> {
         let version = self.version();
         Ok((version, token_file::to_text(self.rows())?))
@@ -241,6 +248,9 @@ impl TokenStore {
 
     /// Takes the tokens that another node has exported, and revokes all others. The inner error says
     /// that they are in use but not in the file.
+    ///
+    /// # Errors
+    /// If `text` is not a valid file of tokens. Then nothing has changed.
     pub fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
         let mut new = read(text)?;
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);

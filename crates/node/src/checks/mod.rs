@@ -40,7 +40,9 @@ pub struct CheckLog {
 /// How many checks have been stored and dropped since the node started.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct CheckCounts {
+    /// The checks that are in the store.
     pub stored: u64,
+    /// The checks that were not stored.
     pub dropped: u64,
 }
 
@@ -67,6 +69,7 @@ impl Queue {
 }
 
 impl CheckLog {
+    /// An empty queue of checks.
     pub fn new(disk: DiskWatch) -> Self {
         let writing = tokio::sync::Mutex::new(());
         Self {
@@ -85,11 +88,15 @@ impl CheckLog {
         }
     }
 
+    /// The totals since the node started.
     pub fn counts(&self) -> CheckCounts {
         self.queue().counts
     }
 
     /// The stored and the queued checks under these tags, the oldest first. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn read(
         &self,
         store: &Store,

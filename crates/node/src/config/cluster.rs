@@ -72,10 +72,12 @@ impl ClusterConfig {
         self.advertise.as_deref().unwrap_or(&self.listen)
     }
 
+    /// The setting `read_timeout`, or its default.
     pub fn read_timeout(&self) -> Duration {
         self.read_timeout.map_or(READ_TIMEOUT, duration)
     }
 
+    /// The setting `log_retention`, or its default.
     pub fn log_retention(&self) -> Duration {
         self.log_retention.map_or(LOG_RETENTION, duration)
     }

@@ -44,12 +44,14 @@ pub struct CounterConfig {
 }
 
 impl CounterConfig {
+    /// How long a check waits for the counter.
     pub fn timeout(&self) -> Duration {
         self.timeout.map_or(TIMEOUT, |span| {
             Duration::from_micros(span.micros().unsigned_abs())
         })
     }
 
+    /// Whether so many people have used a phone, card or device that an application needs a review.
     pub fn needs_review(&self, shared: &SharedIdentifier) -> bool {
         let windows = shared
             .windows
@@ -139,6 +141,9 @@ impl Config {
     }
 
     /// Refuses to start without the counter that the node has used.
+    ///
+    /// # Errors
+    /// If the configuration lacks that counter, or the store cannot be read.
     pub fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
         let marker = self.counter_marker();
         ensure!(

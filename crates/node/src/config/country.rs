@@ -36,6 +36,9 @@ impl Config {
     }
 
     /// Records the country of an unused store, or warns until an operator confirms the change.
+    ///
+    /// # Errors
+    /// If the country cannot be read or recorded.
     pub fn keep_country(&self, store: &Store, now: Time) -> anyhow::Result<()> {
         let marked = self.marked_country()?;
         if marked.unwrap_or(Country::CHINA) == self.country {

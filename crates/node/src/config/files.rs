@@ -40,6 +40,9 @@ impl Config {
     }
 
     /// Reads the API's tokens.
+    ///
+    /// # Errors
+    /// If a file cannot be read, or is invalid.
     pub fn open_access(&self) -> anyhow::Result<Access> {
         Access::open(&self.api.tokens, self.secret_access())
     }

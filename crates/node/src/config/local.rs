@@ -72,6 +72,10 @@ impl Default for BrakeConfig {
 }
 
 impl BrakeConfig {
+    /// The brake's settings, or `None` if it is off.
+    ///
+    /// # Errors
+    /// If a value is out of range.
     pub fn settings(self) -> anyhow::Result<Option<BrakeSettings>> {
         let Some(customers) = self.customers else {
             return Ok(None);
@@ -98,6 +102,9 @@ impl LocalConfig {
     }
 
     /// What it comes to, the overlay read.
+    ///
+    /// # Errors
+    /// If a setting is invalid, or the overlay cannot be read.
     pub fn settings(&self) -> anyhow::Result<LocalSettings> {
         let overlay = match &self.overlay {
             None => None,

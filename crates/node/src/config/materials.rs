@@ -192,6 +192,9 @@ impl Config {
 
     /// Checks the peppers against the stored charters. The version that retires a node may name a
     /// pepper that is withheld from it, so a retired node needs only that of its charter file.
+    ///
+    /// # Errors
+    /// If the peppers do not fit the charters.
     pub fn check_peppers_at_start(
         &self,
         peppers: &Peppers,

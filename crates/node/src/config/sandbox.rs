@@ -28,6 +28,9 @@ pub struct Sandbox {
 
 impl Sandbox {
     /// Fails as an unavailable counter does, if a check of these subjects is to.
+    ///
+    /// # Errors
+    /// If one of the subjects is configured to fail.
     pub fn disturb_counter(
         &self,
         mut subjects: impl Iterator<Item = SubjectTag>,
@@ -39,6 +42,7 @@ impl Sandbox {
         Ok(())
     }
 
+    /// Whether any look-up is configured to wait or fail.
     pub fn disturbs_lookups(&self) -> bool {
         !self.slow.is_empty() || !self.unavailable.is_empty()
     }

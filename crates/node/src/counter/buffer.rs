@@ -73,6 +73,9 @@ impl CopyBuffer {
     }
 
     /// Takes over a standby's batch.
+    ///
+    /// # Errors
+    /// If the batch cannot be decoded.
     pub fn push_forwarded(&self, mut encoded: &[u8]) -> Result<(), Status> {
         while !encoded.is_empty() {
             let mut response = CallResponse::decode_length_delimited(&mut encoded)
@@ -174,8 +177,11 @@ pub async fn forward_copies(node: CounterContext, leader: impl Fn() -> Option<Ch
 /// What the leader needs to change its copies.
 #[derive(Clone, Copy)]
 pub struct CopyWriter<'a> {
+    /// The counter whose entries are copied.
     pub counter: &'a Counter,
+    /// The node that keeps the copies.
     pub node: &'a CounterContext,
+    /// Commits the changes.
     pub writer: &'a WriterHandle,
 }
 

@@ -27,14 +27,23 @@ pub struct CounterState {
     pub configured: Option<Arc<Counter>>,
     /// Which instances and members are ready for the counter.
     pub monitor: Arc<CounterMonitor>,
+    /// This member.
     pub me: MemberId,
+    /// The known charter versions.
     pub charters: CharterWatch,
+    /// The node's store.
     pub store: Store,
+    /// The node's cluster, if it has one.
     pub cluster: Option<Arc<dyn ClusterNode>>,
+    /// The results of application checks.
     pub checks: Arc<CheckLog>,
+    /// The writer's published state.
     pub writer: WriterView,
+    /// This member's local settings.
     pub settings: Arc<LocalSettings>,
+    /// The node's clock.
     pub clock: Clock,
+    /// Cancelled when the node, or its term as a leader, ends.
     pub shutdown: CancellationToken,
 }
 

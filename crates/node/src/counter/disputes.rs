@@ -19,6 +19,9 @@ const MAX_DISPUTE_PAGES: usize = 16;
 
 impl Counter {
     /// Brings the queue of disputes up to date.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn copy_disputes(
         &self,
         node: &CounterContext,

@@ -47,6 +47,9 @@ struct WantedEntry {
 
 impl Counter {
     /// Sets the `entry` of each report. `loans` names the loan of each.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn add_entries(
         self: &Arc<Self>,
         node: &CounterContext,

@@ -29,12 +29,18 @@ const AUDIT_ENTRIES_PER_PAGE: u64 = 16_384;
 pub type NamedLoan = (String, Vec<SubjectTag>);
 
 /// When an entry was last erased.
+///
+/// # Errors
+/// If the store cannot be read.
 pub fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, LedgerError> {
     CopyDraft::new(ledger).get(&CopyKey::Erasure.of(id))
 }
 
 impl CopyWriter<'_> {
     /// Bars those of these loans that were erased. It does not call the counter.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or the writer has ended.
     pub async fn bar_erased_loans(self, loans: Vec<NamedLoan>) -> Result<(), Status> {
         self.search_audit_log().await?;
         let finder = self.erasure_finder();
@@ -48,6 +54,9 @@ impl CopyWriter<'_> {
     }
 
     /// Erases the loans that were shared again after an erasure that left only an audit entry.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn erase_returned_loans(self) -> Result<(), Status> {
         const PENDING: &[u8] = CopyKey::ErasuresPending.prefix();
         self.search_audit_log().await?;

@@ -14,6 +14,9 @@ use crate::storage::reads::{CALLS, read_store_in, turn};
 
 impl Counter {
     /// The planner for these cases. A node in simulated mode has no entries.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn planner(
         &self,
         node: &CounterContext,
@@ -40,6 +43,9 @@ impl Counter {
     }
 
     /// The same for entries that the caller has fetched.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub async fn planner_with(
         &self,
         node: &CounterContext,
@@ -85,6 +91,10 @@ impl Counter {
 }
 
 impl CounterContext {
+    /// Reads the replay state of these cases. It is empty in simulated mode.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub async fn replay_state(&self, cases: Vec<CaseIds>) -> Result<ReplayState, Status> {
         if self.settings.mode == Mode::Simulated {
             return Ok(ReplayState::default());

@@ -21,6 +21,9 @@ use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// This node's copies and tombstones for these ids.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub async fn held(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Copies, Status> {
         let buffer = self.buffer.clone();
         let store = node.store.clone();
@@ -30,6 +33,9 @@ impl Counter {
 
     /// Whether the stored copies have an entry for the loan with this key. An unshared loan's row
     /// lacks its number, so this searches the borrower's entries. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn has_copy_of_loan(
         &self,
         node: &CounterContext,
@@ -61,6 +67,9 @@ impl Counter {
 
     /// Whether this node has a copy of one of these entries that still runs. Also asks the counter, because
     /// a copy may lack a dispute or a deletion. Waits no longer than a check does.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn is_any_running(
         &self,
         node: &CounterContext,

@@ -27,6 +27,7 @@ pub struct CounterKey {
 
 /// What only an entry's owner reads in it.
 pub struct UnsealedEntry {
+    /// The tag that the entry was recorded under.
     pub subject: SubjectTag,
     /// Empty if it has none.
     pub case_ref: String,
@@ -58,6 +59,7 @@ impl CounterKey {
         self.mac.hash("subject", &[&tag.0]).to_vec()
     }
 
+    /// A borrower's identifiers as pseudonyms.
     pub fn person(&self, identifiers: &[IdentifierTags]) -> Person {
         let identifiers = identifiers
             .iter()
@@ -244,6 +246,9 @@ pub fn sender_of(import: &ImportRow) -> u64 {
 }
 
 /// The request that undoes an import at the counter.
+///
+/// # Errors
+/// If the store cannot be read.
 pub fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
     let repeats = import
         .repeats(ledger)?

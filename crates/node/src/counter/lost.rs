@@ -14,6 +14,9 @@ use super::{Counter, CounterContext, NamedLoan};
 
 impl Counter {
     /// For each loan, the dispute that keeps its entry from counting. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn lost_entries(
         &self,
         node: &CounterContext,
@@ -45,6 +48,9 @@ impl Counter {
     }
 
     /// The loans whose entries have lost a dispute, each with the tag of its entry. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn loans_with_lost_entries(
         &self,
         node: &CounterContext,
@@ -68,6 +74,9 @@ impl Counter {
     }
 
     /// The numbers of the loans under these tags whose entries have ever been disputed. Blocks.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn disputed_loans_of(
         &self,
         node: &CounterContext,

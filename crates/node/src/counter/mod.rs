@@ -1,5 +1,5 @@
 //! The node's side of the counter: `keys` hides what is sent, `plan` decides what a call queues, `outbox` sends
-//! it, and this module makes the calls. `services/activities` decides whether any of it is used.
+//! it, and this module makes the calls. The API decides whether any of it is used.
 
 mod applied;
 mod batching;
@@ -59,11 +59,14 @@ use crate::config::CounterConfig;
 
 /// How long a call that no applicant waits for may take.
 const SLOW_TIMEOUT: Duration = Duration::from_secs(4);
+/// Why a node in simulated mode refuses what needs the counter.
 pub const SIMULATED: &str = "a node in simulated mode does not call the counter";
 
 /// The connection to the consortium's counter.
 pub struct Counter {
+    /// The section `[counter]` of the configuration.
     pub config: CounterConfig,
+    /// Makes pseudonyms, and seals entries.
     pub key: CounterKey,
     /// A cluster switches as a whole, when a leader with `[counter]` has marked the store.
     is_active: AtomicBool,
@@ -77,6 +80,7 @@ pub struct Counter {
     has_work: Notify,
     /// Keeps an older list of disputes from replacing a newer one.
     copying_disputes: Mutex<()>,
+    /// The copies that are not stored yet.
     pub buffer: Arc<CopyBuffer>,
     /// Held from reading copies until their changes are committed. It stays true if that is interrupted.
     updating_copies: Mutex<bool>,
@@ -151,6 +155,7 @@ impl CounterContext {
 }
 
 impl Counter {
+    /// A counter that is not connected yet.
     pub fn new(config: CounterConfig, key: CounterKey) -> Self {
         Self {
             config,
@@ -205,6 +210,12 @@ impl Counter {
     }
 
     /// Runs an operation at the first instance that answers.
+    ///
+    /// # Errors
+    /// If no instance answers in time, or the counter refuses the operation.
+    ///
+    /// # Panics
+    /// If it is called before the node has connected.
     pub async fn call(
         &self,
         node: &CounterContext,
@@ -298,6 +309,9 @@ impl Counter {
     }
 
     /// This member's entries with these ids, once all earlier writes have arrived.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or refuses the call.
     pub async fn get(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
         self.flush(node).await?;
         self.get_sent(node, ids).await
@@ -333,6 +347,9 @@ impl Counter {
     }
 
     /// Joins at most `pages` pages of a list.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or refuses the call.
     pub async fn list(
         &self,
         node: &CounterContext,
@@ -368,6 +385,7 @@ impl Counter {
     }
 }
 
+/// The error `COUNTER_UNAVAILABLE`.
 pub fn unavailable(why: &str) -> Status {
     refusal(ErrorReason::CounterUnavailable, why)
 }

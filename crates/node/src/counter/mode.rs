@@ -52,6 +52,7 @@ impl CounterContext {
         Ok((counter.is_active() || started.is_some()).then_some(counter))
     }
 
+    /// Whether this member shares activity through a counter.
     pub fn uses_counter(&self) -> bool {
         !matches!(self.counter(), Ok(None))
     }

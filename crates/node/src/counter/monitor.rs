@@ -58,6 +58,7 @@ impl CounterContext {
             || (is_unknown && (self.awaits_counter_start() || self.feeds_have_activity()))
     }
 
+    /// The key check and the instances of the configured counter, if there is one.
     pub fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
         self.configured
             .as_ref()

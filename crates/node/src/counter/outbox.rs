@@ -153,6 +153,9 @@ impl Counter {
     }
 
     /// Waits until the counter, if it is in use, has everything that is queued now. Only a leader may call this.
+    ///
+    /// # Errors
+    /// If the writes do not reach the counter in time.
     pub async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
         if !node.uses_counter() {
             return Ok(());
@@ -177,6 +180,9 @@ impl Counter {
 
     /// Waits for the queued writes that a check of this application must not overtake, such as its close.
     /// A standby may call this too.
+    ///
+    /// # Errors
+    /// If the writes do not reach the counter in time.
     pub async fn await_barrier(
         &self,
         node: &CounterContext,
@@ -188,6 +194,9 @@ impl Counter {
     }
 
     /// As [`Self::await_barrier`], for all writes that are queued now.
+    ///
+    /// # Errors
+    /// If the writes do not reach the counter in time.
     pub async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
         let last = OutboxRow::read(&node.store)
             .map_err(|it| refusal(ErrorReason::StoreFailed, it))?

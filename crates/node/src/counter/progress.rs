@@ -10,11 +10,15 @@ use super::copies::CopyDraft;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
 #[repr(i32)]
 pub enum ReconcileStage {
+    /// Sends the tombstones again.
     ResendTombstones = 0,
+    /// Sends the copies of entries again.
     ResendEntries = 1,
+    /// Copies this member's entries from the counter.
     Copy = 2,
     /// Only after the first copy: queues the reported loans that the counter lacks.
     CompareLoans = 3,
+    /// Nothing is left to do.
     Done = 4,
 }
 

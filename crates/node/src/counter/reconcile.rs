@@ -132,6 +132,9 @@ impl CopyWriter<'_> {
 
     /// Works until the node has copied all changes and has reached the stage `until`. Returns false if the
     /// counter keeps no history.
+    ///
+    /// # Errors
+    /// If the counter is unavailable, or the store cannot be read or written.
     pub async fn reconcile(self, until: ReconcileStage) -> Result<bool, Status> {
         if !Box::pin(self.counter.keeps_history(self.node)).await? {
             return Ok(false);

@@ -301,6 +301,9 @@ pub(super) fn update_to_send(
 
 /// Decodes an item's update. It also validates it, because the counter would refuse a whole batch for one
 /// invalid update.
+///
+/// # Errors
+/// If the update is malformed or invalid.
 pub fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
     let corrupt = |what| LedgerError::Corrupt {
         column: Column::Meta.name(),

@@ -211,6 +211,9 @@ impl LastSigned {
     }
 
     /// Remembers a record that another holder of the key has signed, unless a later one is known.
+    ///
+    /// # Errors
+    /// If the file cannot be written.
     pub fn catch_up(&mut self, head: Option<SignedHead>) -> Result<(), LastSignedError> {
         let known = self.head.map_or(0, |head| head.sequence);
         head.filter(|head| head.sequence > known)

@@ -21,6 +21,7 @@ impl Salts {
         Self(Zeroizing::new(secret))
     }
 
+    /// The secret from which the salts are derived.
     pub fn secret(&self) -> &[u8; 32] {
         &self.0
     }

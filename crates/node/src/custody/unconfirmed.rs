@@ -18,6 +18,9 @@ pub struct UnconfirmedMarker(PathBuf);
 
 impl UnconfirmedMarker {
     /// Finds the marker beside `last_signed`, or creates it if that file is empty.
+    ///
+    /// # Errors
+    /// If the marker cannot be read or created.
     pub fn open(last_signed: &LastSigned) -> Result<Option<Self>, LastSignedError> {
         let path = path_beside(last_signed);
         let exists = if last_signed.head().is_none() {
@@ -32,6 +35,9 @@ impl UnconfirmedMarker {
     }
 
     /// Creates the marker, because another holder of the key may have signed later records.
+    ///
+    /// # Errors
+    /// If the marker cannot be created.
     pub fn set(last_signed: &LastSigned) -> Result<(), LastSignedError> {
         let path = path_beside(last_signed);
         create(&path).map_err(|error| LastSignedError::Io { path, error })

@@ -74,6 +74,9 @@ impl Callbacks {
     }
 
     /// Waits for the next member to call back, and returns it with its address.
+    ///
+    /// # Panics
+    /// Never: `self` holds the sender.
     pub async fn next_request(&self) -> (MemberId, String) {
         self.queued
             .lock()

@@ -9,14 +9,33 @@ use super::verify_frames::FrameRefused;
 /// Why there is no stream to a peer.
 #[derive(Debug, Clone)]
 pub enum LinkError {
-    Unreachable { reason: &'static str, error: String },
-    Failed { reason: String, error: String },
+    /// The address is invalid, or accepts no connection.
+    Unreachable {
+        /// A stable name for the cause.
+        reason: &'static str,
+        /// The message.
+        error: String,
+    },
+    /// The handshake or the stream failed.
+    Failed {
+        /// A stable name for the cause.
+        reason: String,
+        /// The message.
+        error: String,
+    },
+    /// The charter has retired all of the peer's feeds.
     Left,
+    /// The charter has retired the feed that the peer authenticated with.
     FeedRetired,
+    /// The peer now answers at its new address.
     Moved,
+    /// The peer closed the stream.
     Closed,
+    /// The peer's first message was not a hello.
     NoHello,
+    /// The peer did not answer the hello in time.
     Timeout,
+    /// This node is shutting down.
     ShuttingDown,
 }
 
@@ -68,7 +87,9 @@ impl Diagnose for LinkError {
 /// The node cannot listen on its address in the charter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotListening {
+    /// The address in the charter.
     pub address: String,
+    /// The system's message.
     pub error: String,
 }
 

@@ -35,6 +35,7 @@ pub struct Links {
     /// Held from such a change until the writer is told, so that it sees changes in order.
     pub(super) changing: tokio::sync::Mutex<()>,
     pub(super) inbound: InboundStreams,
+    /// The peers' requests to be called back, and the connections that this node awaits.
     pub callbacks: Callbacks,
     /// The replica's mailbox, as of its last committed step.
     pub mailbox: watch::Sender<Arc<Mailbox>>,

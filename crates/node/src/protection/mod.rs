@@ -1,6 +1,6 @@
 //! The conditions under which a lender is not fully protected, although its node may be ready.
 //!
-//! Only [`conditions`] judges them, for `doctor`, the metrics and the console alike. `services/protection`
+//! Only [`conditions`] judges them, for `doctor`, the metrics and the console alike. The API
 //! gathers its facts. Nothing here affects readiness, because backends stop lending on degraded answers.
 
 use std::collections::BTreeSet;

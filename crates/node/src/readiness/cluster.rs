@@ -29,6 +29,7 @@ pub trait ClusterNode: std::fmt::Debug + Send + Sync {
     /// that a customer is unknown.
     fn correct_refusal(&self, status: &Status) -> Option<Status>;
 
+    /// Whether the cluster has a leader.
     fn has_leader(&self) -> bool;
 
     /// The newest charter rules that all registered nodes can read.
@@ -50,6 +51,7 @@ pub trait ClusterNode: std::fmt::Debug + Send + Sync {
 /// A node's place in its cluster.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Health {
+    /// Whether this node leads.
     pub is_leader: bool,
     /// Whether the node has not been current for so long that its watches must end.
     pub is_cut_off: bool,

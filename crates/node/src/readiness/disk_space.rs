@@ -145,6 +145,9 @@ impl DiskWatch {
     }
 
     /// Refuses a write of the platform while the disk is full.
+    ///
+    /// # Errors
+    /// If the disk is full.
     pub fn check(&self) -> Result<(), Status> {
         let DiskSpace { free, total, state } = self.now();
         if state != DiskState::Full {

@@ -113,6 +113,7 @@ pub struct Readiness {
 }
 
 impl Readiness {
+    /// Combines the parts whose state decides whether answers are degraded.
     pub fn new(
         feed: FeedId,
         side: WriterSide,
@@ -280,6 +281,9 @@ fn suspects_old_charter(fresh: &Freshness, links: &Links) -> bool {
 }
 
 /// Refuses a write that could fork the feed of such a node.
+///
+/// # Errors
+/// `NOT_SIGNING`, if the charter file seems to be outdated.
 pub fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), Status> {
     if !suspects_old_charter(&writer.freshness(), links) {
         return Ok(());

@@ -12,8 +12,11 @@ use crate::writer::{Freshness, Report};
 /// Why the node cannot sign.
 #[derive(Debug)]
 pub enum SigningProblem {
+    /// The external signer has this problem.
     Signer(String),
+    /// The replica refuses to sign.
     Replica(NotSigning),
+    /// The store is empty, and the charter file seems to be outdated.
     OldCharter,
 }
 

@@ -60,6 +60,9 @@ pub fn replay(
 }
 
 /// As [`replay`], on an open store, which can have one replay at a time.
+///
+/// # Errors
+/// As [`replay`].
 pub fn replay_store(
     store: &Store,
     first: Charter,

@@ -24,6 +24,7 @@ pub struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue, LedgerError> + Send>
 pub struct BoxedValue(Box<dyn Any + Send>);
 
 impl BoxedRead {
+    /// Erases the types of a read.
     pub fn new<T: Send + 'static>(
         work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
     ) -> Self {
@@ -31,6 +32,9 @@ impl BoxedRead {
     }
 
     /// Blocks.
+    ///
+    /// # Errors
+    /// If the read fails.
     pub fn run(self) -> Result<BoxedValue, LedgerError> {
         (self.0)()
     }
@@ -45,6 +49,9 @@ impl BoxedValue {
 }
 
 /// Reads the store for a stream or a background task. Calls do not wait for these reads.
+///
+/// # Errors
+/// If the read fails, or the node is shutting down.
 pub async fn read_for_stream<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
@@ -56,12 +63,19 @@ async fn read_boxed_for_stream(read: BoxedRead) -> Result<BoxedValue, Status> {
     read_store_in(turn(&STREAMS).await, move || read.run()).await
 }
 
+/// Waits for a permit to read the store.
+///
+/// # Panics
+/// If `readers` is closed.
 pub async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
     readers.acquire().await.expect("it is never closed")
 }
 
 /// Reads the store, in the turn of a caller who may go away before the thread is done.
 /// It is compiled again for each `work`, so a generic caller should pass a [`BoxedRead`] through it.
+///
+/// # Errors
+/// If the read fails, or the node is shutting down.
 pub async fn read_store_in<T: Send + 'static>(
     turn: SemaphorePermit<'static>,
     work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
@@ -87,6 +101,7 @@ pub async fn read_store_in<T: Send + 'static>(
     }
 }
 
+/// The error for a call that the node's shutdown has interrupted.
 pub fn shutting_down() -> Status {
     refusal(ErrorReason::ShuttingDown, WriterGone)
 }

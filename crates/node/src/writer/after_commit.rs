@@ -31,10 +31,12 @@ pub struct AfterCommit {
 }
 
 impl AfterCommit {
+    /// The freshness to publish after the commit.
     pub const fn freshness(&self) -> Option<&Freshness> {
         self.freshness.as_ref()
     }
 
+    /// The report to publish after the commit, if the step made one.
     pub const fn report(&self) -> Option<&Arc<Report>> {
         self.report.as_ref()
     }

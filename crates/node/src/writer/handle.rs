@@ -132,6 +132,9 @@ impl WriterHandle {
 
     /// Commits a write of the platform in several steps. If the writer ends in between, the earlier
     /// parts stay.
+    ///
+    /// # Errors
+    /// If the writer has ended, or has no room.
     pub async fn write_in_parts(
         &self,
         write: Box<dyn DivisibleWrite>,
@@ -166,6 +169,9 @@ impl WriterHandle {
     }
 
     /// Publishes, votes for or withdraws a charter draft. The change is on disk when this returns.
+    ///
+    /// # Errors
+    /// If the writer has ended, or has no room.
     pub async fn change_drafts(
         &self,
         action: DraftAction,

@@ -8,7 +8,9 @@ use prometheus_client::metrics::histogram::Histogram;
 /// The writer's durations. All clones share them.
 #[derive(Debug, Clone)]
 pub struct WriterMeters {
+    /// How long the engine's steps take.
     pub step: Histogram,
+    /// How long their commits take.
     pub commit: Histogram,
 }
 

@@ -26,11 +26,13 @@ pub struct MirrorQueue {
 
 /// An input for the leader's writer.
 pub struct Delegated {
+    /// What to hand to the replica.
     pub input: Input,
     /// Who waits until it is committed.
     pub committed: Option<oneshot::Sender<()>>,
 }
 
+/// A writer's handle for a node without a replica. It shows the state that the [`Mirror`] publishes.
 pub fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
     let (sender, queue) =
         queue::channel(interlock_engine::replica::BatchLimits::DEFAULT.queued_commands);
@@ -57,6 +59,7 @@ pub fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQ
 }
 
 impl Mirror {
+    /// Replaces the state that the handle shows.
     pub fn publish(&self, fresh: Freshness, report: Report) {
         let journal = report.counters.journal;
         self.freshness.send_replace(fresh);

@@ -108,8 +108,11 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
 /// What services need of a writer and its peers.
 #[derive(Clone)]
 pub struct WriterSide {
+    /// The way to the writer.
     pub writer: WriterHandle,
+    /// Its connections to peers.
     pub links: Arc<Links>,
+    /// The charter versions that its replica knows.
     pub charters: CharterWatch,
 }
 

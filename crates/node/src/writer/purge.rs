@@ -23,6 +23,7 @@ pub enum Scope {
 }
 
 impl Scope {
+    /// The scope that is needed if some erased content is, or is not, missing from the queue.
     pub const fn of(has_unqueued: bool) -> Self {
         if has_unqueued {
             Self::Everything
@@ -41,6 +42,7 @@ pub struct PurgeHandle {
 }
 
 impl PurgeHandle {
+    /// A handle to a destroyer that starts with a purge of this scope.
     pub fn new(first: Scope) -> Self {
         Self {
             first,

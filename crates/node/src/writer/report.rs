@@ -103,6 +103,9 @@ impl Report {
     }
 
     /// What a store shows without a replica: nothing about peers, signing, the quota or the brake.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
     pub fn of_store(store: &Store, fresh: &Freshness) -> anyhow::Result<Self> {
         let row = |key| store.meta(key).map(Option::unwrap_or_default);
         let mut subjects =

@@ -38,7 +38,6 @@ pub use interlock_cluster::DatabaseChecks;
 use interlock_cluster::{Database, Keys, Roster};
 use interlock_store::Store;
 use interlock_wire::v1::operator_client::OperatorClient;
-use interlock_wire::v1::operator_server::Operator as _;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};

@@ -7,11 +7,11 @@ use interlock_engine::local::Profile;
 use interlock_engine::replica::{Published, Write, is_replaying};
 use interlock_node::checks::new_row;
 use interlock_node::counter::plan::CaseIds;
-use interlock_node::counter::{Counter, counted_row, unavailable};
+use interlock_node::counter::{counted_row, unavailable};
 use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check, Person};
-use interlock_wire::{ErrorReason, refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, v1};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
@@ -20,7 +20,6 @@ use super::super::keeping::{FeedFindings, keep_check};
 use super::{CounterSharing, entries};
 use crate::borrower::{Applicant, add_hashed_placeholders, is_counted};
 use crate::common::person::Origin;
-use crate::common::responses::measure_number;
 
 impl CounterSharing<'_> {
     /// Answers a check, and stores its result.

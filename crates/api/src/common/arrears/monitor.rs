@@ -70,6 +70,7 @@ impl FinishedScan {
 }
 
 impl ArrearsMonitor {
+    /// A monitor that has not scanned the book yet.
     pub fn new(report_interval: Option<Span>) -> Self {
         Self {
             report_interval,

@@ -24,12 +24,15 @@ const DAY: Span = Span::from_days(1);
 /// A line of the log: a subject that was looked up.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogLine<'a> {
+    /// When the look-up was made.
     pub at: Cow<'a, str>,
     /// The name of the caller's token.
     #[serde(default, skip_serializing_if = "str::is_empty")]
     pub caller: Cow<'a, str>,
+    /// The purpose that the caller gave.
     #[serde(default, skip_serializing_if = "str::is_empty")]
     pub purpose: Cow<'a, str>,
+    /// The caller's reference to the borrower's consent.
     #[serde(default, skip_serializing_if = "str::is_empty")]
     pub consent: Cow<'a, str>,
     /// The subject's tag.

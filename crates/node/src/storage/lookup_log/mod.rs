@@ -169,6 +169,7 @@ impl LookupLog {
         }
     }
 
+    /// The directory of the log's files.
     pub fn directory(&self) -> PathBuf {
         self.0.directory.clone()
     }
@@ -240,6 +241,7 @@ impl LookupLog {
         }
     }
 
+    /// The current state of the log.
     pub fn state(&self) -> LookupLogState {
         let log = &self.0;
         let waiting = MAX_WAITING.saturating_sub(log.room.available_permits());

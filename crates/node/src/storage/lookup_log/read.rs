@@ -17,6 +17,7 @@ const LINES_AT_ONCE: usize = 4_000;
 /// Which look-ups are asked for.
 #[derive(Debug, Clone)]
 pub struct LogQuery {
+    /// Inclusive.
     pub from: Time,
     /// Exclusive.
     pub to: Time,

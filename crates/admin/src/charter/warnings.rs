@@ -1,4 +1,4 @@
-//! Warnings for those who draft, sign or apply a version. They go to standard error.
+//! Warnings for those who draft, sign or apply a version.
 
 use interlock_client::Client;
 use interlock_record::{MemberId, Time};

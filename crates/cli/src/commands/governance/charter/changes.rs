@@ -5,7 +5,7 @@ use std::str::FromStr;
 use interlock_admin::charter::QuotaLine;
 use interlock_admin::exit::Failure;
 use interlock_admin::public_key;
-use interlock_record::{FeedId, MemberId, PublicKey, RecordId};
+use interlock_record::{FeedId, MemberId, PublicKey};
 use interlock_rules::charter::LastHead;
 
 use crate::term;

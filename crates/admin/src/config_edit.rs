@@ -5,13 +5,20 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::{Path, PathBuf};
 
-use crate::file::read_toml_text;
-use crate::secret::write_public;
 use anyhow::Context as _;
 use interlock_files::directory_of;
 use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
 use toml_edit::{DocumentMut, InlineTable, Item, Value};
+
+use crate::exit::Failure;
+use crate::file::read_toml_text;
+use crate::secret::write_public;
+
+/// The error for a configuration, or a file that it names, that cannot be used.
+pub(crate) fn bad_input(error: &anyhow::Error) -> Failure {
+    Failure::bad_input(format!("{error:#}"))
+}
 
 /// A path as the configuration file `config` spells it.
 pub(crate) fn relative_to(config: &Path, path: &Path) -> String {

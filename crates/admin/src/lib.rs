@@ -22,5 +22,10 @@ pub mod chain;
 pub mod charter;
 pub mod draft_file;
 
+mod config_edit;
+pub mod fetch;
+pub mod membership;
+pub mod rotate;
+
 pub mod doctor;
 pub mod support_bundle;

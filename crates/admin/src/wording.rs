@@ -3,8 +3,13 @@
 use std::borrow::Cow;
 use std::path::Path;
 
+use interlock_client::Remarks;
+
 /// Receives a note or a warning for the operator as soon as it is known, so that an error does not lose it.
 pub type Say = fn(&str);
+
+/// Words a node's remarks in the operator's language and time zone.
+pub type Word = fn(&Remarks<'_>) -> String;
 
 /// The text with whatever could move a terminal's cursor written out.
 pub fn printable(text: &str) -> String {

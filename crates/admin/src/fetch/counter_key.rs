@@ -1,12 +1,9 @@
-//! `interlock key fetch-counter-key`, and the same step of `interlock join`.
+//! Fetches the counter key that the charter names.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::exit::{Exit, Failure};
-use crate::secret::Secret;
-use clap::Args;
 use interlock_files::directory_of;
 use interlock_node::peers::joining::JoinResponse;
 use interlock_node::{Config, CounterKey};
@@ -16,31 +13,27 @@ use interlock_rules::charter::Charters;
 use serde::Serialize;
 use zeroize::Zeroizing;
 
-use super::config_args::ConfigArgs;
-use super::node::bad_input;
 use super::{ask_for, save, signer};
-use crate::cli::block_on;
-use crate::output::Output;
+use crate::config_edit::bad_input;
+use crate::exit::Failure;
+use crate::secret::Secret;
+use crate::wording::Say;
 
-/// Fetch the counter key that the charter names from the other members.
-///
-/// Run it on the node's machine. It authenticates with the feed key, checks the counter key against
-/// the charter, and saves it where the setting `counter.key` says, or else as counter.key beside the
-/// configuration. It never overwrites a file. Exits with code 1 if no member provides the key.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example:
-  interlock key fetch-counter-key --config /etc/interlock/node.toml")]
-pub(crate) struct FetchCounterKey {
-    #[command(flatten)]
-    config: ConfigArgs,
-    /// Save the key in this file instead. Use it if the node's secrets are read-only.
-    #[arg(long, value_name = "FILE")]
-    out: Option<PathBuf>,
+/// Where a node's counter key belongs, and what it takes to ask for it.
+pub struct CounterKeyFetch {
+    config: Config,
+    charters: Charters,
+    key_check: Digest,
+    file: PathBuf,
+    /// The file whose owner and mode the key gets.
+    like: Option<PathBuf>,
+    /// `None` if the key is there already.
+    signer: Option<Arc<dyn Signer>>,
 }
 
+/// What a [`CounterKeyFetch`] has achieved.
 #[derive(Debug, Serialize)]
-struct FetchedCounterKey {
+pub struct FetchedCounterKey {
     /// None if no member provided the key.
     key_file: Option<PathBuf>,
     key_check: Digest,
@@ -48,9 +41,12 @@ struct FetchedCounterKey {
     configured: bool,
 }
 
-impl FetchCounterKey {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let path = self.config.path();
+impl CounterKeyFetch {
+    /// Finds out whether the node of the configuration at `path` has the key. `out` is another file for it.
+    ///
+    /// # Errors
+    /// When the charter names no counter, another key is in its place, or a file cannot be used.
+    pub fn prepare(path: &Path, out: Option<&Path>) -> anyhow::Result<Self> {
         let config = Config::load(path).map_err(|error| bad_input(&error))?;
         let charters = config.known_charters().map_err(|error| bad_input(&error))?;
         let key_check = charters.counter().map(|it| it.key_check).ok_or_else(|| {
@@ -60,7 +56,7 @@ impl FetchCounterKey {
             ))
         })?;
 
-        let file = self.out.clone().unwrap_or_else(|| key_file(&config, path));
+        let file = out.map_or_else(|| key_file(&config, path), Path::to_owned);
         let signer = if file.exists() {
             let held = secret(&file, config.secret_access()).map_err(|error| bad_input(&error))?;
             if CounterKey::new(&held).check() != key_check {
@@ -73,31 +69,46 @@ impl FetchCounterKey {
             Some(signer(&config).map_err(|error| bad_input(&error))?)
         };
         let peppers = config.pepper_files(charters.chain()[0].pepper_epoch)?;
+        let like = peppers
+            .into_values()
+            .find(|it| out.is_none() && it.exists());
+        Ok(Self {
+            config,
+            charters,
+            key_check,
+            file,
+            like,
+            signer,
+        })
+    }
 
-        block_on(async {
-            if let Some(signer) = signer
-                && let Some(key) = fetch_counter_key(&config, &charters, signer).await?
-            {
-                let like = peppers
-                    .values()
-                    .find(|it| self.out.is_none() && it.exists());
-                save(&file, &key, like)?;
-            }
-
-            let is_saved = file.exists();
-            let configured = config.counter.is_some();
-            output.result(&FetchedCounterKey {
-                key_file: is_saved.then_some(file),
-                key_check,
-                configured,
-            })?;
-            Ok(if is_saved { Exit::Done } else { Exit::No })
+    /// Asks the other members, and saves the key if one sends it.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub async fn run(self, say: Say) -> anyhow::Result<FetchedCounterKey> {
+        if let Some(signer) = self.signer
+            && let Some(key) = fetch_counter_key(&self.config, &self.charters, signer, say).await?
+        {
+            save(&self.file, &key, self.like.as_ref())?;
+        }
+        Ok(FetchedCounterKey {
+            key_file: self.file.exists().then_some(self.file),
+            key_check: self.key_check,
+            configured: self.config.counter.is_some(),
         })
     }
 }
 
+impl FetchedCounterKey {
+    /// Whether the key is there now.
+    pub const fn is_complete(&self) -> bool {
+        self.key_file.is_some()
+    }
+}
+
 /// Where the counter key belongs, given the configuration and its path.
-pub(super) fn key_file(config: &Config, path: &Path) -> PathBuf {
+pub(crate) fn key_file(config: &Config, path: &Path) -> PathBuf {
     let configured = config.counter.as_ref();
     configured.map_or_else(
         || directory_of(path).join("counter.key"),
@@ -105,11 +116,12 @@ pub(super) fn key_file(config: &Config, path: &Path) -> PathBuf {
     )
 }
 
-/// Asks members until one sends the key that the charter names. If none does, it prints what each said.
-pub(super) async fn fetch_counter_key(
+/// Asks members until one sends the key that the charter names. If none does, it says what each said.
+pub(crate) async fn fetch_counter_key(
     config: &Config,
     charters: &Charters,
     signer: Arc<dyn Signer>,
+    say: Say,
 ) -> anyhow::Result<Option<Secret>> {
     let Some(terms) = charters.counter() else {
         return Ok(None);
@@ -119,7 +131,7 @@ pub(super) async fn fetch_counter_key(
         key = key_in(response, terms.key_check);
         key.is_some()
     };
-    ask_for("the counter key", config, charters, signer, collect).await?;
+    ask_for("the counter key", config, charters, signer, say, collect).await?;
     Ok(key)
 }
 

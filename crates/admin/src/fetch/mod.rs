@@ -1,21 +1,27 @@
 //! Fetching a pepper or the counter key from the other members, and saving it.
+//!
+//! Each fetch is prepared outside the runtime, because Ctrl-C would not work at a passphrase prompt inside it.
+
+pub(crate) mod counter_key;
+mod pepper;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::secret::{Secret, write_secret};
-use crate::wording::printable;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node_transport::connection::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer};
 use interlock_rules::charter::Charters;
 
+pub use self::counter_key::{CounterKeyFetch, FetchedCounterKey};
+pub use self::pepper::{FetchedPeppers, PepperFetch};
 use crate::config_edit::replace;
-use crate::exit::say;
+use crate::secret::{Secret, write_secret};
+use crate::wording::{Say, printable};
 
-/// Opens the feed key. Call it outside the runtime, or Ctrl-C does not work at a passphrase prompt.
-pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
+/// Opens the feed key.
+fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
     let is_subprocess = config
         .signer
         .as_ref()
@@ -31,12 +37,13 @@ pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
     })
 }
 
-/// Asks members until `collect` has all that it needs. If it never does, prints what each member said.
-pub(super) async fn ask_for(
+/// Asks members until `collect` has all that it needs. If it never does, says what each member said.
+async fn ask_for(
     what: &str,
     config: &Config,
     charters: &Charters,
     signer: Arc<dyn Signer>,
+    say: Say,
     mut collect: impl FnMut(&JoinResponse) -> bool,
 ) -> anyhow::Result<()> {
     let feed = FeedId {
@@ -75,7 +82,7 @@ pub(super) async fn ask_for(
 }
 
 /// Saves a secret, with the owner and mode of the file `like` if there is one.
-pub(super) fn save(file: &Path, secret: &Secret, like: Option<&PathBuf>) -> anyhow::Result<()> {
+fn save(file: &Path, secret: &Secret, like: Option<&PathBuf>) -> anyhow::Result<()> {
     match like {
         Some(like) => replace(file, like, |new| write_secret(new, secret)),
         None => write_secret(file, secret),

@@ -1,13 +1,10 @@
-//! `interlock key fetch-pepper`.
+//! Fetches the peppers that the charter names and a node lacks.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::exit::{Exit, Failure};
-use crate::secret::Secret;
-use clap::Args;
 use interlock_files::directory_of;
 use interlock_node::Config;
 use interlock_node::custody::peppers::PepperKey;
@@ -18,34 +15,29 @@ use interlock_rules::charter::Charters;
 use serde::Serialize;
 use zeroize::Zeroizing;
 
-use super::config_args::ConfigArgs;
 use super::{ask_for, save, signer};
-use crate::cli::block_on;
-use crate::config_edit::set_peppers;
-use crate::exit::say;
-use crate::output::Output;
+use crate::config_edit::{bad_input, set_peppers};
+use crate::exit::Failure;
+use crate::secret::Secret;
+use crate::wording::Say;
 
-/// Fetch the peppers that the charter names and a node lacks from the other members.
-///
-/// Run it on the node's machine, and then restart the node. It authenticates with the feed key,
-/// checks each pepper against the charter, saves it as pepper.EPOCH beside the configuration, and
-/// adds it to the setting `pepper`. If that file is there already, no member is asked. Exits with
-/// code 1 if a pepper is still missing.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example:
-  interlock key fetch-pepper --config /etc/interlock/node.toml")]
-pub(crate) struct FetchPepper {
-    #[command(flatten)]
-    config: ConfigArgs,
-    /// Save the peppers in this existing directory, and leave the configuration unchanged. Use it
-    /// if the node's secrets are read-only, or its settings are in the environment.
-    #[arg(long, value_name = "DIR")]
-    out: Option<PathBuf>,
+/// The peppers that a node lacks, and what it takes to ask for them.
+pub struct PepperFetch<'a> {
+    /// The configuration's path.
+    path: &'a Path,
+    out: Option<&'a Path>,
+    config: Config,
+    charters: Charters,
+    /// The peppers that the configuration names.
+    files: BTreeMap<PepperKey, PathBuf>,
+    wanted: Vec<MissingPepper>,
+    /// `None` if no member has to be asked.
+    signer: Option<Arc<dyn Signer>>,
 }
 
+/// What a [`PepperFetch`] has achieved.
 #[derive(Debug, Serialize)]
-struct FetchedPeppers {
+pub struct FetchedPeppers {
     /// The newest version that the node knows.
     charter_version: u32,
     /// The files of the peppers that the node lacked, by their key in the setting `pepper`.
@@ -64,75 +56,95 @@ struct MissingPepper {
     file: PathBuf,
 }
 
-impl FetchPepper {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let bad_input = |error: anyhow::Error| Failure::bad_input(format!("{error:#}"));
-        let path = self.config.path();
+impl<'a> PepperFetch<'a> {
+    /// Finds what the node of the configuration at `path` lacks. With `out`, the peppers will be
+    /// saved in that directory, and the configuration stays as it is.
+    ///
+    /// # Errors
+    /// When the configuration, the charter, a pepper or the feed key cannot be used.
+    pub fn prepare(path: &'a Path, out: Option<&'a Path>) -> Result<Self, Failure> {
+        let bad_input = |error| bad_input(&error);
         let config = Config::load(path).map_err(bad_input)?;
         let is_overridden = config
             .variables
             .iter()
             .any(|it| it.starts_with("INTERLOCK__PEPPER"));
-        if is_overridden && self.out.is_none() {
-            return Err(Failure::usage("the environment sets `pepper`: use --out").into());
+        if is_overridden && out.is_none() {
+            return Err(Failure::usage("the environment sets `pepper`: use --out"));
         }
 
         let charters = config.known_charters().map_err(bad_input)?;
-        let mut files = config
+        let files = config
             .pepper_files(charters.chain()[0].pepper_epoch)
             .map_err(bad_input)?;
-        let directory = self.out.as_deref().unwrap_or_else(|| directory_of(path));
+        let directory = out.unwrap_or_else(|| directory_of(path));
         let wanted = wanted(&config, &charters, &files, directory).map_err(bad_input)?;
-        let absent: Vec<&MissingPepper> = wanted.iter().filter(|it| !it.file.exists()).collect();
-        let signer = (!absent.is_empty())
+        let must_ask = wanted.iter().any(|it| !it.file.exists());
+        let signer = must_ask
             .then(|| signer(&config))
             .transpose()
             .map_err(bad_input)?;
-
-        block_on(async {
-            if let Some(signer) = signer {
-                let like = files.values().find(|it| self.out.is_none() && it.exists());
-                for (file, pepper) in fetch(&config, &charters, signer, &absent).await? {
-                    save(&file, &pepper, like)?;
-                }
-            }
-
-            let (added, missing): (Vec<&MissingPepper>, Vec<&MissingPepper>) =
-                wanted.iter().partition(|it| it.file.exists());
-            let fetched = FetchedPeppers {
-                charter_version: charters.newest().version,
-                added: added
-                    .iter()
-                    .map(|it| (it.key.to_string(), it.file.clone()))
-                    .collect(),
-                missing: missing.iter().map(|it| it.key.epoch).collect(),
-                configured: self.out.is_none() && !added.is_empty(),
-            };
-
-            for MissingPepper { key, file, .. } in &added {
-                if files
-                    .get(key)
-                    .is_some_and(|old| old.exists() && old != file)
-                {
-                    say(&format!(
-                        "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again"
-                    ));
-                }
-            }
-
-            if fetched.configured {
-                files.retain(|_, file| added.iter().all(|it| it.file != *file));
-                files.extend(added.iter().map(|it| (it.key, it.file.clone())));
-                set_peppers(path, &files)?;
-            }
-
-            output.result(&fetched)?;
-            Ok(if missing.is_empty() {
-                Exit::Done
-            } else {
-                Exit::No
-            })
+        Ok(Self {
+            path,
+            out,
+            config,
+            charters,
+            files,
+            wanted,
+            signer,
         })
+    }
+
+    /// Asks the other members, saves what they send, and adds it to the configuration.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub async fn run(self, say: Say) -> anyhow::Result<FetchedPeppers> {
+        let mut files = self.files;
+        if let Some(signer) = self.signer {
+            let absent: Vec<_> = self.wanted.iter().filter(|it| !it.file.exists()).collect();
+            let like = files.values().find(|it| self.out.is_none() && it.exists());
+            for (file, pepper) in fetch(&self.config, &self.charters, signer, &absent, say).await? {
+                save(&file, &pepper, like)?;
+            }
+        }
+
+        let (added, missing): (Vec<&MissingPepper>, Vec<&MissingPepper>) =
+            self.wanted.iter().partition(|it| it.file.exists());
+        let fetched = FetchedPeppers {
+            charter_version: self.charters.newest().version,
+            added: added
+                .iter()
+                .map(|it| (it.key.to_string(), it.file.clone()))
+                .collect(),
+            missing: missing.iter().map(|it| it.key.epoch).collect(),
+            configured: self.out.is_none() && !added.is_empty(),
+        };
+
+        for MissingPepper { key, file, .. } in &added {
+            if files
+                .get(key)
+                .is_some_and(|old| old.exists() && old != file)
+            {
+                say(&format!(
+                    "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again"
+                ));
+            }
+        }
+
+        if fetched.configured {
+            files.retain(|_, file| added.iter().all(|it| it.file != *file));
+            files.extend(added.iter().map(|it| (it.key, it.file.clone())));
+            set_peppers(self.path, &files)?;
+        }
+        Ok(fetched)
+    }
+}
+
+impl FetchedPeppers {
+    /// Whether no pepper is missing any more.
+    pub const fn is_complete(&self) -> bool {
+        self.missing.is_empty()
     }
 }
 
@@ -183,12 +195,13 @@ fn wanted(
 }
 
 /// Asks members until all peppers have arrived, and returns those that have, by file. If some
-/// have not, it prints what each member said.
+/// have not, it says what each member said.
 async fn fetch(
     config: &Config,
     charters: &Charters,
     signer: Arc<dyn Signer>,
     wanted: &[&MissingPepper],
+    say: Say,
 ) -> anyhow::Result<BTreeMap<PathBuf, Secret>> {
     let mut found: BTreeMap<PathBuf, Secret> = BTreeMap::new();
     let collect = |response: &JoinResponse| {
@@ -199,7 +212,7 @@ async fn fetch(
         );
         found.len() == wanted.len()
     };
-    ask_for("the pepper", config, charters, signer, collect).await?;
+    ask_for("the pepper", config, charters, signer, say, collect).await?;
     Ok(found)
 }
 

@@ -1,13 +1,9 @@
-//! The `node.toml` that `init` and `join` write, and the options that also change an existing one.
+//! The `node.toml` that `init` and `join` write, and the settings that also change an existing one.
 
 use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf, absolute};
 
-use crate::exit::Failure;
-use crate::file::read_toml_text;
-use crate::secret::write_public;
-use clap::Args;
 use interlock_node::Config;
 use interlock_node::config::{Amount, LoansConfig};
 use interlock_record::{Country, MemberId, PublicKey};
@@ -15,36 +11,29 @@ use serde::Deserialize;
 use toml_edit::{Array, DocumentMut, Value};
 
 use super::files::NodeFiles;
-use super::values;
 use crate::config_edit::replace;
-use crate::exit::say;
+use crate::exit::Failure;
+use crate::file::read_toml_text;
+use crate::secret::write_public;
 
 /// Where the service's API is, and where every command looks for it. Only the service's user can
 /// use its socket.
 const SERVICE_API: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7200);
 
-/// Settings that may not be known yet when a node is created.
-#[derive(Debug, Default, Args)]
-#[command(next_help_heading = "Settings (`join` also applies them to an existing node)")]
-pub(super) struct SettingArgs {
-    /// The address of the API, for your backend. Other than loopback, it needs a certificate.
-    /// Default: only a socket, and with --service 127.0.0.1:7200.
-    #[arg(long, value_name = "IP:PORT")]
-    api_listen: Option<SocketAddr>,
-    /// The API's TLS certificate chain, in PEM. The node reads it from this place.
-    #[arg(long, value_name = "FILE", requires = "api_key")]
-    api_certificate: Option<PathBuf>,
-    /// That certificate's private key, in PEM.
-    #[arg(long, value_name = "FILE", requires = "api_certificate")]
-    api_key: Option<PathBuf>,
-    /// The table that `interlock counter init` printed for the members.
-    #[arg(long, value_name = "FILE")]
+/// Settings that may not be known yet when a node is created. `None` leaves one as it is.
+#[derive(Debug, Default)]
+pub struct Settings {
+    /// The address of the API.
+    pub api_listen: Option<SocketAddr>,
+    /// The API's TLS certificate chain.
+    pub api_certificate: Option<PathBuf>,
+    /// That certificate's private key.
+    pub api_key: Option<PathBuf>,
+    /// A file with the table that `interlock counter init` printed.
     pub counter_table: Option<PathBuf>,
-    /// Arrears below this amount, in your currency, raise no flag. Default: 1.
-    #[arg(long, value_name = "AMOUNT")]
-    min_overdue_amount: Option<Amount>,
-    /// The loopback address for metrics. Default: none, and with --production 127.0.0.1:7600.
-    #[arg(long, value_name = "IP:PORT", value_parser = values::loopback)]
+    /// The least arrears that raise a flag.
+    pub min_overdue_amount: Option<Amount>,
+    /// The address for metrics.
     pub metrics_listen: Option<SocketAddr>,
 }
 
@@ -60,7 +49,7 @@ struct CounterTable {
     public_key: PublicKey,
 }
 
-/// The configuration of a new node, before [`SettingArgs`] are applied.
+/// The configuration of a new node, before [`Settings`] are applied.
 pub(super) fn new_configuration(
     files: &NodeFiles,
     member: MemberId,
@@ -98,7 +87,7 @@ socket = {socket}
 }
 
 /// What a new node sets differently from the defaults, which must also suit existing nodes.
-pub(in crate::commands) fn recommended_tables() -> String {
+pub fn recommended_tables() -> String {
     format!(
         "
 [retention]
@@ -115,13 +104,13 @@ report_interval = \"{}\"  # raise it if you report less often than nightly
     )
 }
 
-impl SettingArgs {
+impl Settings {
     /// Where a new node's API will listen.
-    pub(super) fn api_address(&self, is_service: bool) -> Option<SocketAddr> {
+    pub fn api_address(&self, is_service: bool) -> Option<SocketAddr> {
         self.api_listen.or(is_service.then_some(SERVICE_API))
     }
 
-    /// Sets the given options in a node's configuration.
+    /// Sets them in a node's configuration.
     pub(super) fn apply(&self, files: &NodeFiles, config: &mut DocumentMut) -> anyhow::Result<()> {
         if let Some(listen) = self.api_listen {
             set(config, "api", "listen", listen.to_string());
@@ -170,15 +159,18 @@ impl SettingArgs {
         Ok(())
     }
 
-    /// Sets the given options in the file of an existing node, unless that makes it invalid.
-    pub(super) fn update(&self, files: &NodeFiles) -> anyhow::Result<()> {
+    /// Sets them in the file of an existing node. Returns whether that changed it.
+    ///
+    /// # Errors
+    /// When a file cannot be used, or the node would not start. The configuration is then unchanged.
+    pub fn update(&self, files: &NodeFiles) -> anyhow::Result<bool> {
         let path = files.config();
         let mut config: DocumentMut = read_toml_text(&path)?.parse()?;
         let before = config.to_string();
         self.apply(files, &mut config)?;
         let after = config.to_string();
         if after == before {
-            return Ok(());
+            return Ok(false);
         }
 
         replace(&path, &path, |new| {
@@ -186,11 +178,7 @@ impl SettingArgs {
             Config::load(new).map_err(|error| refusal(&error))?;
             Ok(())
         })?;
-        say(&format!(
-            "updated {}, which the node reads when it starts",
-            path.display()
-        ));
-        Ok(())
+        Ok(true)
     }
 }
 
@@ -233,9 +221,9 @@ mod tests {
         let mut text = new_configuration(&files, "acme".parse()?, Country::CHINA, "UTC")?;
         let other = "[::1]:9".parse()?;
         for (api_listen, expected) in [(None, SERVICE_API), (Some(other), other)] {
-            let settings = SettingArgs {
+            let settings = Settings {
                 api_listen,
-                ..SettingArgs::default()
+                ..Settings::default()
             };
             settings.apply(&files, &mut text)?;
             std::fs::write(&path, text.to_string())?;

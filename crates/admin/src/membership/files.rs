@@ -3,25 +3,27 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use super::owner::Owner;
 use crate::exit::{Exit, Failure};
 use crate::service;
 use crate::wording::quoted;
 
 /// Where a node's files are.
 #[derive(Debug, Clone)]
-pub(super) struct NodeFiles {
+pub struct NodeFiles {
     /// Configuration and keys.
     pub directory: PathBuf,
     /// What the node writes.
     pub state: PathBuf,
     /// The socket of its API.
     pub socket: PathBuf,
+    /// Whether they are those of the packaged service.
     pub is_service: bool,
 }
 
 impl NodeFiles {
     /// A node in a directory of its own, or the service in its directories.
-    pub(super) fn of(directory: PathBuf) -> Self {
+    pub fn of(directory: PathBuf) -> Self {
         if directory == Path::new(service::DIRECTORY) {
             return Self::service();
         }
@@ -35,7 +37,8 @@ impl NodeFiles {
         }
     }
 
-    pub(super) fn service() -> Self {
+    /// Those of the packaged service.
+    pub fn service() -> Self {
         let [directory, state, socket] =
             [service::DIRECTORY, service::STATE, service::SOCKET].map(PathBuf::from);
         Self {
@@ -46,20 +49,23 @@ impl NodeFiles {
         }
     }
 
-    pub(super) fn config(&self) -> PathBuf {
+    /// The node's configuration.
+    pub fn config(&self) -> PathBuf {
         self.directory.join("node.toml")
     }
 
     /// Every version, as `interlock charter export` writes them.
-    pub(super) fn charters(&self) -> PathBuf {
+    pub fn charters(&self) -> PathBuf {
         self.directory.join("charter.json")
     }
 
-    pub(super) fn pepper(&self) -> PathBuf {
+    /// The first pepper.
+    pub fn pepper(&self) -> PathBuf {
         self.directory.join("pepper.key")
     }
 
-    pub(super) fn counter_key(&self) -> PathBuf {
+    /// The counter key.
+    pub fn counter_key(&self) -> PathBuf {
         self.directory.join("counter.key")
     }
 
@@ -74,12 +80,12 @@ impl NodeFiles {
     }
 
     /// What a founding member gives to the one that writes the first charter.
-    pub(super) fn member_file(&self, member: &str) -> PathBuf {
+    pub fn member_file(&self, member: &str) -> PathBuf {
         self.directory.join(format!("{member}.member"))
     }
 
     /// This program, run as the user who owns the node's files.
-    pub(super) const fn program(&self) -> &'static str {
+    pub const fn program(&self) -> &'static str {
         if self.is_service {
             "sudo -u interlock interlock"
         } else {
@@ -107,7 +113,7 @@ impl NodeFiles {
     ///
     /// # Errors
     /// When this user cannot see it.
-    pub(super) fn exist(&self) -> Result<bool, Failure> {
+    pub fn exist(&self) -> Result<bool, Failure> {
         let config = self.config();
         config.try_exists().map_err(|error| {
             self.explain(
@@ -115,6 +121,31 @@ impl NodeFiles {
                 &format!("cannot look for {}: {error}", config.display()),
             )
         })
+    }
+
+    /// Checks that a new node can be created here.
+    ///
+    /// # Errors
+    /// When there is one already, or the user who has to own its files does not exist.
+    pub fn check_free(&self) -> anyhow::Result<()> {
+        self.owner()?;
+        if !self.exist()? {
+            return Ok(());
+        }
+        Err(Failure::bad_input(format!(
+            "{} is there already: a node has one directory, and nothing is overwritten",
+            self.config().display()
+        ))
+        .into())
+    }
+
+    /// Who gets new files; `None` for whoever runs this program.
+    pub(super) fn owner(&self) -> anyhow::Result<Option<Owner>> {
+        if self.is_service {
+            Owner::of_service()
+        } else {
+            Ok(None)
+        }
     }
 
     /// An error with these files: another user may be able to do it.
@@ -128,7 +159,7 @@ impl NodeFiles {
     }
 
     /// The command that starts the node. Root must not run it by hand: its files would then be root's.
-    pub(super) fn start_command(&self) -> String {
+    pub fn start_command(&self) -> String {
         if self.is_service {
             return "sudo systemctl enable --now interlock".to_owned();
         }
@@ -136,7 +167,7 @@ impl NodeFiles {
     }
 
     /// A file that is to be given to others. Not everybody can read those of the service.
-    pub(super) fn to_give(&self, file: &Path) -> String {
+    pub fn to_give(&self, file: &Path) -> String {
         if self.is_service {
             return format!("{0} (sudo cp {0} .)", quoted(file));
         }
@@ -144,7 +175,7 @@ impl NodeFiles {
     }
 
     /// The command that shows how the node does.
-    pub(super) fn status_command(&self) -> String {
+    pub fn status_command(&self) -> String {
         if self.is_service {
             return "sudo -u interlock interlock node status".to_owned();
         }
@@ -152,7 +183,7 @@ impl NodeFiles {
     }
 
     /// The command that takes the next step of joining.
-    pub(super) fn join_command(&self) -> String {
+    pub fn join_command(&self) -> String {
         if self.is_service {
             return "sudo -u interlock interlock join --service".to_owned();
         }

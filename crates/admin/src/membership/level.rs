@@ -1,24 +1,19 @@
 //! Whether a running node has all that the other members have.
 
 use std::fmt;
-use std::time::Duration;
 
-use crate::wording::{counted, printable};
-use interlock_client::{Client, NodeAddress};
+use interlock_client::Remarks;
 use interlock_node::Config;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::files::NodeFiles;
-use crate::client::connect;
-use crate::view::remark;
-
-/// How long the node may take to answer.
-const TIMEOUT: Duration = Duration::from_secs(10);
+use crate::connection::node_of;
+use crate::wording::{Word, counted, printable};
 
 /// What a running node still lacks.
 #[derive(Debug, Serialize)]
-pub(super) struct Level {
+pub struct Level {
     /// Why it does not sign yet; none: it does.
     not_signing: Option<String>,
     /// How many other members its charter has.
@@ -51,19 +46,12 @@ struct NotReached {
     error: String,
 }
 
-/// The node of this configuration; none: it does not run.
-pub(in crate::commands::operator) async fn node_of(
-    config: &Config,
-) -> anyhow::Result<Option<Client>> {
-    let address: NodeAddress = format!("unix:{}", config.api.socket.display()).parse()?;
-    Ok(connect(&address, TIMEOUT).await.ok())
-}
-
 /// Asks the node of this configuration, which the charter has at `address`; none: it does not run.
 pub(super) async fn level(
     config: &Config,
     files: &NodeFiles,
     address: &str,
+    word: Word,
 ) -> anyhow::Result<Option<Level>> {
     let Some(node) = node_of(config).await? else {
         return Ok(None);
@@ -77,9 +65,13 @@ pub(super) async fn level(
         .map(|peer| NotReached {
             member: peer.member.clone(),
             address: peer.address.clone(),
-            error: remark(&peer.last_error, peer.last_error_diagnostic.as_ref()),
+            error: word(&Remarks::single(
+                &peer.last_error,
+                peer.last_error_diagnostic.as_ref(),
+            )),
         });
-    let not_signing = remark(&status.not_signing, status.not_signing_diagnostic.as_ref());
+    let diagnostic = status.not_signing_diagnostic.as_ref();
+    let not_signing = word(&Remarks::single(&status.not_signing, diagnostic));
 
     Ok(Some(Level {
         not_signing: Some(not_signing).filter(|why| !why.is_empty()),
@@ -141,7 +133,7 @@ impl Level {
     }
 
     /// How far the catch-up has come; `None` if nothing is missing.
-    pub(super) fn progress(&self) -> Option<String> {
+    pub fn progress(&self) -> Option<String> {
         let total = self.records.saturating_add(self.records_behind);
         let percent = u128::from(self.records) * 100 / u128::from(total.max(1));
         let missing = counted(self.missing_statements, "statement");
@@ -158,7 +150,8 @@ impl Level {
         self.other_members > 0 && self.not_heard.len() == self.other_members
     }
 
-    pub(super) const fn is_level(&self) -> bool {
+    /// Whether the node has caught up, and signs.
+    pub const fn is_level(&self) -> bool {
         self.not_signing.is_none() && self.has_all() && !self.is_isolated()
     }
 

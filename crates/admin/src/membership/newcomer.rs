@@ -1,33 +1,33 @@
 //! A member on its way into a consortium: what its machine has, and what the other members tell it.
 
+use std::path::Path;
 use std::sync::Arc;
 
-use crate::chain::{Chain, write_charters};
-use crate::charter::{must_sign_beside, with_member};
-use crate::exit::Failure;
-use crate::manual;
-use crate::secret::write_secret;
-use crate::times::LocalTime;
-use crate::wording::{printable, quoted};
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::custody::key_file::KeyFile;
 use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
 use interlock_node_transport::connection::Tcp;
 use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
+use interlock_rules::charter::SignedCharter;
 
 use super::files::NodeFiles;
-use super::join::charters;
 use super::level::level;
 use super::received::{keep_peppers, secrets};
 use super::request::JoinRequest;
 use super::step::Step;
-use crate::config_edit::replace_owned_like;
-use crate::exit::say;
+use crate::chain::{Chain, CharterFile, write_charters};
+use crate::charter::{must_sign_beside, with_member};
+use crate::config_edit::{bad_input, replace_owned_like};
+use crate::exit::Failure;
 use crate::fetch::counter_key::{fetch_counter_key, key_file};
+use crate::manual;
+use crate::secret::write_secret;
+use crate::times::LocalTime;
+use crate::wording::{Say, Word, printable, quoted};
 
 /// What the machine of the member has.
-pub(super) struct Newcomer<'a> {
+pub struct Newcomer<'a> {
     files: &'a NodeFiles,
     config: Config,
     /// The charter versions that are known here.
@@ -36,7 +36,11 @@ pub(super) struct Newcomer<'a> {
 }
 
 impl<'a> Newcomer<'a> {
-    pub(super) fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
+    /// Reads the node's configuration and charter.
+    ///
+    /// # Errors
+    /// When either is missing or invalid.
+    pub fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
         let config = Config::load(&files.config()).map_err(|error| bad_input(&error))?;
         let feed = FeedId {
             member: config.member,
@@ -49,7 +53,7 @@ impl<'a> Newcomer<'a> {
             );
             return Err(Failure::bad_input(why).into());
         }
-        let known = charters(&config.charter)?;
+        let known = read_chain(&config.charter)?;
         Ok(Self {
             files,
             config,
@@ -69,7 +73,11 @@ impl<'a> Newcomer<'a> {
     }
 
     /// What proves to the other members who this is; none: they need not be asked.
-    pub(super) fn signer(&self) -> anyhow::Result<Option<Arc<dyn Signer>>> {
+    /// Call it outside the runtime, or Ctrl-C does not work at a passphrase prompt.
+    ///
+    /// # Errors
+    /// When the feed key is lost, cannot be opened, or is not the one in the charter.
+    pub fn signer(&self) -> anyhow::Result<Option<Arc<dyn Signer>>> {
         if self.has_all() {
             return Ok(None);
         }
@@ -77,18 +85,23 @@ impl<'a> Newcomer<'a> {
         self.config
             .joining_signer()
             .map(Some)
-            .map_err(|error| bad_input(&error))
+            .map_err(|error| bad_input(&error).into())
     }
 
     /// Takes the next step that can be taken; else says what is missing.
-    pub(super) async fn next(
+    ///
+    /// # Errors
+    /// When a member sends something invalid, or a file cannot be used.
+    pub async fn next(
         self,
         signer: Option<Arc<dyn Signer>>,
+        say: Say,
+        word: Word,
     ) -> anyhow::Result<Result<Step, String>> {
         let member = self.feed.member.to_string();
         let pepper = match &self.config.pepper {
             PepperFiles::One(pepper) if !self.has_all() => pepper,
-            _ => return self.running(member).await.map(Ok),
+            _ => return self.running(member, word).await.map(Ok),
         };
         let Some(signer) = signer else {
             return Ok(Err(format!(
@@ -143,7 +156,7 @@ impl<'a> Newcomer<'a> {
         })?;
         let key_file = key_file(&self.config, &self.files.config());
         if !key_file.exists()
-            && let Some(key) = fetch_counter_key(&self.config, &chain.charters, signer).await?
+            && let Some(key) = fetch_counter_key(&self.config, &chain.charters, signer, say).await?
         {
             replace_owned_like(&key_file, &self.files.config(), |path| {
                 write_secret(path, &key)
@@ -155,7 +168,7 @@ impl<'a> Newcomer<'a> {
             known: chain,
             ..self
         };
-        Ok(Ok(match here.running(member).await? {
+        Ok(Ok(match here.running(member, word).await? {
             Step::Joined {
                 member,
                 config,
@@ -172,7 +185,7 @@ impl<'a> Newcomer<'a> {
     }
 
     /// Says what the node still needs for the charter's counter.
-    pub(super) fn warn_of_counter(&self) {
+    pub fn warn_of_counter(&self, say: Say) {
         let Some(terms) = self.known.charters.counter() else {
             return;
         };
@@ -200,13 +213,15 @@ impl<'a> Newcomer<'a> {
     }
 
     /// How the node of a member does, if it runs.
-    async fn running(&self, member: String) -> anyhow::Result<Step> {
+    async fn running(&self, member: String, word: Word) -> anyhow::Result<Step> {
         let charter = self.known.charters.newest();
         let address = charter
             .members
             .get(&self.feed.member)
             .map(|member| member.address.as_str());
-        if let Some(level) = level(&self.config, self.files, address.unwrap_or_default()).await? {
+        if let Some(level) =
+            level(&self.config, self.files, address.unwrap_or_default(), word).await?
+        {
             return Ok(Step::Running { member, level });
         }
         // The node would not start without it.
@@ -297,6 +312,24 @@ impl<'a> Newcomer<'a> {
     }
 }
 
-fn bad_input(error: &anyhow::Error) -> anyhow::Error {
-    Failure::bad_input(format!("{error:#}")).into()
+/// Every version that a file has, from the first on.
+///
+/// # Errors
+/// When it is no valid chain, and no first version.
+pub fn read_chain(file: &Path) -> anyhow::Result<Chain> {
+    match CharterFile::read(file)? {
+        CharterFile::Chain(chain) => Ok(chain),
+        CharterFile::Document(first) if first.version == 1 => {
+            let first = SignedCharter {
+                document: first.text,
+                signatures: Vec::new(),
+            };
+            Chain::verify(&file.display().to_string(), vec![first])
+        }
+        CharterFile::Document(_) => Err(Failure::bad_input(format!(
+            "{}: expected what `interlock charter export` writes, got a single later version",
+            file.display()
+        ))
+        .into()),
+    }
 }

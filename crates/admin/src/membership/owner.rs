@@ -4,10 +4,11 @@ use std::fs::Metadata;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::Path;
 
-use crate::exit::Failure;
-use crate::{manual, service};
 use anyhow::Context as _;
 use nix::unistd::{User, geteuid};
+
+use crate::exit::Failure;
+use crate::{manual, service};
 
 /// A user to whom root gives files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +29,7 @@ impl Owner {
         let user = User::from_name(service::USER).context("cannot look for the service's user")?;
         let user = user.ok_or_else(|| {
             let name = service::USER;
-let home = service::STATE;
+            let home = service::STATE;
             Failure::bad_input(format!(
                 "the service runs as the user {name}, which is not there: install the package, or make the user with: useradd --system --home-dir {home} --shell /usr/sbin/nologin {name}. See {}",
                 manual::INSTALL

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::chain::Chain;
-use crate::exit::{Exit, Failure};
-use crate::secret::{Secret, write_secret};
 use interlock_node::custody::peppers::PepperKey;
 use interlock_node::peers::joining::JoinResponse;
 use zeroize::Zeroizing;
 
 use super::files::NodeFiles;
+use crate::chain::Chain;
 use crate::config_edit::{replace_owned_like, set_peppers};
+use crate::exit::{Exit, Failure};
+use crate::secret::{Secret, write_secret};
 
 /// The peppers that a member has sent, each checked against the charter; none: the newest is not among them.
 pub(super) fn secrets(

@@ -11,30 +11,43 @@ use super::level::Level;
 /// A step that was taken, and the next one.
 #[derive(Debug, Serialize)]
 #[serde(tag = "step", rename_all = "SCREAMING_SNAKE_CASE")]
-pub(super) enum Step {
+pub enum Step {
     /// The members have to put the request into the charter.
     Requested {
+        /// The member's id.
         member: String,
+        /// The file to give to a member.
         request: PathBuf,
+        /// See [`JoinRequest::fingerprint`](super::JoinRequest::fingerprint).
         fingerprint: String,
+        /// The node's new directory.
         directory: PathBuf,
         /// Beside whom the member has to sign the charter that has it, as far as is known; none: it need not.
         signs_beside: Option<String>,
+        /// Where the node's files are.
         #[serde(skip)]
         files: NodeFiles,
     },
     /// The charter names the member: its node can start.
     Joined {
+        /// The member's id.
         member: String,
+        /// The node's configuration.
         config: PathBuf,
         /// Whether this command has fetched what the node needs.
         #[serde(skip)]
         is_new: bool,
+        /// Where the node's files are.
         #[serde(skip)]
         files: NodeFiles,
     },
     /// The node runs.
-    Running { member: String, level: Level },
+    Running {
+        /// The member's id.
+        member: String,
+        /// What the node still lacks.
+        level: Level,
+    },
 }
 
 impl fmt::Display for Step {

@@ -4,11 +4,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::chain::{Chain, CharterFile, write_charters};
-use crate::exit::Failure;
-use crate::file::read_toml_text;
-use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
 use anyhow::Context as _;
+use interlock_client::Client;
 use interlock_node::Config;
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_node::custody::passphrase::PassphraseSource;
@@ -16,7 +13,12 @@ use interlock_record::{FeedId, PublicKey, SigningKey};
 use serde::{Deserialize, Serialize};
 use toml_edit::DocumentMut;
 
-use crate::config_edit::{relative_to, replace, set};
+use crate::chain::{Chain, CharterFile, write_charters};
+use crate::config_edit::{bad_input, relative_to, replace, set};
+use crate::connection::node_of;
+use crate::exit::{Exit, Failure};
+use crate::file::read_toml_text;
+use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
 
 /// The rotation in progress.
 #[derive(Debug, Serialize, Deserialize)]
@@ -29,15 +31,31 @@ pub(super) struct Plan {
 }
 
 /// A node's configuration, and the files beside it.
-pub(super) struct Files {
-    pub path: PathBuf,
-    pub config: Config,
+pub struct Files {
+    pub(super) path: PathBuf,
+    pub(super) config: Config,
 }
 
 impl Files {
-    pub(super) fn load(path: PathBuf) -> Result<Self, Failure> {
+    /// Reads the configuration at `path`.
+    ///
+    /// # Errors
+    /// When it is invalid.
+    pub fn load(path: PathBuf) -> Result<Self, Failure> {
         let config = Config::load(&path).map_err(|error| bad_input(&error))?;
         Ok(Self { path, config })
+    }
+
+    /// Connects to the node at its socket.
+    ///
+    /// # Errors
+    /// When it does not answer.
+    pub async fn node(&self) -> anyhow::Result<Client> {
+        node_of(&self.config).await?.ok_or_else(|| {
+            let path = self.path.display();
+            let message = format!("the node of {path} does not answer: start it, or use --node");
+            Failure::new(Exit::Unreachable, message).into()
+        })
     }
 
     pub(super) fn draft(&self, version: u32) -> PathBuf {
@@ -183,8 +201,4 @@ impl Files {
     fn relative(&self, path: &Path) -> String {
         relative_to(&self.path, path)
     }
-}
-
-fn bad_input(error: &anyhow::Error) -> Failure {
-    Failure::bad_input(format!("{error:#}"))
 }

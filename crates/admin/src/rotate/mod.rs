@@ -1,59 +1,27 @@
-//! `interlock key rotate`: derives the next step from the charter, the node and its configuration.
+//! Replaces a running node's feed key. Each step follows from the charter, the node and its configuration.
 
 mod files;
 mod step;
 
-use std::path::PathBuf;
+use anyhow::Context as _;
+use interlock_client::{Client, Remarks};
+use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
+use interlock_rules::charter::{Charter, Feed, LastHead};
+use interlock_wire::v1;
 
+pub use self::files::Files;
+use self::files::Plan;
+pub use self::step::Progress;
+use self::step::{ClusterSwitch, Draft, Step};
 use crate::chain::{Chain, CharterFile};
 use crate::charter::{needed, with_feed};
 use crate::exit::{Exit, Failure};
 use crate::public_key;
 use crate::times::{LocalTime, Moment};
-use crate::wording::quoted;
-use anyhow::Context as _;
-use clap::Args;
-use interlock_client::Client;
-use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
-use interlock_rules::charter::{Charter, Feed, LastHead};
-use interlock_wire::v1;
+use crate::wording::{Say, Word, quoted};
 
-use self::files::{Files, Plan};
-use self::step::{ClusterSwitch, Draft, Progress, Step};
-use super::membership::node_of;
-use crate::client::NodeArgs;
-use crate::exit::say;
-use crate::output::Output;
-use crate::times::{self, TypedTime};
-use crate::view::remark;
-
-/// Replace a running node's feed key without losing a record.
-///
-/// Run it on the node's machine, do what it prints, and repeat until it reports completion. It
-/// drafts a charter version that adds a feed, switches the configuration to that feed, and after
-/// the restart drafts the version that retires the old one. Its progress is kept in
-/// key-rotation.toml beside the configuration. In a cluster, always run it on the same node: it
-/// retires the old feed only once every node uses the new one. For a stolen key, use `charter propose --retire`.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example:
-  interlock key rotate --config /etc/interlock/node.toml")]
-pub(crate) struct Rotate {
-    /// The node's configuration file.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// The new public key, if a signer or secret store holds the key. You then edit the
-    /// configuration yourself. Default: generate a key file, protected like the old one.
-    #[arg(long, value_name = "KEY", value_parser = public_key::parse)]
-    public_key: Option<PublicKey>,
-    /// The `effective_from` of a new draft. Signing or applying it later requires --late.
-    #[arg(long, value_name = "TIME", default_value = "+1h", value_parser = times::from_then)]
-    effective_from: TypedTime,
-    #[command(flatten)]
-    node: NodeArgs,
-}
-
-struct Rotation {
+/// A node and its files, as they are now.
+pub struct Rotation {
     files: Files,
     node: Client,
     status: v1::GetStatusResponse,
@@ -61,19 +29,12 @@ struct Rotation {
     effective_from: Moment,
 }
 
-impl Rotate {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let files = Files::load(self.config)?;
-        let node = if self.node.is_named() {
-            self.node.connect().await?
-        } else {
-            node_of(&files.config).await?.ok_or_else(|| {
-                let path = files.path.display();
-                let message =
-                    format!("the node of {path} does not answer: start it, or use --node");
-                Failure::new(Exit::Unreachable, message)
-            })?
-        };
+impl Rotation {
+    /// Reads the node's state. `effective_from` is that of a new draft.
+    ///
+    /// # Errors
+    /// When the node does not answer, or is not that of the files.
+    pub async fn open(files: Files, node: Client, effective_from: Moment) -> anyhow::Result<Self> {
         let chain = Chain::fetch(&node).await?;
         let status = node.call(&v1::GetStatusRequest {}).await?;
 
@@ -95,21 +56,15 @@ impl Rotate {
             return Err(Failure::new(Exit::Unreachable, message).into());
         }
 
-        let effective_from = self.effective_from.at(&node).await?;
-        let rotation = Rotation {
+        Ok(Self {
             files,
             node,
             status,
             chain,
             effective_from,
-        };
-        let plan = rotation.plan(self.public_key)?;
-        output.result(&rotation.advance(&plan).await?)?;
-        Ok(Exit::Done)
+        })
     }
-}
 
-impl Rotation {
     fn charter(&self) -> &Charter {
         self.chain.charters.newest()
     }
@@ -188,7 +143,18 @@ impl Rotation {
         )))
     }
 
-    async fn advance(&self, plan: &Plan) -> anyhow::Result<Progress> {
+    /// Begins or continues the rotation, and returns what the operator has to do next. `public_key`
+    /// is the new key if it is held elsewhere.
+    ///
+    /// # Errors
+    /// When the rotation cannot continue, the node does not answer, or a file cannot be used.
+    pub async fn advance(
+        &self,
+        public_key: Option<PublicKey>,
+        say: Say,
+        word: Word,
+    ) -> anyhow::Result<Progress> {
+        let plan = self.plan(public_key)?;
         let old = self.id(plan.old_feed);
         let old_feed = self.charter().feed(old);
         let old_feed = old_feed.with_context(|| format!("the charter does not name feed {old}"))?;
@@ -211,7 +177,7 @@ impl Rotation {
             };
             Step::AddFeed(self.draft(new, &feed)?)
         } else if running == old {
-            self.switch(plan, new).await?
+            self.switch(&plan, new, say).await?
         } else if !self.nodes_without(new).is_empty() {
             Step::Restart
         } else if old_feed.last.is_some() {
@@ -226,7 +192,7 @@ impl Rotation {
         } else {
             let diagnostic = self.status.not_signing_diagnostic.as_ref();
             Step::Wait {
-                reason: remark(&self.status.not_signing, diagnostic),
+                reason: word(&Remarks::single(&self.status.not_signing, diagnostic)),
             }
         };
 
@@ -269,7 +235,7 @@ impl Rotation {
             .collect()
     }
 
-    async fn switch(&self, plan: &Plan, new: FeedId) -> anyhow::Result<Step> {
+    async fn switch(&self, plan: &Plan, new: FeedId, say: Say) -> anyhow::Result<Step> {
         if self.files.config.feed == new.number.0 {
             return Ok(Step::Restart);
         }
@@ -278,7 +244,7 @@ impl Rotation {
             .charters
             .retired_by(self.id(plan.old_feed))
             .is_some();
-        if !is_retired && let Some(reason) = self.awaited_peers().await? {
+        if !is_retired && let Some(reason) = self.awaited_peers(say).await? {
             return Ok(Step::Wait { reason });
         }
         self.files
@@ -291,7 +257,7 @@ impl Rotation {
     }
 
     /// Peers reject the new key until they have its version, so one must have it to pass it on.
-    async fn awaited_peers(&self) -> anyhow::Result<Option<String>> {
+    async fn awaited_peers(&self, say: Say) -> anyhow::Result<Option<String>> {
         let version = self.charter().version;
         let peers = self.node.call(&v1::ListPeersRequest {}).await?.peers;
         let (informed, awaited): (Vec<_>, Vec<_>) = peers

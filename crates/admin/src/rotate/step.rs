@@ -3,24 +3,26 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use serde::Serialize;
+
 use crate::charter::file_steps;
 use crate::clock::now;
 use crate::times::LocalTime;
 use crate::wording::{printable, quoted};
-use serde::Serialize;
 
+/// How far a rotation has come. It prints as instructions for the operator.
 #[derive(Debug, Serialize)]
-pub(super) struct Progress {
-    pub old_feed: String,
-    pub new_feed: String,
+pub struct Progress {
+    pub(super) old_feed: String,
+    pub(super) new_feed: String,
     #[serde(flatten)]
-    pub step: Step,
+    pub(super) step: Step,
     /// Set while the nodes of a cluster have to switch.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub cluster: Option<ClusterSwitch>,
+    pub(super) cluster: Option<ClusterSwitch>,
     /// The configuration's path, quoted for a shell.
     #[serde(skip)]
-    pub config: String,
+    pub(super) config: String,
 }
 
 /// What the operator has to do next.

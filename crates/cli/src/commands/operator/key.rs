@@ -22,8 +22,8 @@ pub(crate) enum KeyCommand {
     Encrypt(Encrypt),
     Decrypt(Decrypt),
     Rotate(Box<super::rotate::Rotate>),
-    FetchPepper(super::fetch_pepper::FetchPepper),
-    FetchCounterKey(super::fetch_counter_key::FetchCounterKey),
+    FetchPepper(super::fetch::FetchPepper),
+    FetchCounterKey(super::fetch::FetchCounterKey),
     Signer(super::signer::Signer),
 }
 

@@ -4,12 +4,9 @@ mod backup;
 mod clock;
 mod cluster;
 mod config_args;
-mod config_edit;
 mod counter;
 mod doctor;
-mod fetch_counter_key;
-mod fetch_pepper;
-mod fetch_secret;
+mod fetch;
 mod forks;
 mod journal;
 mod key;
@@ -27,8 +24,6 @@ mod support_bundle;
 mod token;
 
 use clap::Subcommand;
-
-pub(in crate::commands) use membership::{JoinRequest, recommended_tables};
 
 use interlock_admin::exit::Exit;
 

@@ -13,6 +13,7 @@ use interlock_admin::charter::{
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_policy_text;
+use interlock_admin::membership::JoinRequest;
 use interlock_admin::public_key::check_new_keys;
 use interlock_admin::secret::{read_secret, write_public};
 use interlock_admin::times::Moment;
@@ -30,7 +31,6 @@ use super::exceptions::OutdatedArgs;
 use super::proposed::Proposed;
 use super::publish::publish;
 use crate::client::NodeArgs;
-use crate::commands::operator::JoinRequest;
 use crate::exit::say;
 use crate::output::Output;
 use crate::times::{self, TypedTime};

@@ -14,6 +14,7 @@ use interlock_admin::charter::{
 };
 use interlock_admin::draft_file::DraftFile;
 use interlock_admin::exit::Exit;
+use interlock_admin::membership::JoinRequest;
 use interlock_admin::secret::write_public;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{quoted, short};
@@ -24,7 +25,6 @@ use serde::Serialize;
 
 use super::draft_effect;
 use crate::client::NodeArgs;
-use crate::commands::operator::JoinRequest;
 use crate::exit::say;
 use crate::output::Output;
 use crate::view::Render as _;

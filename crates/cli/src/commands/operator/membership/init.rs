@@ -4,28 +4,22 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use interlock_admin::chain::write_charters;
-use interlock_admin::charter::{FirstCharter, check_first_policy, warn_founders};
-use interlock_admin::clock::now;
+use interlock_admin::charter::warn_founders;
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::file::read_policy_text;
 use interlock_admin::manual;
-use interlock_admin::secret::{Secret, new_secret, read_secret, write_public, write_secret};
+use interlock_admin::membership::{NodeFiles, first_policy, read_chain};
+use interlock_admin::secret::read_secret;
 use interlock_admin::wording::quoted;
-use interlock_node::CounterKey;
 use interlock_record::Country;
-use interlock_rules::charter::{CounterTerms, SignedCharter};
 use serde::Serialize;
 
-use super::files::NodeFiles;
-use super::join::{Join, charters};
-use super::new_member::MemberArgs;
+use super::join::Join;
+use super::member_args::MemberArgs;
 use super::questions::answer;
 use super::values;
 use crate::consent::is_interactive;
 use crate::exit::say;
 use crate::output::Output;
-use interlock_admin::samples;
 
 /// Create a node's directory, with keys and a configuration.
 ///
@@ -87,8 +81,8 @@ struct Made {
 impl Init {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         // Read before anybody is asked.
-        let policy = self.policy()?;
         let counter_key = self.counter_key.as_deref().map(read_secret).transpose()?;
+        let policy = first_policy(self.policy.as_deref(), counter_key.as_ref())?;
         let Self {
             consortium, member, ..
         } = self;
@@ -107,7 +101,7 @@ impl Init {
                         "the file of a charter",
                         "the file of its charter, which any member can give you",
                         |file| {
-                            let known = charters(Path::new(file)).map(|_| PathBuf::from(file));
+                            let known = read_chain(Path::new(file)).map(|_| PathBuf::from(file));
                             known.map_err(|error| format!("{error:#}"))
                         },
                     )?;
@@ -125,42 +119,14 @@ impl Init {
 
         let is_production = member.production;
         let new = member.prepare(None)?;
-        let founded = match consortium {
-            None => None,
-            Some(name) => {
-                let pepper = new_secret()?;
-                let first = FirstCharter {
-                    members: vec![new.line.clone()],
-                    counter: counter_key.as_ref().map(|key| CounterTerms {
-                        key_check: CounterKey::new(key).check(),
-                        from: now(),
-                    }),
-                    ..FirstCharter::named(&name)
-                };
-                Some((first.with_policy(&policy, &pepper)?, pepper))
-            }
+        let founded = if let Some(name) = consortium {
+            Some(new.found(&name, &policy, counter_key.as_ref())?)
+        } else {
+            new.write_for_founder()?;
+            None
         };
 
-        new.write(|files| {
-            let Some((charter, pepper)) = &founded else {
-                let text = toml::to_string(&new.line)?;
-                let path = new.files.member_file(new.line.id.as_str());
-                return files.file(&path, |path| write_public(path, &text));
-            };
-            let first = SignedCharter {
-                document: charter.text.clone(),
-                signatures: Vec::new(),
-            };
-            if let Some(key) = &counter_key
-                && !is_same_key(&new.files.counter_key(), key)
-            {
-                files.file(&new.files.counter_key(), |path| write_secret(path, key))?;
-            }
-            files.file(&new.files.pepper(), |path| write_secret(path, pepper))?;
-            files.file(&new.files.charters(), |path| write_charters(path, &[first]))
-        })?;
-
-        if let Some((charter, ..)) = &founded {
+        if let Some(charter) = &founded {
             warn_founders(charter, say);
             if is_production && counter_key.is_none() {
                 say(&format!(
@@ -179,7 +145,7 @@ impl Init {
             member: new.line.id.to_string(),
             directory: new.files.directory.clone(),
             config: new.files.config(),
-            consortium: founded.map(|(charter, ..)| charter.id().to_string()),
+            consortium: founded.map(|charter| charter.id().to_string()),
             line,
             governance: new.governance,
             files: new.files,
@@ -188,25 +154,6 @@ impl Init {
         })?;
         Ok(Exit::Done)
     }
-
-    /// The text of a new consortium's policy.
-    fn policy(&self) -> anyhow::Result<String> {
-        let has_counter = self.counter_key.is_some();
-        match &self.policy {
-            Some(file) => {
-                let text = read_policy_text(file)?;
-                check_first_policy((&file.display().to_string(), &text), has_counter)?;
-                Ok(text)
-            }
-            None if has_counter => Ok(samples::CAUTIOUS.to_owned()),
-            None => Ok(samples::flags_only(samples::CAUTIOUS)),
-        }
-    }
-}
-
-/// Whether the key was generated in the place where the node needs it.
-fn is_same_key(file: &Path, key: &Secret) -> bool {
-    read_secret(file).is_ok_and(|there| there == *key)
 }
 
 impl Purpose {

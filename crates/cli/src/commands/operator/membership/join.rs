@@ -5,25 +5,19 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
-use interlock_admin::chain::{Chain, CharterFile, write_charters};
-use interlock_admin::charter::{must_sign_beside, with_member};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::secret::write_public;
+use interlock_admin::membership::{Newcomer, NodeFiles, Step, read_chain};
 use interlock_admin::wording::quoted;
 use interlock_record::{Signer, Span};
-use interlock_rules::charter::SignedCharter;
 use tokio::time::{Instant, sleep_until};
 
-use super::files::NodeFiles;
-use super::new_member::MemberArgs;
-use super::newcomer::Newcomer;
+use super::member_args::MemberArgs;
 use super::questions::answer;
-use super::request::JoinRequest;
-use super::step::Step;
 use crate::cli::block_on;
 use crate::client::duration;
-use crate::exit::say_as_program;
+use crate::exit::{say, say_as_program};
 use crate::output::Output;
+use crate::view::remarks;
 
 /// How often the other members are asked again with --wait.
 const ASK_MEMBERS_EVERY: Duration = Duration::from_secs(5);
@@ -83,7 +77,7 @@ impl Join {
         let signer = Newcomer::read(&files)?.signer()?;
         block_on(async {
             let (step, is_done) = go_on(&files, signer, wait).await?;
-            Newcomer::read(&files)?.warn_of_counter();
+            Newcomer::read(&files)?.warn_of_counter(say);
             output.result(&step)?;
             Ok(if is_done { Exit::Done } else { Exit::TimedOut })
         })
@@ -106,7 +100,7 @@ impl Join {
     /// Makes the node's directory and the request.
     fn begin(self) -> anyhow::Result<(NodeFiles, Step)> {
         let chain = match (&self.charter, self.member.files()) {
-            (Some(file), _) => charters(file)?,
+            (Some(file), _) => read_chain(file)?,
             (None, Some(files)) => {
                 let config = files.config();
                 let directory = quoted(&files.directory);
@@ -119,56 +113,13 @@ impl Join {
             (None, None) => answer(
                 "the file of a charter",
                 "the file of the consortium's charter, which any member can give you",
-                |file| charters(Path::new(file)).map_err(|error| format!("{error:#}")),
+                |file| read_chain(Path::new(file)).map_err(|error| format!("{error:#}")),
             )?,
         };
 
-        let newest = chain.charters.newest();
-        let new = self.member.prepare(Some(newest))?;
-        let member = new.line.id;
-        let next = with_member(newest, &new.line)?;
-        let request = JoinRequest {
-            consortium: chain.charters.consortium(),
-            member: new.line.clone(),
-        };
-
-        let path = new.files.request(member.as_str());
-        let text = request.text()?;
-        new.write(|files| {
-            files.file(&new.files.charters(), |path| {
-                write_charters(path, &chain.signed)
-            })?;
-            files.file(&path, |path| write_public(path, &text))
-        })?;
-
-        let step = Step::Requested {
-            member: member.to_string(),
-            request: path,
-            fingerprint: request.fingerprint()?,
-            directory: new.files.directory.clone(),
-            signs_beside: must_sign_beside(&next, member),
-            files: new.files.clone(),
-        };
+        let new = self.member.prepare(Some(chain.charters.newest()))?;
+        let step = new.request_to_join(&chain)?;
         Ok((new.files, step))
-    }
-}
-
-/// Every version that a file has, from the first on.
-pub(super) fn charters(file: &Path) -> anyhow::Result<Chain> {
-    match CharterFile::read(file)? {
-        CharterFile::Chain(chain) => Ok(chain),
-        CharterFile::Document(first) if first.version == 1 => {
-            let first = SignedCharter {
-                document: first.text,
-                signatures: Vec::new(),
-            };
-            Chain::verify(&file.display().to_string(), vec![first])
-        }
-        CharterFile::Document(_) => Err(Failure::bad_input(format!(
-            "{}: expected what `interlock charter export` writes, got a single later version",
-            file.display()
-        ))
-        .into()),
     }
 }
 
@@ -188,7 +139,7 @@ async fn go_on(
 
     loop {
         let newcomer = Newcomer::read(files)?;
-        let (waits_for, every) = match newcomer.next(signer.clone()).await? {
+        let (waits_for, every) = match newcomer.next(signer.clone(), say, remarks).await? {
             Err(why) => match until {
                 Some(until) if Instant::now() < until => (
                     "waits until a member that knows this node answers".to_owned(),

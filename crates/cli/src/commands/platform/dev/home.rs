@@ -9,6 +9,8 @@ use interlock_admin::charter::FirstCharter;
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::within_toml_limits;
+use interlock_admin::membership::recommended_tables;
+use interlock_admin::samples;
 use interlock_node_transport::system::clock::Clock;
 use interlock_record::{Country, Span};
 use jiff::Timestamp;
@@ -19,9 +21,7 @@ use toml_edit::DocumentMut;
 
 use super::super::local_counter::LocalCounter;
 use super::identifiers::{Cause, Identifiers};
-use crate::commands::operator::recommended_tables;
 use crate::founding::{configure, found};
-use interlock_admin::samples;
 
 /// The member whose node the developer calls.
 pub(super) const OWN_MEMBER: &str = "you";

@@ -20,7 +20,6 @@ use std::fmt;
 
 use interlock_admin::wording::or_dash;
 use interlock_record::Time;
-use prost_types::Timestamp;
 use serde::Serialize;
 
 pub(crate) use activity::{ActivityTable, SharedTables};
@@ -54,11 +53,6 @@ impl<T: Render> fmt::Display for Shown<'_, T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.render(f)
     }
-}
-
-/// The time in a message, if it is set and in range.
-pub(crate) fn time(at: Option<Timestamp>) -> Option<LocalTime> {
-    interlock_client::view::time(at).map(LocalTime)
 }
 
 /// A time in the reader's time zone, or a dash.

@@ -5,7 +5,7 @@ use std::fmt;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::Exit;
-use interlock_admin::times::LocalTime;
+use interlock_admin::times::{LocalTime, time};
 use interlock_client::Client;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -13,7 +13,6 @@ use serde::Serialize;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
 use crate::output::Output;
-use crate::view::time;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ClockCommand {

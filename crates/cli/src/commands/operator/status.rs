@@ -4,7 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
-use interlock_admin::times::LocalTime;
+use interlock_admin::times::{LocalTime, time};
 use interlock_admin::wording::{or_dash, short};
 use interlock_client::view::{AbsenceView, StatusView};
 use interlock_i18n::Language;
@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::output::Output;
-use crate::view::{Render, time};
+use crate::view::Render;
 
 /// Show a node's status.
 ///

@@ -5,7 +5,7 @@ use std::fmt;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::times::{LocalTime, Moment};
+use interlock_admin::times::{LocalTime, Moment, time};
 use interlock_admin::token::is_for_staff;
 use interlock_admin::wording::or_dash;
 use interlock_client::Client;
@@ -19,7 +19,7 @@ use crate::output::Output;
 use crate::screen;
 use crate::table::Table;
 use crate::times::{self, TypedTime};
-use crate::view::{time, timestamp};
+use crate::view::timestamp;
 
 /// What can be done about tokens.
 #[derive(Debug, Subcommand)]

@@ -2,14 +2,13 @@
 
 use std::fmt;
 
-use interlock_admin::times::LocalTime;
+use interlock_admin::times::{LocalTime, time};
 use interlock_admin::wording::or_dash;
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::seen::Seen;
 use crate::table::Table;
-use crate::view::time;
 
 /// All members.
 #[derive(Debug, Serialize)]

@@ -1,6 +1,6 @@
 //! One journal entry as text: what people look for first stands first.
 
-use interlock_admin::times::{LocalTime, stored_time};
+use interlock_admin::times::{LocalTime, stored_time, time};
 use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::Scope;
 use interlock_wire::v1;
@@ -9,7 +9,6 @@ use serde_json::{Map, Value};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::table::wrapped;
-use crate::view::time;
 
 /// How many columns most names of kinds take.
 const KIND_WIDTH: usize = 18;

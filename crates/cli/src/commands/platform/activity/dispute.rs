@@ -4,7 +4,7 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
-use interlock_admin::times::LocalTime;
+use interlock_admin::times::{LocalTime, time};
 use interlock_admin::wording::counted;
 use interlock_client::random_key;
 use interlock_record::{ActivityKind, DisputeGround};
@@ -15,7 +15,6 @@ use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs};
 use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::view::time;
 
 /// Dispute applications and loans that a borrower says are not theirs.
 ///

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use interlock_admin::times::time;
 use interlock_client::identifier;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdType, Measure, Reason, StatementId, Time};
@@ -17,7 +18,6 @@ use super::consortium::{LENDERS, Members, REFERENCE};
 use crate::output::Output;
 use crate::table::padded;
 use crate::term::wire;
-use crate::view::time;
 
 /// A valid identity number that nobody can have: there is no region 999999.
 const PERSON: &str = "999999199001010016";

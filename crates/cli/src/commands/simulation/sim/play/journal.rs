@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::time;
 use interlock_client::{Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -10,7 +11,6 @@ use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsReq
 
 use crate::client::next_message;
 use crate::term::from_wire;
-use crate::view::time;
 
 /// A measure from some instant on, and the flags that brought it about.
 #[derive(Debug, Clone, PartialEq, Eq)]

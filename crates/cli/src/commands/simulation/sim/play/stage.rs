@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::times::LocalTime;
+use interlock_admin::times::{LocalTime, time};
 use interlock_client::view::ErrorReason;
 use interlock_client::{Client, Error};
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
@@ -15,7 +15,7 @@ use tonic::Status;
 
 use super::nodes::Nodes;
 use crate::term::{from_wire, wire};
-use crate::view::{time, timestamp};
+use crate::view::timestamp;
 
 /// Every node signs in its member's first feed.
 const FEED: u32 = 1;

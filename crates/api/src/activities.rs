@@ -33,8 +33,8 @@ pub(super) use self::feeds::disputes_in_feeds;
 use self::own::{OwnCase, add_loan_identifiers, with_loan_identifiers};
 use self::sharing::ActivityDispute;
 use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::common::person;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::requests::person;
 
 /// The `Activities` service.
 #[derive(Clone)]
@@ -239,7 +239,7 @@ impl ActivitiesService {
             .sharing()?
             .record(origin, request, drafted)
             .await?;
-        Ok(answer.map(|answer| super::common::publish::with_malformed(answer, malformed)))
+        Ok(answer.map(|answer| crate::publish::with_malformed(answer, malformed)))
     }
 }
 
@@ -314,7 +314,7 @@ pub(super) async fn read_dispute(
     };
 
     let kind = optional_kind("kind", request.kind, &mut violations);
-    let ground = super::common::disputes::ground(request.ground, &mut violations);
+    let ground = crate::queries::disputes::ground(request.ground, &mut violations);
     let (borrower, kind) = violations.finish(borrower.zip(kind))?;
     need_rules(resolver.rules)?;
 

@@ -27,11 +27,14 @@ pub(super) use self::reviews::PendingReviews;
 use interlock_node::access::Caller;
 
 use super::borrower::{Borrower, MAX_IDENTIFIERS};
-use super::common::{effect, person, requests, responses};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
 use super::write::Submission;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::requests;
+use crate::requests::person;
+use crate::responses;
+use crate::responses::effect;
 
 /// How many items of a change a list shows.
 const ITEMS_LISTED: usize = 10;

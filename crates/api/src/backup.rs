@@ -12,9 +12,9 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
-use super::common::person;
 use super::write::{BackupMade, Disclosure};
 use super::{ReadContext, WriteContext, deref_to_read_context};
+use crate::requests::person;
 
 /// The name of a backup in the audit log.
 pub const BACKUP_ACT: &str = "BACKUP";

@@ -25,10 +25,11 @@ use interlock_node::sentences::sentence_and_code;
 
 use self::warnings::warning;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
-use super::common::diagnostics::InvalidItem;
-use super::common::requests::{page_limit, reference_format};
-use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::diagnostics::InvalidItem;
+use crate::requests;
+use crate::requests::person;
+use crate::requests::{page_limit, reference_format};
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;

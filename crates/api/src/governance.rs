@@ -30,8 +30,9 @@ use tonic::{Request as Call, Response, Status};
 use self::preview_policy::policy_preview;
 use self::review_charter::charter_review;
 use self::voided_effect::read_voided_effect;
-use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
+use crate::requests;
+use crate::requests::person;
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);

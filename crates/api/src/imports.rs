@@ -21,13 +21,13 @@ use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
-use super::common::effect::encode_warning;
-use super::common::person::{self, ImportId, Origin};
-use super::common::requests;
-use super::common::responses::act_refused;
 use super::review::pages::ANY_PAGE;
 use super::write::Submission;
 use super::{ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store};
+use crate::requests;
+use crate::requests::person::{self, ImportId, Origin};
+use crate::responses::act_refused;
+use crate::responses::effect::encode_warning;
 
 const MAX_NAME_BYTES: usize = 255;
 const MAX_WARNING_BYTES: usize = 32_768;

@@ -1,8 +1,10 @@
 //! The API's gRPC services. Each is a struct that holds only what its handlers need: a `ReadContext`
 //! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `handles.rs` builds them.
 //!
-//! `borrower/` turns the identifiers of a request into tags, and `common/` has the other code that several
-//! services use. `protection/` serves the API and the metrics. Every other module is one service.
+//! A handler converts its request (`requests`, and `borrower` for identifiers), reads (`queries`) or writes
+//! (`publish` for statements), and converts the result (`responses`). `diagnostics` has the codes of problems,
+//! and `warning` the headers that carry some of them. `protection` serves the API and the metrics. Every other
+//! module is one service, and has the code that only that service needs.
 
 mod access;
 mod activities;
@@ -10,8 +12,8 @@ mod approvals;
 mod backup;
 mod borrower;
 mod casework;
-mod common;
 mod customers;
+mod diagnostics;
 mod governance;
 mod handles;
 mod imports;
@@ -20,10 +22,15 @@ mod operator;
 mod platform;
 mod proof;
 mod protection;
+mod publish;
+mod queries;
 mod read;
 mod reports;
+mod requests;
+mod responses;
 mod review;
 mod stepping;
+pub mod warning;
 mod write;
 
 use interlock_engine::ledger::rows::StoredRow;
@@ -44,9 +51,6 @@ pub(crate) use approvals::ApprovalsService;
 pub use backup::BACKUP_ACT;
 pub(crate) use backup::BackupService;
 pub(crate) use casework::CaseworkService;
-pub use common::arrears::ArrearsMonitor;
-use common::journal_stream::Cursor;
-pub use common::warning;
 pub(crate) use customers::CustomersService;
 pub(crate) use governance::GovernanceService;
 pub use handles::ServiceHandles;
@@ -56,6 +60,8 @@ pub(crate) use operator::OperatorService;
 pub(crate) use platform::PlatformService;
 pub(crate) use proof::ProofService;
 pub use protection::{ProtectionMonitor, last_backup_at};
+pub use queries::arrears::ArrearsMonitor;
+use queries::journal_stream::Cursor;
 pub(crate) use read::deref_to_read_context;
 pub use read::{ReadContext, ReadState};
 pub(crate) use reports::ReportsService;

@@ -35,11 +35,11 @@ use interlock_node::sentences;
 
 use super::activities::ask_if_running;
 use super::borrower::{Names, Resolver, wipe_borrowers};
-use super::common::diagnostics::{Gap, InvalidItem};
-use super::common::person::{self, Origin};
-use super::common::responses;
 use super::write::WritePreview;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
+use crate::diagnostics::{Gap, InvalidItem};
+use crate::requests::person::{self, Origin};
+use crate::responses;
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;

@@ -31,12 +31,14 @@ use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
 use self::charters::{charter_rivals, charter_status};
-use super::common::{person, requests, responses};
 use super::write::AuditedChange;
 use super::{
     Cursor, ProtectionMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
     shutting_down,
 };
+use crate::requests;
+use crate::requests::person;
+use crate::responses;
 
 /// How long the leader has to report its status. It may itself wait a second for its writer.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(1_500);

@@ -37,11 +37,12 @@ use self::own_flags::OwnFlags;
 use self::place_token::place;
 use self::stream_lookup::LookupAnswers;
 use super::borrower::{Names, Usage};
-use super::common::logged_lookups::log_explanation;
-use super::common::publish::with_malformed;
-use super::common::requests::{Draft, FlagRules, FlagStatements};
-use super::common::{person, requests};
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::publish::with_malformed;
+use crate::queries::logged_lookups::log_explanation;
+use crate::requests;
+use crate::requests::person;
+use crate::requests::{Draft, FlagRules, FlagStatements};
 
 /// How many flags a listing has by default, and at most.
 const FLAGS_LISTED: requests::PageSize = (100, 1_000);

@@ -20,11 +20,11 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
-use super::common::person;
 use super::write::{AuditEntry, Disclosure};
 use super::{
     ReadContext, Reply, WriteContext, deref_to_read_context, read_store, read_store_in, turn,
 };
+use crate::requests::person;
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;

@@ -1,6 +1,8 @@
 //! What a handler may use to read. It has no access to the writer: that needs a `WriteContext`.
 //! A query that serves only one group of services is a function there, not a method.
 
+pub(crate) mod cached;
+
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::StoredRow;
@@ -30,10 +32,10 @@ use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use super::borrower::FirstRecord;
-use super::common::journal_stream::RecentPages;
-use super::common::responses;
-use super::common::responses::OwnViews;
 use super::decode_row;
+use crate::queries::journal_stream::RecentPages;
+use crate::responses;
+use crate::responses::OwnViews;
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
 const MAX_UNBRAKED: Span = Span::from_secs(1);

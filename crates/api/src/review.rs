@@ -25,8 +25,10 @@ use tonic::{Request as Call, Response, Status};
 
 pub(crate) use self::evaluated::EvaluatedDisputes;
 use super::borrower::{Borrower, Names, Timing};
-use super::common::{person, requests, responses};
 use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
+use crate::requests;
+use crate::requests::person;
+use crate::responses;
 use crate::write::Submission;
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
 
@@ -240,7 +242,7 @@ pub fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         }),
         group: facts.group,
         requested: facts.requested,
-        effect: facts.effect.as_ref().map(super::common::effect::to_wire),
+        effect: facts.effect.as_ref().map(crate::responses::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
         assignment: facts
             .assignment

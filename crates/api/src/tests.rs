@@ -25,9 +25,9 @@ use tokio_stream::StreamExt as _;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use super::common::person::origin;
 use super::stopped_writer::StoppedWriter;
 use super::{ReadState, ReviewService, ServiceHandles};
+use crate::requests::person::origin;
 
 const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
 

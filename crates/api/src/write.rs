@@ -26,8 +26,8 @@ use interlock_node::readiness::check_charter;
 use interlock_node::readiness::disk_space::DiskWatch;
 use interlock_node::writer::{CharterResult, NotQueued, WriterHandle};
 
-use super::common::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
+use crate::requests::person::Origin;
 
 /// Write access to the node. Cheap to clone.
 #[derive(Clone)]

@@ -12,13 +12,13 @@ use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
-use super::super::common::cached::{Cached, Source};
-use super::super::common::person::Origin;
-use super::super::common::requests::{Validated, non_empty};
-use super::super::common::responses::{Detail, measure_number};
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
 use super::keeping::{FeedFindings, feed_findings};
+use crate::read::cached::{Cached, Source};
+use crate::requests::person::Origin;
+use crate::requests::{Validated, non_empty};
+use crate::responses::{Detail, measure_number};
 
 /// A validated application or drawdown.
 pub(super) struct Application {

@@ -9,8 +9,8 @@ use interlock_rules::limits::activity_kept;
 use interlock_wire::{Violations, v1};
 
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::super::common::diagnostics::{ContainsIdentifier, InvalidItem};
-use super::super::common::requests::{Draft, Validated, event_time, non_empty};
+use crate::diagnostics::{ContainsIdentifier, InvalidItem};
+use crate::requests::{Draft, Validated, event_time, non_empty};
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;

@@ -16,9 +16,6 @@ use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, without_activity};
-use super::super::common::disputes::dispute_counts;
-use super::super::common::person::Origin;
-use super::super::common::requests::Draft;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
 use super::check::{Application, decide_application, read_applicant};
 use super::in_effect;
@@ -26,6 +23,9 @@ use super::keeping::keep_check;
 use super::list::list_own_activity;
 use super::own::{OwnCase, add_withdrawals, kept_applications, kept_drawdowns};
 use super::sharing::{ActivityDispute, Sharing};
+use crate::queries::disputes::dispute_counts;
+use crate::requests::Draft;
+use crate::requests::person::Origin;
 
 /// Why an application or a loan is not recorded.
 pub(super) const NEEDS_COUNTER: &str = "applications and loans are shared only through a counter, and the charter has started none: report only flags and loans, or switch to a counter (docs/guides/switch-to-a-counter.md)";

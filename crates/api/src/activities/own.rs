@@ -11,8 +11,8 @@ use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
 use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::super::common::requests::Draft;
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
+use crate::requests::Draft;
 
 /// One of this member's applications or loans, as a request names it.
 #[derive(Clone)]

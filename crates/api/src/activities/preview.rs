@@ -14,15 +14,15 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
-use super::super::common::diagnostics::{InvalidItem, PartialFailure};
-use super::super::common::requests::{Draft, Validated};
-use super::super::common::responses::{act_refused, measure_number};
 use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::feeds::NEEDS_COUNTER;
 use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
+use crate::diagnostics::{InvalidItem, PartialFailure};
+use crate::requests::{Draft, Validated};
+use crate::responses::{act_refused, measure_number};
 
 /// A validated change, and the borrower whom it concerns.
 type Change = (Borrower, ActivityChange);

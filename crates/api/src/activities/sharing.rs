@@ -8,13 +8,13 @@ use interlock_wire::v1;
 use tonic::Status;
 
 use super::super::borrower::Borrower;
-use super::super::common::person::Origin;
-use super::super::common::requests::Draft;
 use super::super::{Reply, WriteContext};
 use super::check::Application;
 use super::counter::CounterSharing;
 use super::feeds::WithoutCounter;
 use super::own::OwnCase;
+use crate::requests::Draft;
+use crate::requests::person::Origin;
 
 /// A validated request to dispute.
 #[derive(Clone)]

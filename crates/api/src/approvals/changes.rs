@@ -20,9 +20,9 @@ use tonic::Status;
 
 use super::approval_for;
 use crate::borrower::Borrower;
-use crate::common::responses::measure_number;
 use crate::loans::loan_state;
 use crate::platform::preview_recall;
+use crate::responses::measure_number;
 use crate::{ReadContext, read_store};
 
 const CORRECTION: &str = "CORRECTION";

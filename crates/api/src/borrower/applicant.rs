@@ -8,12 +8,12 @@ use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
-use super::super::common::diagnostics::SubjectError;
-use super::super::common::responses;
-use super::super::common::responses::Detail;
 use super::identifier::Identifier;
 use super::resolver::check_shape;
 use super::{Borrower, Resolver, Timing, Usage, wipe_identifiers};
+use crate::diagnostics::SubjectError;
+use crate::responses;
+use crate::responses::Detail;
 
 /// A person to look up.
 #[derive(Default)]

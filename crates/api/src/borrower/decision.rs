@@ -15,10 +15,10 @@ use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;
-use super::super::common::diagnostics::Gap;
-use super::super::common::responses;
-use super::super::common::responses::{Detail, OwnView};
 use super::{Borrower, PersonEvidence, customer_gap};
+use crate::diagnostics::Gap;
+use crate::responses;
+use crate::responses::{Detail, OwnView};
 
 /// When an announced measure counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -15,10 +15,10 @@ use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
 
-use super::super::common::diagnostics::ContainsIdentifier;
-use super::super::common::person::Origin;
 use super::references::parts;
 use super::{Borrower, MAX_IDENTIFIERS, Resolver};
+use crate::diagnostics::ContainsIdentifier;
+use crate::requests::person::Origin;
 
 /// Shorter numbers occur in unrelated texts by chance.
 const MIN_LENGTH: usize = 6;

@@ -9,8 +9,8 @@ use interlock_record::{
 use interlock_wire::v1;
 use zeroize::Zeroizing;
 
-use super::super::common::diagnostics::SubjectError;
 use super::Resolver;
+use crate::diagnostics::SubjectError;
 
 /// The path of the invalid field below an identifier, and the problem.
 pub(super) type Invalid = (&'static str, SubjectError);

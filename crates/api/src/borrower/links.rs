@@ -6,9 +6,9 @@ use interlock_wire::counter::WINDOW_DAYS;
 use interlock_wire::v1;
 
 use super::super::ReadContext;
-use super::super::common::diagnostics::Tolerated;
-use super::super::common::warning;
 use super::{Borrower, Resolver};
+use crate::diagnostics::Tolerated;
+use crate::warning;
 
 impl ReadContext {
     /// Whether it is a phone, card or device whose users are counted.

@@ -32,9 +32,9 @@ pub(super) use self::decision::{PersonDecision, TagDecision, Timing};
 pub(super) use self::links::{add_hashed_placeholders, backdated_tag};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
-use super::common::diagnostics::Gap;
-use super::common::warning;
 use super::{ReadContext, read_store};
+use crate::diagnostics::Gap;
+use crate::warning;
 
 /// The most subjects of one request.
 pub(super) const MAX_SUBJECTS: usize = 1_000;

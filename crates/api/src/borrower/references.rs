@@ -16,9 +16,10 @@ use interlock_wire::Violations;
 use prost::Message;
 use zeroize::Zeroizing;
 
-use super::super::common::diagnostics::{ContainsIdentifier, Tolerated};
-use super::super::common::{requests, warning};
 use super::{Borrower, Resolver};
+use crate::diagnostics::{ContainsIdentifier, Tolerated};
+use crate::requests;
+use crate::warning;
 
 /// Shorter numbers occur in unrelated references by chance.
 const MIN_NUMBER_LENGTH: usize = 8;

@@ -12,14 +12,14 @@ use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, has_misr
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
-use super::super::common::diagnostics::{Gap, SubjectError, Tolerated};
-use super::super::common::requests::Validated;
-use super::super::common::warning;
 use super::super::{ReadContext, read_store};
 use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
+use crate::diagnostics::{Gap, SubjectError, Tolerated};
+use crate::requests::Validated;
+use crate::warning;
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -12,12 +12,12 @@ use prost::Message as _;
 use tonic::Status;
 
 use super::super::approvals::pending_ids;
-use super::super::common::person::Origin;
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::colleagues::{author, caller_name, deciding_role};
 use super::owners::Item;
 use super::records::REFERENCE_BYTES;
+use crate::requests::person::Origin;
 
 /// The most items in one call.
 const MAX_ITEMS: usize = 1_000;

@@ -16,13 +16,13 @@ use zeroize::Zeroizing;
 use super::super::activities::CountedPerson;
 use super::super::approvals::{PendingReviews, approvals_of};
 use super::super::borrower::{Borrower, Names, PersonEvidence, Timing, Usage, name_borrower};
-use super::super::common::disputable::disputable_flags;
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
 use super::super::review::audit_entry;
 use super::super::{CaseworkService, read_store};
 use super::View;
 use super::follower::Progress;
+use crate::queries::disputable::disputable_flags;
 
 /// The most entries in each list of a case.
 const MAX_LISTED: usize = 500;

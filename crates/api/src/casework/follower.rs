@@ -13,8 +13,8 @@ use jiff::civil::Date;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tonic::Status;
 
-use super::super::common::journal_stream::last_recorded_before;
 use super::super::{CALLS, CaseworkService, ReadContext, read_store_in, turn};
+use crate::queries::journal_stream::last_recorded_before;
 
 /// How far back summaries of the journal reach.
 pub(super) const WINDOW: Span = REMEDY_WINDOW;

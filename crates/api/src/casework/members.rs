@@ -18,9 +18,9 @@ use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use tonic::Status;
 
-use super::super::common::journal_stream::last_recorded_before;
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
+use crate::queries::journal_stream::last_recorded_before;
 
 /// A flag can be journaled before its own time if its issuer's clock is ahead.
 const CLOCK_ALLOWANCE: Span = Span::from_days(1);

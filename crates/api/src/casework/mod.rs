@@ -35,9 +35,9 @@ pub(super) use self::views::View;
 use interlock_node::access::{Caller, TokenStore};
 use interlock_node::storage::lookup_log::RequiredField;
 
-use super::common::person;
 use super::reports::audit_page;
 use super::{ReadContext, Reply, WriteContext, deref_to_read_context};
+use crate::requests::person;
 
 /// The summaries behind the service. Each stays empty until a call needs it.
 #[derive(Default)]

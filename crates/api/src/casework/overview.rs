@@ -9,13 +9,13 @@ use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
 use tonic::Status;
 
-use super::super::common::person::{self, Origin};
-use super::super::common::responses;
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, read_store, shutting_down};
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
 use super::follower::{Progress, WINDOW, date_of};
+use crate::requests::person::{self, Origin};
+use crate::responses;
 
 /// Queued measures and disputes are each counted up to this number.
 const MAX_COUNTED: usize = 100_000;

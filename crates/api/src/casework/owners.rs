@@ -12,10 +12,10 @@ use interlock_wire::v1::{self, Role};
 use tonic::Status;
 
 use super::super::approvals::pending_ids;
-use super::super::common::disputes::listed_dispute;
 use super::super::{CaseworkService, ReadContext, decode_row, read_store};
 use super::colleagues::{author, caller_name};
 use super::follower::Progress;
+use crate::queries::disputes::listed_dispute;
 
 /// The most owned items that are remembered. That many fit in one response.
 const MAX_OWNED: usize = 20_000;

@@ -7,9 +7,9 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, PersonEvidence, Timing};
-use super::super::common::requests;
 use super::super::review::pages::{ANY_PAGE, filtered_page};
 use super::super::{CaseworkService, read_store};
+use crate::requests;
 
 impl CaseworkService {
     pub(super) async fn restricted_customers(

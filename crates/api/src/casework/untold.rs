@@ -16,11 +16,11 @@ use tonic::Status;
 
 use super::super::activities::opened_disputes;
 use super::super::approvals::is_requester;
-use super::super::common::person::{self, Origin};
 use super::super::review::audit_entry;
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+use crate::requests::person::{self, Origin};
 
 /// The audit log's name for `MarkTold`.
 const BORROWER_TOLD: &str = "BORROWER_TOLD";

@@ -11,7 +11,7 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request, Status};
 
 use super::{GovernanceService, charter_text, refused};
-use crate::common::person;
+use crate::requests::person;
 
 impl GovernanceService {
     /// Performs the action that `read` finds in a call. Returns whether it changed anything.

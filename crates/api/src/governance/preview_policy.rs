@@ -15,8 +15,8 @@ use interlock_wire::{Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use crate::common::journal_stream::{MAX_WAITING, MessageSender, stream};
-use crate::common::responses;
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
+use crate::responses;
 use crate::{ReadContext, read_for_stream};
 
 pub(super) const MAX_EXAMPLES: usize = 3;

@@ -17,7 +17,7 @@ use tonic::Status;
 
 use super::preview_policy::{MAX_EXAMPLES, caveat_messages, examples_for_caller, policy_moves};
 use super::{charter_text, refused};
-use crate::common::journal_stream::{MAX_WAITING, MessageSender, stream};
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
 use crate::{ReadContext, read_store, read_store_in, shutting_down, turn};
 
 /// The memory for the rows that a review changes.

@@ -5,7 +5,7 @@ use interlock_record::FeedId;
 use interlock_wire::v1;
 use tonic::Status;
 
-use crate::common::responses::measure_number;
+use crate::responses::measure_number;
 use crate::{ReadContext, read_store};
 
 pub(super) async fn read_voided_effect(

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use crate::activities::undone_entries;
-use crate::common::responses::act_refused;
+use crate::responses::act_refused;
 use crate::{WriteContext, random_seed, read_store};
 
 /// How long a preview counts items. Counting people takes about as long, and clients wait 10 s.

@@ -6,7 +6,7 @@ use interlock_wire::Diagnose as _;
 use interlock_wire::counter::time;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 
-use crate::common::diagnostics::NotCounted;
+use crate::diagnostics::NotCounted;
 
 /// The diagnostic of a caveat. `groups` is the number of groups that must accept a held record.
 pub(crate) fn diagnostic(caveat: LoanCaveat, groups: u32) -> Diagnostic {

@@ -5,9 +5,9 @@ use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{Diagnose as _, timestamp};
 
-use super::super::common::diagnostics::{Gap, NotAchieved};
-use super::super::common::responses::measure_number;
 use super::caveats::diagnostic;
+use crate::diagnostics::{Gap, NotAchieved};
+use crate::responses::measure_number;
 
 /// Converts the engine's outcome of a valid report. `gap` says why some of the borrower's tags are
 /// unknown, and `groups` is the number of groups that must accept a held record.

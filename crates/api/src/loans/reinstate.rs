@@ -10,8 +10,8 @@ use tonic::Status;
 use super::report::check_text;
 use super::{LoansService, diagnostic, outcome};
 use crate::borrower::Resolver;
-use crate::common::requests::non_empty;
 use crate::read_store;
+use crate::requests::non_empty;
 
 impl LoansService {
     /// The loan's latest report with `new_facts` and the new notice, or the outcome if that would reinstate nothing.

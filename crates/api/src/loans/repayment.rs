@@ -7,9 +7,9 @@ use interlock_wire::{Diagnose as _, first_violation, v1};
 use tonic::Status;
 
 use super::super::borrower::{Resolver, wipe_borrowers};
-use super::super::common::diagnostics::InvalidItem;
 use super::super::{LoansService, read_store};
 use super::report::ValidReport;
+use crate::diagnostics::InvalidItem;
 
 /// A copy of a repayment's borrower, because validation consumes the raw identifiers. It is wiped on drop.
 pub(super) struct RawBorrower(v1::Borrower);

@@ -11,9 +11,9 @@ use tonic::Status;
 
 use super::super::LoansService;
 use super::super::borrower::{Borrower, Resolver, Usage};
-use super::super::common::diagnostics::Gap;
-use super::super::common::requests::{Validated, event_time, free_text, measure, non_empty};
 use super::BACKFILL;
+use crate::diagnostics::Gap;
+use crate::requests::{Validated, event_time, free_text, measure, non_empty};
 
 /// 100 years. A larger value is a date or an amount in the wrong field.
 const MAX_DAYS_OVERDUE: u32 = 36_500;

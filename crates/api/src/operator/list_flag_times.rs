@@ -11,8 +11,8 @@ use interlock_wire::{timestamp, v1};
 use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::common::journal_stream::{MessageSender, stream};
 use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
+use crate::queries::journal_stream::{MessageSender, stream};
 
 /// How many messages are queued for a client.
 const MAX_WAITING: usize = 4;

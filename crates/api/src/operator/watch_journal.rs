@@ -13,12 +13,12 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::ReadContext;
-use super::super::common::journal_stream::{
+use super::super::read_for_stream;
+use crate::queries::journal_stream::{
     Cursor, Heartbeat, JournalRange, MAX_WAITING, check_resumable, check_retained, floor,
     last_before, send_journal_pages, stream,
 };
-use super::super::common::requests;
-use super::super::read_for_stream;
+use crate::requests;
 
 /// The messages for a client.
 ///

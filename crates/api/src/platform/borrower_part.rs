@@ -16,10 +16,10 @@ use prost_types::Timestamp;
 
 use super::super::ReadContext;
 use super::super::borrower::{PersonDecision, PersonEvidence};
-use super::super::common::disputes::ground_number;
-use super::super::common::responses;
 use super::later_reports::{LaterReports, is_lost};
 use super::suppressed_measure::suppressed_measure;
+use crate::queries::disputes::ground_number;
+use crate::responses;
 
 /// How long the result of a dispute is shown.
 const RESULT_SHOWN_FOR: Span = Span::from_days(90);

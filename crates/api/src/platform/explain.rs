@@ -11,9 +11,9 @@ use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
-use super::super::common::responses;
 use super::borrower_part::{ends_protection, explains_start, last_ending};
 use super::place_token::token;
+use crate::responses;
 
 impl ReadContext {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the

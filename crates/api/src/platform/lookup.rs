@@ -15,11 +15,11 @@ use tonic::Status;
 use super::super::borrower::{
     Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, decide_applicant, wipe_identifiers,
 };
-use super::super::common::cached::{Cached, Source};
-use super::super::common::requests::Validated;
-use super::super::common::responses;
-use super::super::common::responses::Detail;
 use super::super::{Cursor, ReadContext};
+use crate::read::cached::{Cached, Source};
+use crate::requests::Validated;
+use crate::responses;
+use crate::responses::Detail;
 
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
 /// can share it.

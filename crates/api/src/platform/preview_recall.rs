@@ -16,11 +16,11 @@ use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
 use super::super::borrower::Names;
-use super::super::common::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::super::common::requests::{self, Draft, FlagRules};
-use super::super::common::responses;
 use super::super::{ReadContext, read_for_stream, read_store};
 use super::PlatformService;
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
+use crate::requests::{self, Draft, FlagRules};
+use crate::responses;
 
 type Message = v1::PreviewRecallResponse;
 

@@ -17,9 +17,9 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
-use super::super::common::person;
-use super::super::common::requests::Draft;
 use super::super::{PlatformService, ReadContext, Reply, no_randomness, read_store};
+use crate::requests::Draft;
+use crate::requests::person;
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 

@@ -19,15 +19,16 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::borrower::Borrower;
-use super::super::common::journal_stream::{
-    Cursor, Ended, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
-    send_journal_while, stream, verdict_after_read,
-};
-use super::super::common::{requests, responses};
 use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream, shutting_down};
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;
 use super::watch_restrictions::{Cursors, as_restriction, send_restrictions};
+use crate::queries::journal_stream::{
+    Cursor, Ended, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
+    send_journal_while, stream, verdict_after_read,
+};
+use crate::requests;
+use crate::responses;
 
 /// How long the state of customers waits at most for records that others have and the node lacks.
 const CATCH_UP_PATIENCE: Duration = Duration::from_secs(60);

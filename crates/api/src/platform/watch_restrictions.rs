@@ -10,10 +10,10 @@ use interlock_wire::v1;
 use interlock_wire::v1::watch_decisions_response::Kind;
 
 use super::super::ReadContext;
-use super::super::common::journal_stream::{
+use super::watch_decisions::{Filter, Message, page_events, state_end};
+use crate::queries::journal_stream::{
     Ended, Heartbeat, JournalRange, MessageSender, send_journal_pages, send_journal_while,
 };
-use super::watch_decisions::{Filter, Message, page_events, state_end};
 
 /// Whether messages have cursors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

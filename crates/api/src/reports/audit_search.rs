@@ -10,12 +10,12 @@ use interlock_wire::{Violations, time, v1};
 use tonic::Status;
 
 use super::super::borrower::Usage;
-use super::super::common::requests;
 use super::super::review::audit_entry;
 use super::super::review::pages::ANY_PAGE;
 use super::super::{ReadContext, read_store};
 use super::Period;
 use super::scan::ROWS_PER_STEP;
+use crate::requests;
 
 /// The most entries that are read for one page.
 const MAX_SEARCHED: u64 = 200_000;

@@ -13,13 +13,13 @@ use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
-use super::super::common::arrears::ArrearsReader;
-use super::super::common::responses;
 use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream};
 use super::Period;
 use super::audit_search::AuditSearch;
 use super::history::{flag_histories, involving_me};
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
+use crate::queries::arrears::ArrearsReader;
+use crate::responses;
 
 type Part = v1::ExportResponse;
 

@@ -12,7 +12,7 @@ use interlock_rules::timeline::{Disputes, dispute_of};
 use interlock_wire::{timestamp, v1};
 
 use super::super::ReadContext;
-use super::super::common::responses::ended_because;
+use crate::responses::ended_because;
 
 /// When and why a flag was taken back.
 pub(super) type TakenBack = (Time, v1::EndedBecause);

@@ -33,11 +33,11 @@ use interlock_node::storage::lookup_log::RequiredField;
 
 use super::borrower::{Names, Usage};
 use super::casework::Summaries;
-use super::common::journal_stream::{check_retained, floor};
-use super::common::person::{Origin, or_account, origin};
-use super::common::requests;
 use super::write::{AuditEntry, Disclosure};
 use super::{ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::queries::journal_stream::{check_retained, floor};
+use crate::requests;
+use crate::requests::person::{Origin, or_account, origin};
 
 type Parts<M> = ReceiverStream<Result<M, Status>>;
 

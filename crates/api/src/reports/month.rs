@@ -17,13 +17,13 @@ use jiff::tz::TimeZone;
 use tonic::Status;
 
 use super::super::activities::counted_disputes;
-use super::super::common::journal_stream::{check_retained, floor, last_before};
-use super::super::common::responses::measure_number;
 use super::super::{ReadContext, SubjectScan};
 use super::Period;
 use super::history::involving_me;
 use super::losses::PeriodLosses;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
+use crate::queries::journal_stream::{check_retained, floor, last_before};
+use crate::responses::measure_number;
 
 type Part = v1::ReportMonthResponse;
 type Changes = BTreeMap<(Measure, Measure), u64>;

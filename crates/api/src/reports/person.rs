@@ -25,13 +25,13 @@ use tonic::Status;
 
 use super::super::activities::CountedPerson;
 use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
-use super::super::common::journal_stream::floor;
-use super::super::common::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
 use super::history::{flag_histories, member_name};
 use super::losses::{affects_person, lost_period};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
+use crate::queries::journal_stream::floor;
+use crate::responses::{because, measure_number};
 
 type Part = v1::ReportPersonResponse;
 

@@ -15,11 +15,11 @@ use interlock_wire::{Violations, time, timestamp, v1};
 use tonic::Status;
 
 use super::super::casework::Summaries;
-use super::super::common::responses::measure_number;
 use super::super::{ReadContext, SubjectScan, audit_entry, decode_row};
 use super::Period;
 use super::losses::lost_period;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, source_after_loss};
+use crate::responses::measure_number;
 
 type Part = v1::ReportResultsResponse;
 

@@ -13,10 +13,10 @@ use jiff::tz::TimeZone;
 use tokio::time::Instant;
 use tonic::Status;
 
-use super::super::common::journal_stream::{MessageSender, stream};
 use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 use super::Parts;
 use super::history::member_name;
+use crate::queries::journal_stream::{MessageSender, stream};
 
 /// The rows or journal entries that one step reads.
 pub(super) const ROWS_PER_STEP: usize = 512;

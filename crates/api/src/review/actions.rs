@@ -10,9 +10,10 @@ use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Timing};
-use super::super::common::{person, requests};
 use super::super::write::Submission;
 use super::super::{ReadContext, Reply, ReviewService, WriteContext, read_store};
+use crate::requests;
+use crate::requests::person;
 
 /// The fields that the request of every manual action has.
 pub(crate) struct Common<'a> {

@@ -16,7 +16,7 @@ use interlock_store::Store;
 use interlock_wire::v1;
 
 use crate::ReadContext;
-use crate::common::disputes::{listed_dispute, seconds_left};
+use crate::queries::disputes::{listed_dispute, seconds_left};
 
 /// How long evaluations are kept. Time alone can make a dispute moot, when its flags expire.
 const KEPT_FOR: Span = Span::from_secs(3_600);

@@ -6,9 +6,9 @@ use interlock_record::{Measure, SubjectTag, hex, unhex};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::common::requests::{PageSize, page_limit};
-use super::super::common::responses;
 use super::super::decode_row;
+use crate::requests::{PageSize, page_limit};
+use crate::responses;
 
 /// A page of the queue: each item comes with its flags.
 pub(super) const QUEUE_PAGE: PageSize = (50, 100);

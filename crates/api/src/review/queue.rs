@@ -13,9 +13,10 @@ use tonic::Status;
 
 use super::super::approvals::PendingReviews;
 use super::super::borrower::{Borrower, Timing};
-use super::super::common::{requests, responses};
 use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{QUEUE_PAGE, filtered_page, page, weightiest};
+use crate::requests;
+use crate::responses;
 
 impl ReviewService {
     pub(super) async fn queue(

@@ -15,10 +15,10 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use super::{Submit, WriteContext, Writing, not_queued};
-use crate::common::effect::encode_warnings;
-use crate::common::person::Origin;
-use crate::common::responses::act_refused;
 use crate::loans::LoanParts;
+use crate::requests::person::Origin;
+use crate::responses::act_refused;
+use crate::responses::effect::encode_warnings;
 use crate::{ReadContext, read_store};
 
 /// How long the effect of a large write is counted. It may be urgent, and clients wait 10 s.

@@ -19,7 +19,7 @@ use super::super::check::{ApplicantRows, Application, decide_application, read_a
 use super::super::keeping::{FeedFindings, keep_check};
 use super::{CounterSharing, entries};
 use crate::borrower::{Applicant, add_hashed_placeholders, is_counted};
-use crate::common::person::Origin;
+use crate::requests::person::Origin;
 
 impl CounterSharing<'_> {
     /// Answers a check, and stores its result.

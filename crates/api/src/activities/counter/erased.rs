@@ -16,8 +16,8 @@ use tonic::Status;
 use super::super::own::add_loan_identifiers;
 use super::CounterSharing;
 use crate::borrower::Borrower;
-use crate::common::diagnostics::NotCounted;
-use crate::common::requests::Draft;
+use crate::diagnostics::NotCounted;
+use crate::requests::Draft;
 use crate::{ReadContext, read_store};
 
 impl CounterSharing<'_> {

@@ -42,8 +42,8 @@ use super::in_effect;
 use super::own::OwnCase;
 use super::sharing::{ActivityDispute, Sharing};
 use crate::borrower::Borrower;
-use crate::common::person::Origin;
-use crate::common::requests::Draft;
+use crate::requests::Draft;
+use crate::requests::person::Origin;
 use crate::write::Submission;
 use crate::{Reply, WriteContext, no_randomness, read_store};
 

@@ -17,8 +17,8 @@ use tonic::Status;
 
 use crate::activities::feeds::NEEDS_COUNTER;
 use crate::activities::list::STATEMENTS_PER_PAGE;
-use crate::common::person::Origin;
-use crate::common::requests::Draft;
+use crate::requests::Draft;
+use crate::requests::person::Origin;
 use crate::write::AuditedChange;
 use crate::{ReadContext, WriteContext, read_store};
 

@@ -13,7 +13,7 @@ use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
 use crate::borrower::PersonEvidence;
-use crate::common::disputable::flags_on_file;
+use crate::queries::disputable::flags_on_file;
 
 /// A lender's latest report of one loan.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

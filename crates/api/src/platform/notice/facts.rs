@@ -15,9 +15,9 @@ use crate::ReadContext;
 use crate::activities::CountedPerson;
 use crate::approvals::pending_statements;
 use crate::borrower::{Borrower, PersonEvidence};
-use crate::common::diagnostics::PartialFailure;
-use crate::common::disputes::ground_number;
+use crate::diagnostics::PartialFailure;
 use crate::platform::borrower_part::with_disputed_flag;
+use crate::queries::disputes::ground_number;
 
 impl ReadContext {
     /// What the borrower may be told at `at`.

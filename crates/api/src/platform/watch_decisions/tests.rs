@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use super::super::super::tests::StoppedNode;
 use super::*;
 use crate::ReadState;
-use crate::common::journal_stream::send_journal_pages;
+use crate::queries::journal_stream::send_journal_pages;
 
 /// The read context of a node that has decided about so many subjects.
 fn context(directory: &Path, subjects: usize) -> ReadContext {

@@ -1,5 +1,5 @@
 //! Scans this member's loans for those at risk, and logs their borrowers before it sends them.
-//! `common/exposure` says which loans are at risk.
+//! `queries/exposure` says which loans are at risk.
 
 mod totals;
 
@@ -15,8 +15,8 @@ use tonic::Status;
 
 use self::totals::{DistinctTags, Totals};
 use super::scan::{ROWS_PER_STEP, Scanner};
-use crate::common::exposure::{ExposureFilter, ExposureReader, LoanAtRisk};
-use crate::common::requests;
+use crate::queries::exposure::{ExposureFilter, ExposureReader, LoanAtRisk};
+use crate::requests;
 use crate::{ArrearsMonitor, ReadContext, SubjectScan, decode_row, read_for_stream};
 
 /// The scan pauses while this many look-ups wait for their log, so that it leaves room for checks.

@@ -6,7 +6,7 @@ use interlock_node::config::Amount;
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
-use crate::common::responses::measure_number;
+use crate::responses::measure_number;
 
 /// Up to this number, borrowers are counted exactly.
 const MAX_EXACT: usize = 100_000;

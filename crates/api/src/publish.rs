@@ -15,10 +15,10 @@ use prost::Message;
 use tonic::{Response, Status};
 
 use super::diagnostics::InvalidItem;
-use super::outcomes::draft_outcomes;
-use super::person::Origin;
 use super::requests::Draft;
 use super::{requests, responses};
+use crate::requests::person::Origin;
+use crate::responses::outcomes::draft_outcomes;
 use crate::write::Submission;
 use crate::{ReadContext, Reply, WriteContext, random_seed, shutting_down};
 

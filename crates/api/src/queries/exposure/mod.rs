@@ -18,9 +18,9 @@ use interlock_rules::timeline::EvaluationContext;
 use interlock_wire::{timestamp, v1};
 
 use self::elsewhere::Elsewhere;
-use super::responses::{OwnView, measure_number};
 use crate::ReadContext;
 use crate::borrower::{Borrower, PersonEvidence, TagDecision, Timing, name_borrower};
+use crate::responses::{OwnView, measure_number};
 
 /// Selects among the loans at risk.
 #[derive(Debug, Clone, Copy, Default)]

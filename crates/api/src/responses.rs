@@ -1,5 +1,8 @@
 //! Converts rows, decisions and errors of the engine to responses of the API.
 
+pub(crate) mod effect;
+pub(crate) mod outcomes;
+
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 use std::time::Duration;
 

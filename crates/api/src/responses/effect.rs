@@ -7,7 +7,7 @@ use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, Diagnostic, DiagnosticCode as Code};
 use prost::Message as _;
 
-use super::diagnostics::{NotAchieved, NotCounted};
+use crate::diagnostics::{NotAchieved, NotCounted};
 use crate::{ReadContext, customers, loans};
 
 impl ReadContext {

@@ -1,9 +1,10 @@
-//! Converts requests of the API to statements: checks every field, and replaces raw identifiers by
-//! tags.
+//! Converts requests of the API for the engine: checks every field, replaces raw identifiers by tags, and
+//! reads who asks.
 
 mod fields;
 mod flags;
 mod idempotency;
+pub(crate) mod person;
 mod statements;
 
 use interlock_engine::local::IdentifierTags;

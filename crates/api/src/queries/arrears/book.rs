@@ -11,7 +11,7 @@ use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
-use crate::common::exposure::{ExposureFilter, ExposureReader};
+use crate::queries::exposure::{ExposureFilter, ExposureReader};
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
 

@@ -15,7 +15,7 @@ use nix::unistd::User;
 use tonic::metadata::BinaryMetadataValue;
 use tonic::{Request, Status};
 
-use super::diagnostics::InvalidPerson;
+use crate::diagnostics::InvalidPerson;
 use crate::write::AuditEntry;
 
 /// The method of a call, and where the call came from.

@@ -11,10 +11,10 @@ use interlock_rules::charter::Charters;
 use interlock_wire::{Diagnose as _, timestamp, v1};
 use tonic::Status;
 
-use super::cached::{Cached, Source, cache_miss};
-use super::diagnostics::{NotAchieved, NotCounted};
-use super::requests::Draft;
-use super::responses;
+use super::measure_number;
+use crate::diagnostics::{NotAchieved, NotCounted};
+use crate::read::cached::{Cached, Source, cache_miss};
+use crate::requests::Draft;
 use crate::{ReadContext, decode_row};
 
 /// What became of each statement of a write.
@@ -208,8 +208,8 @@ fn outcome_of(
     let mut told = v1::StatementOutcome {
         effect: effect.into(),
         diagnostics: why.iter().map(NotCounted::diagnostic).collect(),
-        before: responses::measure_number(before),
-        after: responses::measure_number(after),
+        before: measure_number(before),
+        after: measure_number(after),
         in_force_at: in_force_at.map(timestamp),
         ..Default::default()
     };
@@ -233,7 +233,7 @@ fn outcome_of(
         } else {
             supported(flag, charters, published.time)
         };
-        told.supports = responses::measure_number(supports);
+        told.supports = measure_number(supports);
         if is_over && outcome == StatementOutcome::InEffect {
             told.effect = v1::StatementEffect::Inert.into();
         }

@@ -20,9 +20,9 @@ use interlock_rules::timeline::{
 use interlock_wire::{Diagnose, Violations, timestamp, v1};
 use tonic::{Response, Status};
 
-use super::diagnostics::{DisputeWarning, SubjectError};
 use crate::activities::describe_entry;
 use crate::borrower::{Borrower, PersonEvidence};
+use crate::diagnostics::{DisputeWarning, SubjectError};
 use crate::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;

@@ -24,7 +24,7 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::cached::{Cached, Source};
+use crate::read::cached::{Cached, Source};
 use crate::{
     ReadContext, STREAMS, decode_row, read_for_stream, read_store_in, shutting_down, turn,
 };

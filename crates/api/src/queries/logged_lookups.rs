@@ -13,8 +13,8 @@ use tonic::Status;
 
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::MergedLookups;
-use super::requests;
 use crate::borrower::{Applicant, Names, Resolver};
+use crate::requests;
 use crate::{ReadContext, read_for_stream};
 
 /// The longest text that says what a look-up is for, in bytes.

@@ -69,7 +69,7 @@ pub(crate) fn dispute(
 ) -> Validated<(Statement, Option<Borrower>)> {
     let mut violations = Violations::default();
     resolver.check_key(&request.idempotency_key, &mut violations);
-    let ground = super::super::disputes::ground(request.ground, &mut violations);
+    let ground = crate::queries::disputes::ground(request.ground, &mut violations);
     let flag = statement_id("flag", &request.flag, &mut violations);
     let borrower = request
         .borrower

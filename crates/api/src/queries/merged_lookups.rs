@@ -18,7 +18,7 @@ use tonic::Status;
 use tonic::transport::Channel;
 
 use super::journal_stream::{MessageSender, stream};
-use super::responses;
+use crate::responses;
 use crate::{ReadContext, read_for_stream};
 
 /// Operators' log filters may name this target.

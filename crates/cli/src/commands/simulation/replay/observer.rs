@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::time;
 use interlock_client::{Client, Follower, Start, decisions_from};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -14,7 +15,6 @@ use tokio::time::Instant;
 
 use crate::client::{next_message, next_or_outage};
 use crate::term::wire;
-use crate::view;
 
 /// From this measure on it is a lock.
 pub(super) const LOCKED: Measure = Measure::Lock;
@@ -169,8 +169,8 @@ fn lock_of(event: DecisionEvent) -> Option<(LockKey, i64)> {
         && event.scope() == v1::Scope::Consortium
         && event.to >= wire(LOCKED)
         && event.to > event.from;
-    let at = view::time(event.at)?;
-    let recorded_at = view::time(event.recorded_at)?;
+    let at = time(event.at)?;
+    let recorded_at = time(event.recorded_at)?;
     puts_in_force.then(|| ((event.subject, at.0.micros()), recorded_at.0.micros()))
 }
 

@@ -54,6 +54,9 @@ mod tests {
 
     use super::*;
 
+    const REQUIRED: &str = "charter = 'c'\nmember = 'acme'\nfeed_key = 'keys/f'\npepper = 'p'\ndata = 'state/d'\n\
+        country = 'CN'\ntime_zone = 'UTC'\n";
+
     /// What Go live of 0.6.0 has in these tables.
     const GO_LIVE: &str = "\
         api = { tokens = 'tokens.toml', restrict_lender_names = true, strict_input = true }
@@ -64,7 +67,10 @@ mod tests {
         lookups = { log = 'lookups', keep = '1100d', require = ['purpose', 'consent'] }";
 
     fn digest_of(keys: &str, country: &str) -> String {
-        let mut config = Config::with_keys(keys).expect("valid");
+        let directory = tempfile::tempdir().expect("a directory");
+        let file = directory.path().join("node.toml");
+        std::fs::write(&file, format!("{REQUIRED}{keys}")).expect("it is written");
+        let mut config = Config::load_file(&file).expect("valid");
         config.country = country.parse().expect("a country");
         let settings = LocalSettings {
             brake: config.brake.settings().expect("valid"),

@@ -12,7 +12,6 @@ mod commands;
 
 mod consent;
 mod event_file;
-mod founding;
 mod gain;
 mod import;
 mod passphrase;

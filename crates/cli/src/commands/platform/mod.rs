@@ -9,8 +9,6 @@ mod dev;
 mod dispute;
 mod flag;
 mod loan;
-mod local_counter;
-mod local_runtime;
 mod lookup;
 mod watch;
 

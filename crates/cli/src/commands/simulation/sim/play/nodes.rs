@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use super::founding::Member;
 use super::journal::{Journal, begin, read};
 use crate::client::connect;
-use crate::founding::program;
+use interlock_sandbox::founding::program;
 
 /// How long nodes may take until all reach each other and sign.
 const START_LIMIT: Duration = Duration::from_secs(60);

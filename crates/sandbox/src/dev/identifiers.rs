@@ -7,19 +7,23 @@ use serde::Serialize;
 
 /// An outcome, and the identifiers that bring it.
 #[derive(Debug, Clone, Copy, Serialize)]
-pub(super) struct Identifiers {
+pub struct Identifiers {
+    /// A device id, which also names the outcome.
     pub device: &'static str,
+    /// An identity number of the nodes' country.
     pub id_number: &'static str,
+    /// A phone number.
     pub phone: &'static str,
+    /// A passport number, for some outcomes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passport: Option<&'static str>,
     /// What happens, for people.
     pub outcome: &'static str,
     /// The measure of the first look-up.
     #[serde(skip)]
-    pub measure: Measure,
+    pub(super) measure: Measure,
     #[serde(skip)]
-    pub cause: Cause,
+    pub(super) cause: Cause,
 }
 
 /// What brings an outcome.

@@ -6,9 +6,9 @@ use anyhow::Context as _;
 use interlock_i18n::{Language, msg};
 use serde::Deserialize;
 
+use super::Print;
 use super::consortium::{LENDERS, Members};
 use crate::founding::interlock;
-use crate::output::Output;
 
 /// What `interlock events replay -o json` says.
 #[derive(Debug, Deserialize)]
@@ -29,11 +29,13 @@ pub(super) async fn play(
     members: &Members,
     (borrowers, seed): (u32, u64),
     language: Language,
-    output: &mut Output,
+    print: &mut Print<'_>,
 ) -> anyhow::Result<()> {
-    output.line(format!("\n{}", msg!(demo_replay, borrowers).text(language)))?;
-    output.line(msg!(demo_replay_pace).text(language))?;
-    output.flush()?;
+    print(&format!(
+        "\n{}",
+        msg!(demo_replay, borrowers).text(language)
+    ))?;
+    print(&msg!(demo_replay_pace).text(language))?;
 
     let path = |name: &str| members.path(name).display().to_string();
     let events = path("events.csv");
@@ -86,5 +88,5 @@ pub(super) async fn play(
     } else {
         msg!(demo_replay_disagreed, reports)
     };
-    Ok(output.line(result.text(language))?)
+    Ok(print(&result.text(language))?)
 }

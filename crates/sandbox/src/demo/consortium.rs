@@ -14,9 +14,9 @@ use interlock_wire::v1;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
-use crate::commands::platform::local_counter::LocalCounter;
-use crate::founding::nodes::Nodes;
+use crate::counter::LocalCounter;
 use crate::founding::{configure, found};
+use crate::nodes::Nodes;
 use interlock_admin::samples;
 
 /// The lenders.

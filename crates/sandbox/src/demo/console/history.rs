@@ -15,7 +15,7 @@ use tokio::task::JoinSet;
 use super::cohorts::{Event, Party, RING_DEVICE};
 use super::people::{self, Person};
 use super::staff::Staff;
-use crate::commands::platform::demo::consortium::{LENDERS, Members, REFERENCE, TIME_ZONE};
+use crate::demo::consortium::{LENDERS, Members, REFERENCE, TIME_ZONE};
 
 /// When the consortium starts, in days ago: before every step of every cohort.
 const FIRST_DAY: u16 = 128;

@@ -10,10 +10,10 @@ use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1::{self, LoanResult, LoanStatus};
 use tokio::time::{sleep, timeout};
 
+use super::Print;
 use super::consortium::{LENDERS, Members, REFERENCE};
 use super::story::{INDENT, event_column, measure_column};
-use crate::output::Output;
-use crate::term::wire;
+use interlock_client::term::wire;
 
 /// A valid identity number that nobody can have: there is no region 999999.
 const CUSTOMER: &str = "999999199001010024";
@@ -29,14 +29,16 @@ const POLL: Duration = Duration::from_millis(20);
 pub(super) async fn tell(
     members: &Members,
     language: Language,
-    output: &mut Output,
+    print: &mut Print<'_>,
 ) -> anyhow::Result<()> {
-    output.line(format!("\n{}\n", msg!(demo_stacking).text(language)))?;
+    print(&format!("\n{}\n", msg!(demo_stacking).text(language)))?;
     let mut print = |event: Message, measure: Measure, scope: Message| -> anyhow::Result<()> {
         let event = event_column(&event, language);
         let measure = measure_column(measure, language);
-        output.line(format!("{INDENT}{event}{measure}{}", scope.text(language)))?;
-        Ok(output.flush()?)
+        Ok(print(&format!(
+            "{INDENT}{event}{measure}{}",
+            scope.text(language)
+        ))?)
     };
     let lenders = &members.clients[..LOAN_AGES_DAYS.len()];
     let granted = LOAN_AGES_DAYS.map(|days| now().minus(Span::from_days(days)));

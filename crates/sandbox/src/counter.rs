@@ -17,7 +17,7 @@ const DAILY_BUDGET: u64 = 1_000_000_000;
 const KEY_FILE: &str = "counter.key";
 
 /// A running counter. Dropping it stops it and discards its entries.
-pub(super) struct LocalCounter {
+pub(crate) struct LocalCounter {
     _running: Counter,
     /// The `[counter]` table, to put at the end of each member's `node.toml`.
     pub settings: String,
@@ -28,7 +28,7 @@ impl LocalCounter {
     ///
     /// # Errors
     /// When the key cannot be written.
-    pub(super) fn create_key(directory: &Path, from: Time) -> anyhow::Result<CounterTerms> {
+    pub(crate) fn create_key(directory: &Path, from: Time) -> anyhow::Result<CounterTerms> {
         let key = new_secret()?;
         write_secret(&directory.join(KEY_FILE), &key)?;
         Ok(CounterTerms {
@@ -42,7 +42,7 @@ impl LocalCounter {
     ///
     /// # Errors
     /// When the charter or a key cannot be read, or no loopback port is free.
-    pub(super) async fn start(directory: &Path, clock: Clock) -> anyhow::Result<Self> {
+    pub(crate) async fn start(directory: &Path, clock: Clock) -> anyhow::Result<Self> {
         let signing_key = directory.join("counter-signing.key");
         let is_restart = signing_key.exists();
         if !is_restart {

@@ -11,7 +11,7 @@ use interlock_record::{Country, Pepper, SubjectTag, normalise_in, tag};
 
 use super::home::{Home, OWN_MEMBER};
 use super::identifiers::{Cause, Identifiers};
-use crate::founding::nodes::Nodes;
+use crate::nodes::Nodes;
 
 /// How long a call may take while all nodes start at once.
 const CALL_LIMIT: Duration = Duration::from_secs(60);

@@ -8,7 +8,7 @@ use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 
 use super::cohorts::{COHORTS, CheckedLoan, Cohort, Omission, Party};
-use crate::commands::platform::demo::consortium::{LENDERS, REFERENCE};
+use crate::demo::consortium::{LENDERS, REFERENCE};
 
 /// A customer of the first lender.
 pub(super) struct Person {

@@ -9,11 +9,11 @@ use serde::Serialize;
 use super::lender_name;
 use super::people::Person;
 use super::staff::{Account, Staff};
-use crate::commands::platform::demo::consortium::LENDERS;
+use crate::demo::consortium::LENDERS;
 
 /// Sign-in links, and things to search for.
 #[derive(Debug, Serialize)]
-pub(super) struct Report {
+pub struct Report {
     sign_in: Vec<SignIn>,
     examples: Vec<Example>,
     #[serde(skip)]

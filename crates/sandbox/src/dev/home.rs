@@ -19,8 +19,8 @@ use tempfile::TempDir;
 use tokio::net::TcpSocket;
 use toml_edit::DocumentMut;
 
-use super::super::local_counter::LocalCounter;
 use super::identifiers::{Cause, Identifiers};
+use crate::counter::LocalCounter;
 use crate::founding::{configure, found};
 
 /// The member whose node the developer calls.

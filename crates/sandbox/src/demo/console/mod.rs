@@ -21,11 +21,10 @@ use interlock_record::Time;
 use interlock_wire::v1;
 
 use self::history::History;
-use self::report::Report;
+pub use self::report::Report;
 use self::staff::Staff;
 use super::consortium::{Consortium, LENDERS, Members, PerLender};
-use crate::founding::console;
-use crate::output::Output;
+use crate::console;
 
 /// Each lender's own changes to the policy, so that it has a review queue while locks remain automatic.
 const OVERLAY: &str = r#"
@@ -40,17 +39,26 @@ const NEVER: &str = "36500d";
 /// How often the counter's clock is moved, once the past has been played.
 const COUNTER_TICK: Duration = Duration::from_millis(100);
 
+/// How far the consoles are.
+#[derive(Debug, Clone, Copy)]
+pub enum Progress<'a> {
+    /// The past is about to be played.
+    Preparing,
+    /// People can sign in.
+    Ready(&'a Report),
+}
+
+/// Shows the progress.
+pub type Announce<'a> = dyn FnMut(Progress<'_>) -> anyhow::Result<()> + 'a;
+
 /// Runs until `stop` completes.
 pub(super) async fn run(
     language: Language,
     seed: u64,
     mut stop: impl Future<Output = ()> + Unpin,
-    output: &mut Output,
+    announce: &mut Announce<'_>,
 ) -> anyhow::Result<()> {
-    if !output.is_json() {
-        output.line(msg!(demo_console_preparing).text(language))?;
-        output.flush()?;
-    }
+    announce(Progress::Preparing)?;
 
     let mut history = History::new(language, seed, now())?;
     let consortium = Consortium::found(&terms(language), history.start())?;
@@ -73,7 +81,7 @@ pub(super) async fn run(
     let present = async |members: &Members| {
         history.play_today(members, &staff).await?;
         back_up(members).await?;
-        serve(members, &staff, &history, language, output).await
+        serve(members, &staff, &history, language, announce).await
     };
     let settings = settings(&counter.settings);
     tokio::select! {
@@ -104,12 +112,12 @@ async fn serve(
     staff: &Staff,
     history: &History,
     language: Language,
-    output: &mut Output,
+    announce: &mut Announce<'_>,
 ) -> anyhow::Result<Infallible> {
     let bind = async |lender| console::bind(&members.address(lender), Some(language)).await;
     let consoles = [bind(LENDERS[0]).await?, bind(LENDERS[1]).await?];
-    output.result(&Report::new(staff, &consoles, history.people(), language))?;
-    output.flush()?;
+    let report = Report::new(staff, &consoles, history.people(), language);
+    announce(Progress::Ready(&report))?;
     let [first, second] = consoles;
     tokio::select! {
         error = console::serve(first) => Err(error),

@@ -9,7 +9,7 @@ use interlock_wire::v1::{self, Measure, Reason, Severity, WithdrawCause};
 use tokio::time::sleep;
 
 use super::people::Person;
-use crate::commands::platform::demo::consortium::{Members, REFERENCE};
+use crate::demo::consortium::{Members, REFERENCE};
 
 /// The time between two steps. A cascade takes five such pauses.
 const PAUSE: Duration = Duration::from_secs(4);

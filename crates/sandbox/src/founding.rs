@@ -1,8 +1,5 @@
 //! Founds a consortium on this machine, with addresses on loopback, and starts further copies of the program.
 
-pub(crate) mod console;
-pub(crate) mod nodes;
-
 use std::fs::DirBuilder;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::os::unix::fs::DirBuilderExt as _;
@@ -20,7 +17,7 @@ use tokio::process::Command;
 ///
 /// # Errors
 /// When a file exists or cannot be written, or the charter is refused.
-pub(crate) fn found(
+pub fn found(
     directory: &Path,
     first: FirstCharter,
     policy: &str,
@@ -36,7 +33,7 @@ pub(crate) fn found(
 ///
 /// # Errors
 /// As [`found`].
-pub(crate) fn found_at(
+pub fn found_at(
     addresses: impl Iterator<Item = SocketAddr>,
     directory: &Path,
     mut first: FirstCharter,
@@ -73,7 +70,7 @@ pub(crate) fn found_at(
 ///
 /// # Errors
 /// When it cannot be written.
-pub(crate) fn configure(
+pub fn configure(
     directory: &Path,
     member: &str,
     country: Country,
@@ -113,7 +110,7 @@ pub(crate) async fn interlock(words: &[&str]) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// When the system does not say where it is.
-pub(crate) fn program() -> anyhow::Result<Command> {
+pub fn program() -> anyhow::Result<Command> {
     let path = std::env::current_exe().context("cannot tell where this program is")?;
     let mut command = Command::new(path);
     // They configure this machine's real node, whose data a simulation must not open.

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
-use interlock_admin::times::time;
 use interlock_client::identifier;
+use interlock_client::view::time;
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdType, Measure, Reason, StatementId, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
@@ -14,10 +14,9 @@ use tokio::time::{Instant, timeout};
 use tonic::Streaming;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::Print;
 use super::consortium::{LENDERS, Members, REFERENCE};
-use crate::output::Output;
-use crate::table::padded;
-use crate::term::wire;
+use interlock_client::term::wire;
 
 /// A valid identity number that nobody can have: there is no region 999999.
 const PERSON: &str = "999999199001010016";
@@ -36,7 +35,7 @@ pub(super) struct Story<'a> {
     /// What each node says of its decisions.
     watches: Vec<Streaming<v1::WatchDecisionsResponse>>,
     language: Language,
-    output: &'a mut Output,
+    print: &'a mut Print<'a>,
     since: Instant,
 }
 
@@ -49,7 +48,7 @@ impl<'a> Story<'a> {
     pub(super) async fn begin(
         members: &'a Members,
         language: Language,
-        output: &'a mut Output,
+        print: &'a mut Print<'a>,
     ) -> anyhow::Result<Self> {
         let mut watches = Vec::new();
         for client in &members.clients {
@@ -67,7 +66,7 @@ impl<'a> Story<'a> {
             members,
             watches,
             language,
-            output,
+            print,
             since: Instant::now(),
         })
     }
@@ -221,8 +220,7 @@ impl<'a> Story<'a> {
     }
 
     fn line(&mut self, text: &str) -> anyhow::Result<()> {
-        self.output.line(text)?;
-        Ok(self.output.flush()?)
+        Ok((self.print)(text)?)
     }
 }
 
@@ -238,6 +236,11 @@ pub(super) fn measure_column(measure: Measure, language: Language) -> String {
     padded(&name(measure), widest + 1)
 }
 
+/// The text, followed by spaces up to `width` terminal columns.
+fn padded(text: &str, width: usize) -> String {
+    text.to_owned() + &" ".repeat(width.saturating_sub(text.width()))
+}
+
 /// Milliseconds from `at` to the latest of `times`.
 fn latest_after(times: &[Time], at: Time) -> String {
     let latest = times.iter().max().copied().unwrap_or(at);
@@ -249,5 +252,5 @@ fn milliseconds(micros: i64) -> String {
 }
 
 fn instant(at: Option<Timestamp>) -> anyhow::Result<Time> {
-    Ok(time(at).context(NO_TIME)?.0)
+    time(at).context(NO_TIME)
 }

@@ -3,7 +3,7 @@
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1::{self, Role};
 
-use crate::commands::platform::demo::consortium::Members;
+use crate::demo::consortium::Members;
 
 const ALL_STAFF_ROLES: &[Role] = &[
     Role::Lookup,

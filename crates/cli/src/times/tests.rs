@@ -1,5 +1,4 @@
 use interlock_admin::times::in_zone;
-use interlock_record::Span;
 use proptest::prelude::*;
 
 use super::*;

@@ -14,6 +14,7 @@ pub mod wording;
 pub mod clock;
 pub mod connection;
 pub mod file;
+pub mod follow;
 pub mod public_key;
 pub mod refusal;
 pub mod secret;

@@ -4,7 +4,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use interlock_client::term::Vocabulary;
 use interlock_record::{FeedId, FeedNumber};
 
-pub(crate) use interlock_client::term::{from_wire, wire};
+pub(crate) use interlock_client::term::wire;
 
 /// Parses a term, in capitals or not, and lets `--help` list them all.
 pub(crate) fn term<T: Vocabulary>() -> impl TypedValueParser<Value = T> {

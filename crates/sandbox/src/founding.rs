@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use interlock_admin::charter::FirstCharter;
 use interlock_admin::secret::{new_secret, write_public, write_secret};
 use interlock_record::{Country, SigningKey};
@@ -17,7 +17,7 @@ use tokio::process::Command;
 ///
 /// # Errors
 /// When a file exists or cannot be written, or the charter is refused.
-pub fn found(
+pub(crate) fn found(
     directory: &Path,
     first: FirstCharter,
     policy: &str,
@@ -33,7 +33,7 @@ pub fn found(
 ///
 /// # Errors
 /// As [`found`].
-pub fn found_at(
+pub(crate) fn found_at(
     addresses: impl Iterator<Item = SocketAddr>,
     directory: &Path,
     mut first: FirstCharter,
@@ -70,7 +70,7 @@ pub fn found_at(
 ///
 /// # Errors
 /// When it cannot be written.
-pub fn configure(
+pub(crate) fn configure(
     directory: &Path,
     member: &str,
     country: Country,
@@ -86,31 +86,11 @@ pub fn configure(
     std::fs::write(&path, config).with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// Runs this very program to its good end; gives what it printed.
-///
-/// # Errors
-/// When it ends badly; says what it said.
-pub(crate) async fn interlock(words: &[&str]) -> anyhow::Result<String> {
-    let ended = program()?
-        .args(words)
-        .output()
-        .await
-        .context("cannot start another copy of the program")?;
-    let said = String::from_utf8_lossy(&ended.stderr);
-    ensure!(
-        ended.status.success(),
-        "interlock {}: {}",
-        words[0],
-        said.trim()
-    );
-    Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
-}
-
 /// This very program, about to be started.
 ///
 /// # Errors
 /// When the system does not say where it is.
-pub fn program() -> anyhow::Result<Command> {
+pub(crate) fn program() -> anyhow::Result<Command> {
     let path = std::env::current_exe().context("cannot tell where this program is")?;
     let mut command = Command::new(path);
     // They configure this machine's real node, whose data a simulation must not open.

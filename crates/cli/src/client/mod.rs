@@ -22,7 +22,7 @@ use interlock_record::Span;
 
 pub(crate) use act::{ActArgs, ActFields};
 pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
-pub(crate) use connect::{connect, next_message, next_or_outage};
+pub(crate) use connect::connect;
 pub(crate) use each::{Sent, send_each};
 pub(crate) use list::{ListArgs, Origin};
 pub(crate) use own_flag::own_flag;

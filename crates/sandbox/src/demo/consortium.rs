@@ -152,12 +152,7 @@ impl Members {
     pub(super) fn address(&self, member: &str) -> String {
         format!(
             "unix:{}",
-            self.path(member).join("interlock.sock").display()
+            self.directory.join(member).join("interlock.sock").display()
         )
-    }
-
-    /// A file that goes with the demo.
-    pub(super) fn path(&self, name: &str) -> PathBuf {
-        self.directory.join(name)
     }
 }

@@ -1,28 +1,23 @@
 //! Replays six months of synthetic borrowers, to show that the nodes agree.
 
-use std::fmt::Write as _;
+use std::time::Duration;
 
-use anyhow::Context as _;
 use interlock_i18n::{Language, msg};
-use serde::Deserialize;
+use interlock_record::{Country, IdType, WithdrawCause};
+use interlock_sim::events::{self, Events, Purpose, Reading, to_csv};
+use interlock_sim::plain::SAID;
+use interlock_sim::population::{self, Population};
+use interlock_tables::Zone;
 
 use super::Print;
 use super::consortium::{LENDERS, Members};
-use crate::founding::interlock;
+use crate::replay::{ObservedAt, Replay, Report, Speed};
 
-/// What `interlock events replay -o json` says.
-#[derive(Debug, Deserialize)]
-struct Replayed {
-    events: u64,
-    sending_ms: u64,
-    locks: Locks,
-    alike: bool,
-}
-
-#[derive(Debug, Deserialize)]
-struct Locks {
-    count: u64,
-}
+/// The name of the generated events in errors.
+const FILE: &str = "events.csv";
+/// When the events begin. Only their order matters, because they are sent as current.
+const START: &str = "2026-01-01T00:00:00Z";
+const SETTLE_LIMIT: Duration = Duration::from_secs(120);
 
 /// Generates the borrowers' events from the seed, replays them, and prints the result.
 pub(super) async fn play(
@@ -37,48 +32,25 @@ pub(super) async fn play(
     ))?;
     print(&msg!(demo_replay_pace).text(language))?;
 
-    let path = |name: &str| members.path(name).display().to_string();
-    let events = path("events.csv");
-    let map = path("nodes.toml");
-
-    let borrowers = borrowers.to_string();
-    let seed = seed.to_string();
-    let lenders = LENDERS.map(|lender| format!("--lender={lender}"));
-    let mut words = vec![
-        "events",
-        "generate",
-        "--seed",
-        &seed,
-        "--borrowers",
-        &borrowers,
-    ];
-    words.extend(lenders.iter().map(String::as_str));
-    std::fs::write(&events, interlock(&words).await?)?;
-
-    let mut nodes = String::new();
-    for lender in LENDERS {
-        let _ = writeln!(nodes, "\"{lender}\" = \"{}\"", members.address(lender));
-    }
-    std::fs::write(&map, nodes)?;
-
-    let words = [
-        "events",
-        "replay",
-        &events,
-        "--id-type",
-        "ID_NUMBER",
-        "--map",
-        &map,
-        "-o",
-        "json",
-    ];
-    let replayed = interlock(&words).await?;
-    let Replayed {
+    let lenders = LENDERS.map(str::to_owned).into_iter();
+    let replay = Replay {
+        file: FILE.to_owned(),
+        nodes: lenders.zip(members.clients.iter().cloned()).collect(),
+        id_type: IdType::IdNumber,
+        observed_at: ObservedAt::Now,
+        cause: WithdrawCause::Error,
+        speed: Speed::Max,
+        settle_limit: SETTLE_LIMIT,
+        say: |_| {},
+    };
+    let events = generate(borrowers, seed)?;
+    let Report {
         events,
         sending_ms,
         locks,
         alike,
-    } = serde_json::from_str(&replayed).context("cannot parse the replay's result")?;
+        ..
+    } = replay.run(events, Box::new(|_| {})).await?;
 
     let seconds = sending_ms.div_ceil(1_000).max(1);
     let reports = msg!(demo_reports, count = events);
@@ -89,4 +61,25 @@ pub(super) async fn play(
         msg!(demo_replay_disagreed, reports)
     };
     Ok(print(&result.text(language))?)
+}
+
+/// The events that `interlock events generate` gives for the demo's lenders.
+fn generate(borrowers: u32, seed: u64) -> anyhow::Result<Events> {
+    let lenders = LENDERS.map(str::to_owned);
+    let table = to_csv(population::events(&Population {
+        seed,
+        borrowers,
+        lenders: lenders.to_vec(),
+        start: START.parse()?,
+    }));
+    let reading = Reading {
+        said: SAID,
+        zone: &Zone::UTC,
+        purpose: Purpose::Sending {
+            id_type: Some(IdType::IdNumber),
+            issuers: &lenders.into(),
+            countries: &[Country::CHINA],
+        },
+    };
+    Ok(events::read(FILE, table.into_bytes(), &reading)?.events)
 }

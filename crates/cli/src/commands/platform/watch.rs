@@ -4,6 +4,7 @@ use std::io;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::follow::next_message;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, short};
 use interlock_client::view::{CustomerDecisionView, EventView, Scope, SubjectView, Term, Update};
@@ -13,8 +14,9 @@ use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
 use serde::Serialize;
 
-use crate::client::{NodeArgs, SubjectArgs, next_message};
+use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::say;
+use crate::exit::say_as_program;
 use crate::output::Output;
 use crate::screen;
 use crate::term::{term, wire};
@@ -112,7 +114,7 @@ impl Watch {
         let mut reported_loss = None;
         let mut degraded = Vec::new();
         loop {
-            let message = next_message(&mut follower).await?;
+            let message = next_message(&mut follower, say_as_program).await?;
             if let Some(Kind::CaughtUp(end)) = &message.kind
                 && std::mem::replace(&mut outdated, end.outdated_customers) < end.outdated_customers
             {

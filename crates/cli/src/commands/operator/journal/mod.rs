@@ -4,6 +4,7 @@ mod line;
 
 use clap::Args;
 use interlock_admin::exit::Exit;
+use interlock_admin::follow::next_message;
 use interlock_admin::times::LocalTime;
 use interlock_client::Client;
 use interlock_client::view::is_statement_entry;
@@ -11,8 +12,9 @@ use interlock_engine::replica::JournalEvent;
 use interlock_wire::v1;
 use line::Line;
 
-use crate::client::{NodeArgs, next_message};
+use crate::client::NodeArgs;
 use crate::exit::say;
+use crate::exit::say_as_program;
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, TypedTime};
@@ -79,7 +81,7 @@ impl Journal {
         if self.follow {
             let mut follower = node.follow(request).await?;
             loop {
-                self.show(next_message(&mut follower).await?, output)?;
+                self.show(next_message(&mut follower, say_as_program).await?, output)?;
                 output.flush()?;
             }
         }

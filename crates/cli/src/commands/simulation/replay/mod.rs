@@ -1,43 +1,28 @@
 //! `interlock events replay`: a file of events played through running nodes, and what came of it.
 
 mod map;
-mod observer;
-mod player;
 mod report;
-mod settle;
-mod speed;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::wording::counted;
-use interlock_client::{Client, NodeAddress, random_key};
+use interlock_client::{Client, NodeAddress};
 use interlock_import::NodeContext;
-use interlock_record::{Country, IdType, Span, Time, WithdrawCause};
-use interlock_sim::events::{Events, Purpose, Reading};
+use interlock_record::{Country, IdType, Span, WithdrawCause};
+use interlock_sandbox::replay::{self, Progress, Speed};
+use interlock_sim::events::{Purpose, Reading};
 use interlock_tables::Zone;
-use observer::Observer;
-use player::{ObservedAt, Player, RunSettings, Sent};
-use report::Report;
-use settle::Settling;
-use speed::{Pace, Speed};
-use tokio::task::JoinSet;
-use tokio::time::Instant;
 
+use self::report::Text;
 use crate::client::{connect, duration};
 use crate::event_file;
 use crate::exit::say_as_program;
 use crate::output::Output;
 use crate::term::term;
-
-/// The case number, notice, purpose and consent of everything that a replay sends. With a case
-/// number, a later flag can lower an earlier one.
-const REFERENCE: &str = "replay";
 
 /// Replay an event file through running nodes and compare their decisions.
 ///
@@ -88,14 +73,28 @@ pub(crate) struct Replay {
     timeout: Span,
 }
 
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum ObservedAt {
+    /// The time of sending: all events are treated as current.
+    Now,
+    /// The event's own time; flags from years ago will have decayed accordingly.
+    Event,
+}
+
+/// A connected node, with its country and time zone.
+struct Node {
+    client: Client,
+    context: NodeContext,
+}
+
 impl Replay {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let map = map::read(&self.map)?;
         let said = self.said.said();
         let mapped = map.keys().cloned().collect();
         // A file's mistakes are reported even if a node is unavailable.
-        let asked = self.contexts(&map).await;
-        let contexts = asked.as_deref().unwrap_or_default();
+        let asked = self.connect(&map).await;
+        let contexts: Vec<_> = asked.iter().flatten().map(|(_, it)| &it.context).collect();
         let mut countries: Vec<Country> = contexts.iter().map(|it| it.country).collect();
         countries.sort_by_key(|it| it.code());
         countries.dedup();
@@ -123,134 +122,45 @@ impl Replay {
                 say_as_program("a node could not be asked for its country, so China is assumed");
             }
         })?;
-        asked?;
-        let subjects: BTreeSet<String> = events
-            .values()
-            .flatten()
-            .map(|event| event.subject.clone())
-            .collect();
-        let issuers = events.len();
-        let count = events.values().map(Vec::len).sum::<usize>() as u64;
-        let observers = self.observe(&map).await?;
+        let nodes = asked?;
 
-        let started = Instant::now();
-        let sent = self.play(events, &map, &observers, count).await?;
-        let sending = started.elapsed();
-
-        let settling = Settling {
-            observers: &observers,
-            subjects: subjects.iter().map(String::as_str).collect(),
-            id_type: self.id_type(),
-            limit: duration(self.settle_limit),
+        let node_of = |(issuer, address): (&String, &NodeAddress)| {
+            (issuer.clone(), nodes[address].client.clone())
         };
-        let outcome = settling.outcome().await.map_err(|failure| {
-            let flags = counted(sent.flags, "flag");
-            let withdrawals = counted(sent.withdrawals, "withdrawal");
-            let sent = format!("{flags} and {withdrawals} were sent");
-            anyhow::Error::from(failure).context(sent)
-        })?;
-        let locks: Vec<_> = observers.iter().map(Observer::locks).collect();
-        let report = Report {
-            issuers,
-            events: count,
-            subjects: subjects.len(),
-            ..Report::new(sent, sending, &locks, outcome)
-        };
-        output.result(&report)?;
-        Ok(if report.alike { Exit::Done } else { Exit::No })
-    }
-
-    fn id_type(&self) -> IdType {
-        self.id_type.unwrap_or(IdType::Device)
-    }
-
-    /// The country and time zone of each node.
-    async fn contexts(&self, map: &map::NodeMap) -> Result<Vec<NodeContext>, Failure> {
-        let mut contexts = Vec::new();
-        for address in map.values().collect::<BTreeSet<_>>() {
-            let node = connect(address, duration(self.timeout)).await?;
-            contexts.push(NodeContext::of(&node).await?);
-        }
-        Ok(contexts)
-    }
-
-    /// Reaches every node and begins to watch it.
-    async fn observe(&self, map: &map::NodeMap) -> anyhow::Result<Vec<Observer>> {
-        let addresses: BTreeSet<&NodeAddress> = map.values().collect();
-        let mut starts = JoinSet::new();
-        for address in addresses {
-            let address = address.clone();
-            let timeout = duration(self.timeout);
-            starts.spawn(async move { Observer::start(connect(&address, timeout).await?).await });
-        }
-        let observers: Result<Vec<_>, Failure> = starts.join_all().await.into_iter().collect();
-        let mut observers = observers?;
-        observers.sort_by(|one, other| one.member.cmp(&other.member));
-        if let Some(pair) = observers
-            .windows(2)
-            .find(|pair| pair[0].consortium != pair[1].consortium)
-        {
-            let message = format!(
-                "expected nodes of one consortium: those at {} and {} belong to different ones",
-                pair[0].node.address(),
-                pair[1].node.address()
-            );
-            return Err(Failure::bad_input(message).into());
-        }
-        Ok(observers)
-    }
-
-    /// Plays every issuer's events through its node, all at once.
-    async fn play(
-        &self,
-        events: Events,
-        map: &map::NodeMap,
-        observers: &[Observer],
-        count: u64,
-    ) -> anyhow::Result<Sent> {
-        let nodes: BTreeMap<&NodeAddress, &Client> = observers
-            .iter()
-            .map(|observer| (observer.node.address(), &observer.node))
-            .collect();
-        let first = events
-            .values()
-            .filter_map(|events| events.first())
-            .map(|event| event.at)
-            .min();
-        let settings = Arc::new(RunSettings {
+        let replay = replay::Replay {
             file: self.file.display().to_string(),
-            run: random_key()?,
-            id_type: self.id_type(),
-            observed_at: self.observed_at,
+            nodes: map.iter().map(node_of).collect(),
+            id_type: self.id_type.unwrap_or(IdType::Device),
+            observed_at: match self.observed_at {
+                ObservedAt::Now => replay::ObservedAt::Now,
+                ObservedAt::Event => replay::ObservedAt::Event,
+            },
             cause: self.cause,
-            pace: Pace::starting_now(self.speed, first.unwrap_or(Time::MIN)),
-            progress: progress(count),
-        });
+            speed: self.speed,
+            settle_limit: duration(self.settle_limit),
+            say: say_as_program,
+        };
+        let progress = progress(events.values().map(Vec::len).sum::<usize>() as u64);
+        let report = replay.run(events, progress).await?;
 
-        let mut players = JoinSet::new();
-        for (issuer, events) in events {
-            // Reading the file made sure that every issuer has a node.
-            let Some(address) = map.get(&issuer) else {
-                continue;
-            };
-            if let Some(node) = nodes.get(address) {
-                let is_alone = map.values().filter(|other| *other == address).count() == 1;
-                let player = Player::new(Arc::clone(&settings), (*node).clone(), is_alone);
-                players.spawn(player.play(events));
-            }
-        }
+        let exit = if report.alike { Exit::Done } else { Exit::No };
+        output.result(&Text(report))?;
+        Ok(exit)
+    }
 
-        let mut sent = Sent::default();
-        while let Some(done) = players.join_next().await {
-            sent.add(done??);
+    async fn connect(&self, map: &map::NodeMap) -> Result<BTreeMap<NodeAddress, Node>, Failure> {
+        let mut nodes = BTreeMap::new();
+        for address in map.values().collect::<BTreeSet<_>>() {
+            let client = connect(address, duration(self.timeout)).await?;
+            let context = NodeContext::of(&client).await?;
+            nodes.insert(address.clone(), Node { client, context });
         }
-        settings.progress.finish_and_clear();
-        Ok(sent)
+        Ok(nodes)
     }
 }
 
-/// A bar on stderr; hidden where that is no terminal.
-fn progress(events: u64) -> ProgressBar {
+/// A bar on stderr, unless that is no terminal. It clears itself when it is dropped.
+fn progress(events: u64) -> Progress {
     let bar = ProgressBar::new(events);
     let template =
         "{elapsed_precise} {wide_bar} {human_pos}/{human_len} events, {per_sec}, {eta} left";
@@ -258,5 +168,5 @@ fn progress(events: u64) -> ProgressBar {
         bar.set_style(style);
     }
     bar.enable_steady_tick(Duration::from_millis(200));
-    bar
+    Box::new(move |sent| bar.inc(sent))
 }

@@ -1,12 +1,7 @@
 //! `interlock sim play`: a scenario through real node processes, held against the run in virtual time.
 
-mod founding;
-mod journal;
 mod narration;
-mod nodes;
-mod policies;
 mod report;
-mod stage;
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::RangeInclusive;
@@ -14,20 +9,18 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
-use founding::found;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_sandbox::play::Performance;
 use interlock_sim::cascade::scenario::{Follows, Lenders, Setting};
 use interlock_sim::cascade::{Play, Scenario};
-use journal::Journal;
-use narration::Narration;
-use nodes::Nodes;
-use report::Report;
-use stage::{Published, Stage};
 
+use self::narration::Narration;
+use self::report::Text;
 use super::policy::{OWN, Replacement};
-use super::run::progress;
 use super::source::Source;
+use crate::exit::say_as_program;
 use crate::output::Output;
+use crate::screen;
 
 /// The most nodes on one machine.
 const MAX_NODES: u32 = 64;
@@ -85,19 +78,23 @@ impl SimPlay {
         let made = made.context("cannot make a directory for the nodes")?;
         let own = made.as_ref().map(|made| made.path().to_owned());
         let home = self.dir.or(own).unwrap_or_default();
-        let members = found(&scenario, &play, &home, ports)?;
-        let mut nodes = Nodes::start(members).await?;
-        let (said, journals) = match perform(&scenario, &play, &nodes, output).await {
-            Ok(done) => done,
-            Err(error) => return Err(nodes.ended().map_or(error, Into::into)),
+
+        let performance = Performance {
+            scenario: &scenario,
+            play: &play,
+            seed: self.seed,
+            directory: &home,
+            ports,
+            watched: screen::is_for_people().then(|| play.example()).flatten(),
+            say: say_as_program,
         };
-        let report = Report::new(&scenario, self.seed, &play, &said, &journals);
-        output.result(&report)?;
-        Ok(if report.is_alike() {
-            Exit::Done
-        } else {
-            Exit::No
-        })
+        let mut narration = Narration::new(&performance, output);
+        let report = performance.run(&mut |event| narration.show(event)).await?;
+        narration.end()?;
+
+        let is_alike = report.is_alike();
+        output.result(&Text(report))?;
+        Ok(if is_alike { Exit::Done } else { Exit::No })
     }
 
     fn ports(&self, nodes: u32) -> Result<Option<RangeInclusive<u16>>, Failure> {
@@ -154,37 +151,6 @@ impl SimPlay {
         }
         Ok(scenario)
     }
-}
-
-/// Says everything, and reads what the nodes have written down.
-async fn perform(
-    scenario: &Scenario,
-    play: &Play,
-    nodes: &Nodes,
-    output: &mut Output,
-) -> anyhow::Result<(Published, Vec<Journal>)> {
-    let bar = progress(play.lines.len() as u64, 0, "statements");
-    let mut narration = Narration::begin((scenario, play), bar.clone(), output)?;
-    let mut stage = Stage::new(scenario, nodes);
-    let mut answers = play.answers.iter().peekable();
-    for line in play.lines.iter().map(Some).chain([None]) {
-        while let Some(answer) = answers.next_if(|it| line.is_none_or(|line| it.at < line.at)) {
-            narration.measures_before(answer.at, &mut stage).await?;
-            stage.answer(answer).await?;
-        }
-        narration
-            .measures_before(line.map_or(play.end, |it| it.at), &mut stage)
-            .await?;
-        if let Some(line) = line {
-            stage.say(line).await?;
-            narration.published(line)?;
-            bar.inc(1);
-        }
-    }
-    stage.step(play.end).await?;
-    narration.end()?;
-    bar.finish_and_clear();
-    Ok((stage.said(), nodes.journals().await?))
 }
 
 /// How many lenders borrowers have where there are so many platforms: no more than those.

@@ -10,7 +10,7 @@ use interlock_record::Country;
 use interlock_sim::cascade::{Play, Scenario};
 
 use super::policies::{Governors, without_activity};
-use interlock_sandbox::founding;
+use crate::founding;
 
 /// How often nodes do of themselves what would put records of its own between those of the play.
 const NEVER: &str = "36500d";

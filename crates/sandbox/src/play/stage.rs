@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::{LocalTime, time};
+use interlock_client::term::{from_wire, wire};
 use interlock_client::view::ErrorReason;
 use interlock_client::{Client, Error};
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
 use interlock_sim::cascade::{Answer, Line, Scenario, tag};
+use interlock_wire::timestamp;
 use interlock_wire::v1::subject::By;
 use interlock_wire::v1::{self, KnownRecord, PublishResponse, StepRequest};
 use tokio::task::JoinSet;
 use tonic::Status;
 
 use super::nodes::Nodes;
-use crate::term::{from_wire, wire};
-use crate::view::timestamp;
 
 /// Every node signs in its member's first feed.
 const FEED: u32 = 1;

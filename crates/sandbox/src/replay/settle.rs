@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use interlock_admin::exit::{Exit, Failure};
-use interlock_admin::wording::short;
+use interlock_admin::times::LocalTime;
+use interlock_admin::wording::{or_dash, short};
+use interlock_client::term::from_wire;
 use interlock_client::view::DecisionView;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{IdType, Measure, hex};
@@ -15,8 +17,6 @@ use tokio::time::Instant;
 
 use super::REFERENCE;
 use super::observer::Observer;
-use crate::term::from_wire;
-use crate::view::time_or_dash;
 
 /// The wait between two looks at nodes that have not settled.
 const POLL: Duration = Duration::from_millis(100);
@@ -240,7 +240,7 @@ fn differences(answers: &[(String, Vec<SubjectDecision>)]) -> Vec<String> {
 
 fn told(decision: &SubjectDecision) -> String {
     let held = DecisionView::from(decision.consortium.clone().unwrap_or_default());
-    let since = time_or_dash(held.since);
+    let since = or_dash(held.since.map(LocalTime).as_ref());
     format!(
         "{} ({} in force, since {since})",
         held.announced, held.effective

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::follow::next_message;
 use interlock_admin::times::time;
+use interlock_admin::wording::Say;
+use interlock_client::term::from_wire;
 use interlock_client::{Client, Start, decisions_from};
 use interlock_record::{Measure, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{DecisionChange, DecisionEvent, Scope, WatchDecisionsRequest};
-
-use crate::client::next_message;
-use crate::term::from_wire;
 
 /// A measure from some instant on, and the flags that brought it about.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,22 +40,22 @@ pub(super) type Journal = BTreeMap<Vec<u8>, Account>;
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or is gone.
-pub(super) async fn begin(node: &Client) -> Result<String, Failure> {
+pub(super) async fn begin(node: &Client, say: Say) -> Result<String, Failure> {
     let request = decisions_from(Start::Tail, WatchDecisionsRequest::default());
     let mut follower = node.follow(request).await?;
-    Ok(next_message(&mut follower).await?.cursor)
+    Ok(next_message(&mut follower, say).await?.cursor)
 }
 
 /// Reads a node's journal from a cursor on to its end.
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or is gone, or tells what is not understood.
-pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failure> {
+pub(super) async fn read(node: Client, cursor: String, say: Say) -> Result<Journal, Failure> {
     let request = decisions_from(Start::After(cursor), WatchDecisionsRequest::default());
     let mut follower = node.follow(request).await?;
     let mut journal = Journal::new();
     while !follower.is_caught_up() {
-        if let Some(Kind::Event(event)) = next_message(&mut follower).await?.kind {
+        if let Some(Kind::Event(event)) = next_message(&mut follower, say).await?.kind {
             let account = journal.entry(event.subject.clone()).or_default();
             account.take(&event).ok_or_else(|| {
                 let message = format!("entry {} is not understood", event.number);
@@ -110,10 +110,10 @@ fn add(steps: &mut Vec<Step>, step: Step) {
 
 #[cfg(test)]
 mod tests {
+    use interlock_wire::timestamp;
     use interlock_wire::v1::{self, AppliedBecause};
 
     use super::*;
-    use crate::view::timestamp;
 
     fn at(seconds: i64) -> Time {
         Time::from_micros(seconds * 1_000_000).expect("a time")

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 /// How fast events are played.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Speed {
+pub enum Speed {
     /// As fast as the nodes take them.
     Max,
     /// So many times as fast as they happened.

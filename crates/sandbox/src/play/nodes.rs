@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_admin::exit::{Exit, Failure};
-use interlock_client::{Client, Error, NodeAddress};
+use interlock_admin::wording::Say;
+use interlock_client::{Client, Error, NodeAddress, Options};
 use tokio::process::Child;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::founding::Member;
 use super::journal::{Journal, begin, read};
-use crate::client::connect;
-use interlock_sandbox::founding::program;
+use crate::founding::program;
 
 /// How long nodes may take until all reach each other and sign.
 const START_LIMIT: Duration = Duration::from_secs(60);
@@ -41,7 +41,7 @@ impl Nodes {
     ///
     /// # Errors
     /// When a node ends, with the end of its log, or takes too long.
-    pub(super) async fn start(members: Vec<Member>) -> anyhow::Result<Self> {
+    pub(super) async fn start(members: Vec<Member>, say: Say) -> anyhow::Result<Self> {
         let mut started = Vec::new();
         for member in members {
             let log = File::create(member.home.join("node.log"))?;
@@ -62,7 +62,7 @@ impl Nodes {
                 }
                 tokio::time::sleep(POLL).await;
             };
-            let cursor = begin(&node).await?;
+            let cursor = begin(&node, say).await?;
             running.push(Running {
                 member,
                 process,
@@ -94,12 +94,13 @@ impl Nodes {
     ///
     /// # Errors
     /// [`Failure`] when a node is gone.
-    pub(super) async fn journals(&self) -> Result<Vec<Journal>, Failure> {
+    pub(super) async fn journals(&self, say: Say) -> Result<Vec<Journal>, Failure> {
         let mut reads = JoinSet::new();
         for (platform, running) in self.0.iter().enumerate() {
             let node = running.node.clone();
             let cursor = running.cursor.clone();
-            reads.spawn(async move { Ok::<_, Failure>((platform, read(node, cursor).await?)) });
+            reads
+                .spawn(async move { Ok::<_, Failure>((platform, read(node, cursor, say).await?)) });
         }
         let all: Result<Vec<_>, Failure> = reads.join_all().await.into_iter().collect();
         let mut all = all?;
@@ -113,9 +114,11 @@ async fn ready(member: &Member, others: usize) -> Result<Client, String> {
     let socket = member.home.join("interlock.sock");
     let text = |error: Error| error.to_string();
     let address: NodeAddress = format!("unix:{}", socket.display()).parse().map_err(text)?;
-    let node = connect(&address, CALL_LIMIT)
-        .await
-        .map_err(|error| error.to_string())?;
+    let options = Options {
+        timeout: CALL_LIMIT,
+        ..Options::default()
+    };
+    let node = Client::connect(&address, options).await.map_err(text)?;
     if let Some(why) = node.status().await.map_err(text)?.not_signing {
         return Err(why);
     }

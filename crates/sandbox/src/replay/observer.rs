@@ -5,16 +5,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::follow::{next_message, next_or_outage};
 use interlock_admin::times::time;
+use interlock_admin::wording::Say;
+use interlock_client::term::wire;
 use interlock_client::{Client, Follower, Start, decisions_from};
 use interlock_record::Measure;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, DecisionEvent, WatchDecisionsRequest, WatchDecisionsResponse};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
-
-use crate::client::{next_message, next_or_outage};
-use crate::term::wire;
 
 /// From this measure on it is a lock.
 pub(super) const LOCKED: Measure = Measure::Lock;
@@ -53,7 +53,7 @@ impl Observer {
     ///
     /// # Errors
     /// [`Failure`] when the node refuses, is gone, or does not tell its state in time.
-    pub(super) async fn start(node: Client) -> Result<Self, Failure> {
+    pub(super) async fn start(node: Client, say: Say) -> Result<Self, Failure> {
         let status = node.call(&v1::GetStatusRequest {}).await?;
         let request = WatchDecisionsRequest {
             at_least: wire(LOCKED),
@@ -63,7 +63,7 @@ impl Observer {
         let address = node.address().clone();
         let caught_up = async {
             while !matches!(
-                next_message(&mut follower).await?.kind,
+                next_message(&mut follower, say).await?.kind,
                 Some(Kind::CaughtUp(_))
             ) {}
             Ok::<(), Failure>(())
@@ -77,7 +77,7 @@ impl Observer {
                 Failure::new(Exit::Unreachable, message)
             })??;
         let seen = Arc::new(Mutex::new(Seen::new(Instant::now())));
-        let task = tokio::spawn(observe(follower, Arc::clone(&seen)));
+        let task = tokio::spawn(observe(follower, Arc::clone(&seen), say));
         Ok(Self {
             node,
             member: status.member,
@@ -112,9 +112,9 @@ impl Drop for Observer {
     }
 }
 
-async fn observe(mut follower: Follower<WatchDecisionsRequest>, seen: Arc<Mutex<Seen>>) {
+async fn observe(mut follower: Follower<WatchDecisionsRequest>, seen: Arc<Mutex<Seen>>, say: Say) {
     loop {
-        match next_or_outage(&mut follower).await {
+        match next_or_outage(&mut follower, say).await {
             Ok(message) => lock(&seen).take(message, follower.is_caught_up(), Instant::now()),
             Err(failure) => {
                 lock(&seen).refused = Some(failure.to_string());

@@ -4,20 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use indicatif::ProgressBar;
+use interlock_client::term::wire;
 use interlock_client::{Client, Error, Rpc, identifier};
 use interlock_record::{CureKind, IdType, Reason, Time, WithdrawCause};
 use interlock_sim::events::{Event, Op};
+use interlock_wire::timestamp;
 use interlock_wire::v1::{self, StatementEffect};
 use serde::Serialize;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::{Code, Status};
 
-use super::REFERENCE;
 use super::speed::Pace;
-use crate::term::wire;
-use crate::view::timestamp;
+use super::{Progress, REFERENCE};
 
 /// The most flags of one call: one record takes as many.
 const MAX_FLAGS_A_CALL: usize = 256;
@@ -29,8 +28,8 @@ const OUTAGE_LIMIT: Duration = Duration::from_secs(30);
 const OUTAGE_RETRY: Duration = Duration::from_millis(500);
 
 /// When a flag's ground is said to have been observed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum ObservedAt {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ObservedAt {
     /// The time of sending: all events are treated as current.
     Now,
     /// The event's own time; flags from years ago will have decayed accordingly.
@@ -38,7 +37,6 @@ pub(super) enum ObservedAt {
 }
 
 /// What all players of one run share.
-#[derive(Debug, Clone)]
 pub(super) struct RunSettings {
     /// The file's name, for errors.
     pub file: String,
@@ -49,14 +47,17 @@ pub(super) struct RunSettings {
     /// Why flags are withdrawn.
     pub cause: WithdrawCause,
     pub pace: Pace,
-    pub progress: ProgressBar,
+    pub progress: Progress,
 }
 
 /// What was sent. The fields are part of the JSON report.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-pub(super) struct Sent {
+pub struct Sent {
+    /// Flags, whatever their effect.
     pub flags: u64,
+    /// Withdrawals of flags.
     pub withdrawals: u64,
+    /// Repayments.
     pub cures: u64,
     /// Withdrawals that found no flag.
     pub ignored: u64,
@@ -79,7 +80,6 @@ impl Sent {
 }
 
 /// One issuer on its way through its events.
-#[derive(Debug)]
 pub(super) struct Player {
     settings: Arc<RunSettings>,
     node: Client,
@@ -122,7 +122,7 @@ impl Player {
                     "{file}:{line}: this batch failed, and the issuer's later events were not sent"
                 ))
             })?;
-            self.settings.progress.inc(batch.len() as u64);
+            (self.settings.progress)(batch.len() as u64);
             rest = later;
         }
         Ok(self.sent)

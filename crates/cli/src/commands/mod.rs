@@ -10,6 +10,8 @@ mod program;
 mod reference;
 mod review;
 mod simulation;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use examples::with_whole_lines;
 pub(crate) use governance::GovernanceCommand;

@@ -7,19 +7,13 @@ use std::panic::PanicHookInfo;
 use rustix::process::{DumpableBehavior, set_dumpable_behavior};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// The crates that may log at `debug` and `trace`: the project's own, which quote no data.
-/// Libraries, above all those of the transport, may print what they carry, so they log up to
-/// `info`.
-pub const DETAILED_LOGS: [&str; 1] = ["interlock"];
-
 /// Whether a log line may be written at all, whatever `RUST_LOG` says.
+///
+/// Only the project's own crates, which quote no data, log at `debug` and `trace`. Libraries may print what they carry.
 pub fn may_be_logged(target: &str, level: tracing::Level) -> bool {
-    let ours = |name: &&str| {
-        let rest = target.strip_prefix(*name);
-        // `interlock`, `interlock_node`, `interlock::x`; not `interlocking`.
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['_', ':']))
-    };
-    level <= tracing::Level::INFO || DETAILED_LOGS.iter().any(ours)
+    // `interlock`, `interlock_node`, `interlock::x`; not `interlocking`.
+    let is_ours = target.split(['_', ':']).next() == Some("interlock");
+    is_ours || level <= tracing::Level::INFO
 }
 
 /// Forbids core dumps of this process. On Linux, other processes of its user cannot read its memory either.

@@ -91,11 +91,11 @@ impl Guess {
         })
     }
 
-    /// Whether a loan number or another key that is not ASCII can be trusted to be as it was written.
-    pub(crate) fn is_sure_of(self, key: &str) -> bool {
+    /// Whether a cell that is not ASCII, before it is cleaned, can be trusted to be as it was written.
+    pub(crate) fn is_sure_of(self, cell: &str) -> bool {
         // Exports in two encodings may have been joined.
         let is_joined = || {
-            let (bytes, encoding, _) = self.encoding.encode(key);
+            let (bytes, encoding, _) = self.encoding.encode(cell);
             encoding != UTF_8 && str::from_utf8(&bytes).is_ok() && is_unlike(&bytes, encoding)
         };
         self.is_reliable && !is_joined()

@@ -79,8 +79,9 @@ impl<'a> Row<'a> {
     /// Also when another guess of the file's encoding would give another key.
     pub fn key_at(&self, place: usize) -> Result<Option<String>, Cause> {
         let text = self.text_at(place)?;
+        let cell = self.record.get(place).unwrap_or_default();
         if let (Some(key), Some(guess)) = (&text, self.guess)
-            && !(key.is_ascii() || is_placeholder(key) || guess.is_sure_of(key))
+            && !(key.is_ascii() || is_placeholder(key) || guess.is_sure_of(cell))
         {
             let encoding = guess.encoding.name();
             return Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)));

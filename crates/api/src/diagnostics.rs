@@ -68,38 +68,26 @@ impl Diagnose for NotCounted {
 }
 
 /// What a written cure or withdrawal left in place.
-#[derive(Debug)]
-pub(crate) struct NotAchieved(pub WriteWarning);
-
-impl Diagnose for NotAchieved {
-    fn diagnostic(&self) -> Diagnostic {
-        match &self.0 {
-            WriteWarning::NoCureRule => Code::NoCureRule.into(),
-            WriteWarning::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
-            WriteWarning::NothingMatched(cases) => {
-                Code::NoMatchingCase.with("cases", quoted(cases))
-            }
-            WriteWarning::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
-            WriteWarning::CuredOnShared(cases) => {
-                Code::CuredOnSharedIdentifier.with("cases", quoted(cases))
-            }
-            WriteWarning::MootDispute(deadline) => Code::DisputeMoot.with("deadline", deadline),
-            WriteWarning::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
+pub(crate) fn not_achieved(warning: &WriteWarning) -> Diagnostic {
+    match warning {
+        WriteWarning::NoCureRule => Code::NoCureRule.into(),
+        WriteWarning::NothingMatched(cases) if cases.is_empty() => Code::NoFlagToCure.into(),
+        WriteWarning::NothingMatched(cases) => Code::NoMatchingCase.with("cases", quoted(cases)),
+        WriteWarning::SharedIdentifier { .. } => Code::SharedIdentifier.into(),
+        WriteWarning::CuredOnShared(cases) => {
+            Code::CuredOnSharedIdentifier.with("cases", quoted(cases))
         }
+        WriteWarning::MootDispute(deadline) => Code::DisputeMoot.with("deadline", deadline),
+        WriteWarning::StillFlagged(flag) => Code::StillFlagged.with("flag", flag),
     }
 }
 
 /// A cure without a case number, while these cases are open. An empty one is a flag without a case.
-#[derive(Debug)]
-pub(crate) struct CaseRequired<'a>(pub &'a [String]);
-
-impl Diagnose for CaseRequired<'_> {
-    fn diagnostic(&self) -> Diagnostic {
-        let has_unnumbered = self.0.iter().any(String::is_empty);
-        Code::CaseRequired
-            .with("cases", quoted(self.0))
-            .with_optional("unnumbered", has_unnumbered.then_some(true))
-    }
+pub(crate) fn case_required(cases: &[String]) -> Diagnostic {
+    let has_unnumbered = cases.iter().any(String::is_empty);
+    Code::CaseRequired
+        .with("cases", quoted(cases))
+        .with_optional("unnumbered", has_unnumbered.then_some(true))
 }
 
 fn quoted(cases: &[String]) -> String {

@@ -27,7 +27,7 @@ use interlock_wire::{
 };
 use tonic::Status;
 
-use super::diagnostics::{CaseRequired, NotCounted, SubjectError};
+use super::diagnostics::{NotCounted, SubjectError, case_required};
 use crate::borrower::Timing;
 
 /// How much a decision says.
@@ -477,7 +477,7 @@ pub(crate) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
             let message = format!("{refused}: {}", sentence(&why.diagnostic()));
             return refusal(ErrorReason::NotSigning, message);
         }
-        PublishRefused::SeveralCases(cases) => return invalid("case_ref", &CaseRequired(cases)),
+        PublishRefused::SeveralCases(cases) => return invalid("case_ref", &case_required(cases)),
         PublishRefused::Flags(why) => return invalid("flags", &NotCounted::Refused(*why)),
         PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
         PublishRefused::Statement { .. } => ErrorReason::BadStatement,

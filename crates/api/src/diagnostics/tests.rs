@@ -132,7 +132,7 @@ fn of_statements() -> Vec<Diagnostic> {
         diagnose(not_counted),
         diagnose(refusals.map(NotCounted::Refused)),
         diagnose(no_effect.map(NotCounted::NoEffect)),
-        diagnose(shortfalls.map(NotAchieved)),
+        shortfalls.each_ref().map(not_achieved).to_vec(),
         diagnose(disputes),
     ]
     .concat()
@@ -164,7 +164,7 @@ fn of_input() -> Vec<Diagnostic> {
         diagnose(subjects),
         diagnose(actors.map(|error| InvalidPerson { error, note: "" })),
         diagnose([ContainsIdentifier(id_type)]),
-        diagnose([CaseRequired(&cases())]),
+        vec![case_required(&cases())],
     ]
     .concat();
 
@@ -187,6 +187,7 @@ fn of_loans() -> Vec<Diagnostic> {
     let caveats = every!(LoanCaveat:
         Conflict, AlreadyCorrected, EpochUnknown(1), LaterReport(AT), OverQuota(None),
         OverDailyLimit, Held(1), Blocked(LostDispute::default()),
+        Blocked(LostDispute { is_lapse: true, ..LostDispute::default() }),
         Uncounted(LostActivity::default()), NothingToReinstate, ReinstatementNeedsPerson,
         ReinstatementNeedsNotice, ReinstatementTooEarly(AT), FlaggedAtNextReport, Reopened(AT),
         UpheldLater(AT), ChangedSince, NotCounted, FlagEnded, RepaidLater(AT), FlaggedLater(AT),

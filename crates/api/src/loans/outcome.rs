@@ -6,7 +6,7 @@ use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{Diagnose as _, timestamp};
 
 use super::caveats::diagnostic;
-use crate::diagnostics::{Gap, NotAchieved};
+use crate::diagnostics::{Gap, not_achieved};
 use crate::responses::measure_number;
 
 /// Converts the engine's outcome of a valid report. `gap` says why some of the borrower's tags are
@@ -91,7 +91,7 @@ fn diagnostics(
     }
     if !outcome.similar_cases.is_empty() {
         let unmatched = WriteWarning::NothingMatched(outcome.similar_cases.clone());
-        all.push(NotAchieved(unmatched).diagnostic());
+        all.push(not_achieved(&unmatched));
     }
     all.extend(gap.map(|it| it.diagnostic()));
     all.extend(outcome.further_warnings().map(|it| diagnostic(it, groups)));

@@ -7,7 +7,7 @@ use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, Diagnostic, DiagnosticCode as Code};
 use prost::Message as _;
 
-use crate::diagnostics::{NotAchieved, NotCounted};
+use crate::diagnostics::{NotCounted, not_achieved};
 use crate::{ReadContext, customers, loans};
 
 impl ReadContext {
@@ -107,7 +107,7 @@ fn diagnostic(warning: &EffectWarning, groups: u32) -> Option<Diagnostic> {
     Some(match warning {
         // The summary is made before the record has a number.
         EffectWarning::Statement(outcome) => NotCounted::of(*outcome, groups, 0)?.diagnostic(),
-        EffectWarning::Shortfall(it) => NotAchieved(it.clone()).diagnostic(),
+        EffectWarning::Shortfall(it) => not_achieved(it),
         EffectWarning::Interrupted => Code::MeasureInterrupted.into(),
         EffectWarning::NotRestored => Code::FlagNotRestored.into(),
         EffectWarning::Loan(caveat) => loans::diagnostic(*caveat, groups),

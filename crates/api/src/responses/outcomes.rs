@@ -12,7 +12,7 @@ use interlock_wire::{Diagnose as _, timestamp, v1};
 use tonic::Status;
 
 use super::measure_number;
-use crate::diagnostics::{NotAchieved, NotCounted};
+use crate::diagnostics::{NotCounted, not_achieved};
 use crate::read::cached::{Cached, Source, cache_miss};
 use crate::requests::Draft;
 use crate::{ReadContext, decode_row};
@@ -56,7 +56,7 @@ pub(crate) async fn draft_outcomes(
                 if told.diagnostics.is_empty()
                     && let Some(shortfall) = shortfall
                 {
-                    add_shortfall(&mut told, shortfall);
+                    add_shortfall(&mut told, &shortfall);
                 }
                 (told.why, told.why_diagnostic) = sentences::why(&told.diagnostics);
                 Ok(told)
@@ -104,8 +104,8 @@ fn aftermath(
     ))
 }
 
-fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
-    match &shortfall {
+fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: &WriteWarning) {
+    match shortfall {
         WriteWarning::NoCureRule => outcome.nothing_matched = true,
         WriteWarning::NothingMatched(cases) => {
             outcome.nothing_matched = true;
@@ -121,9 +121,7 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
         WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
         WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
     }
-    outcome
-        .diagnostics
-        .push(NotAchieved(shortfall).diagnostic());
+    outcome.diagnostics.push(not_achieved(shortfall));
 }
 
 /// How a write has changed the announced measure on a subject.

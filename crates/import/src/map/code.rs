@@ -6,7 +6,6 @@ use std::fmt;
 
 use interlock_record::{ActivityKind, IdType, Measure};
 use interlock_tables::{clean, composed};
-use serde::{Deserialize, Serialize};
 
 use crate::map::field::Field;
 
@@ -59,8 +58,7 @@ pub(crate) struct CellReading {
 }
 
 /// The meaning of a value in the status column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Status {
     /// Not repaid yet; the days overdue tell the rest.
     Running,

@@ -39,7 +39,6 @@ pub use self::finding::{Finding, FindingView, State};
 pub use self::production::examine_production;
 use self::site::Site;
 pub use self::start_check::StartCheck;
-use self::users::Users;
 use crate::chain::Chain;
 use crate::connection::node_of;
 
@@ -53,11 +52,7 @@ pub async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option<Readin
         return Ok((findings, None));
     };
     let node = node_of(&config).await?;
-    let site = Site {
-        path,
-        config: &config,
-        users: Users::of(&config, node.is_some()),
-    };
+    let site = Site::new(path, &config, node.is_some());
     if !site.users.see_all() {
         findings.push(files::other_user(path, Some(&site.users)));
         return Ok((findings, None));

@@ -8,7 +8,6 @@ use interlock_node::config::RequiredField;
 
 use super::finding::{Finding, State};
 use super::site::Site;
-use super::users::Users;
 use crate::chain::Chain;
 use crate::connection::node_of;
 use crate::service::check_system;
@@ -123,11 +122,7 @@ pub async fn examine_production(path: &Path, findings: &mut Vec<Finding>) -> any
         }
     }
     let node = node_of(&config).await?;
-    let site = Site {
-        path,
-        config: &config,
-        users: Users::of(&config, node.is_some()),
-    };
+    let site = Site::new(path, &config, node.is_some());
     check_settings(&site, findings);
     // The charter file is no substitute, because later versions are only in the store.
     let Some(node) = node else {

@@ -20,7 +20,15 @@ pub(super) struct Site<'a> {
     pub users: Users,
 }
 
-impl Site<'_> {
+impl<'a> Site<'a> {
+    pub(super) fn new(path: &'a Path, config: &'a Config, is_running: bool) -> Self {
+        Self {
+            path,
+            config,
+            users: Users::of(config, is_running),
+        }
+    }
+
     /// Whether systemd runs this node.
     pub(super) fn is_service(&self) -> bool {
         self.path == Path::new(service::CONFIG) && Path::new(SYSTEMD).exists()
@@ -85,9 +93,5 @@ pub(super) fn with_site(keys: &str, test: impl FnOnce(&Site<'_>)) {
     );
     std::fs::write(&path, text).expect("a writable directory");
     let config = Config::load(&path).expect("a valid configuration");
-    test(&Site {
-        path: &path,
-        config: &config,
-        users: Users::of(&config, false),
-    });
+    test(&Site::new(&path, &config, false));
 }

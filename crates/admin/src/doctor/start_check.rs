@@ -8,7 +8,6 @@ use interlock_node::config::Inspection;
 
 use super::finding::{Finding, State};
 use super::site::Site;
-use super::users::Users;
 use super::{access, counter, country, files};
 
 /// What has to be stated or changed before a node starts.
@@ -72,11 +71,7 @@ impl StartCheck {
 }
 
 fn check_files(path: &Path, config: &Config) -> Vec<Finding> {
-    let site = Site {
-        path,
-        config,
-        users: Users::of(config, false),
-    };
+    let site = Site::new(path, config, false);
     if !site.users.see_all() {
         return vec![files::other_user(path, Some(&site.users))];
     }

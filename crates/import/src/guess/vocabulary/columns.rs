@@ -49,9 +49,9 @@ const LOAN_DATE_TITLES: &[&str] = DATE_TITLES
     .0;
 
 /// One contract may have several loans, so its number only stands in for a missing loan number.
-const CONTRACT_COLUMN: Column = Column {
-    name: "contract_no",
-    titles: &[
+const CONTRACT_COLUMN: Column = optional(
+    "contract_no",
+    &[
         "contractnumber",
         "贷款合同号",
         "合同号",
@@ -61,12 +61,11 @@ const CONTRACT_COLUMN: Column = Column {
         "借款合同编号",
         "贷款合同编号",
     ],
-    is_required: false,
-};
+);
 
-pub(super) const STATUS_COLUMN: Column = Column {
-    name: "status",
-    titles: &[
+pub(super) const STATUS_COLUMN: Column = optional(
+    "status",
+    &[
         "loanstatus",
         "借据状态",
         "贷款状态",
@@ -80,12 +79,11 @@ pub(super) const STATUS_COLUMN: Column = Column {
         "当前状态",
         "状态",
     ],
-    is_required: false,
-};
+);
 
-const CLOSED_AT_COLUMN: Column = Column {
-    name: "closed_at",
-    titles: &[
+const CLOSED_AT_COLUMN: Column = optional(
+    "closed_at",
+    &[
         "实际结清日期",
         "repaidat",
         "repaiddate",
@@ -99,19 +97,14 @@ const CLOSED_AT_COLUMN: Column = Column {
         "结清时间",
         "还清日期",
     ],
-    is_required: false,
-};
+);
 
 pub(crate) const OF_LOANS: [Column; 9] = [
-    Column {
-        name: "loan",
-        titles: LOAN_NUMBER_TITLES,
-        is_required: false,
-    },
+    optional("loan", LOAN_NUMBER_TITLES),
     STATUS_COLUMN,
-    Column {
-        name: "days_overdue",
-        titles: &[
+    optional(
+        "days_overdue",
+        &[
             "当前逾期天数",
             "overduedays",
             "dayspastdue",
@@ -127,23 +120,17 @@ pub(crate) const OF_LOANS: [Column; 9] = [
             "逾期日数",
             "逾期情况天数",
         ],
-        is_required: false,
-    },
-    Column {
-        name: "applied_measure",
-        titles: &["measure", "已采取措施", "采取措施", "处置措施", "措施"],
-        is_required: false,
-    },
+    ),
+    optional(
+        "applied_measure",
+        &["measure", "已采取措施", "采取措施", "处置措施", "措施"],
+    ),
     CLOSED_AT_COLUMN,
-    Column {
-        name: "granted_at",
-        titles: LOAN_DATE_TITLES,
-        is_required: false,
-    },
+    optional("granted_at", LOAN_DATE_TITLES),
     CONTRACT_COLUMN,
-    Column {
-        name: "as_of",
-        titles: &[
+    optional(
+        "as_of",
+        &[
             "asofdate",
             "数据日期",
             "统计日期",
@@ -151,37 +138,20 @@ pub(crate) const OF_LOANS: [Column; 9] = [
             "统计截止日期",
             "快照日期",
         ],
-        is_required: false,
-    },
-    Column {
-        name: "notice_ref",
-        titles: &["告知编号", "通知编号"],
-        is_required: false,
-    },
+    ),
+    optional("notice_ref", &["告知编号", "通知编号"]),
 ];
 
 pub(crate) const OF_ACTIVITY: [Column; 8] = [
-    Column {
-        name: "case_ref",
-        titles: LOAN_NUMBER_TITLES,
-        is_required: false,
-    },
-    Column {
-        name: "kind",
-        titles: &["activity", "type", "类型"],
-        is_required: false,
-    },
-    Column {
-        name: "observed_at",
-        titles: DATE_TITLES,
-        is_required: false,
-    },
+    optional("case_ref", LOAN_NUMBER_TITLES),
+    optional("kind", &["activity", "type", "类型"]),
+    optional("observed_at", DATE_TITLES),
     CLOSED_AT_COLUMN,
     STATUS_COLUMN,
     CONTRACT_COLUMN,
-    Column {
-        name: "application_no",
-        titles: &[
+    optional(
+        "application_no",
+        &[
             "applicationid",
             "applicationnumber",
             "申请编号",
@@ -189,11 +159,10 @@ pub(crate) const OF_ACTIVITY: [Column; 8] = [
             "申请单号",
             "进件编号",
         ],
-        is_required: false,
-    },
-    Column {
-        name: "application_date",
-        titles: &[
+    ),
+    optional(
+        "application_date",
+        &[
             "appliedat",
             "applieddate",
             "applicationtime",
@@ -202,8 +171,7 @@ pub(crate) const OF_ACTIVITY: [Column; 8] = [
             "进件日期",
             "进件时间",
         ],
-        is_required: false,
-    },
+    ),
 ];
 
 pub(crate) const OF_CUSTOMERS: [Column; 2] = [
@@ -224,9 +192,16 @@ pub(crate) const OF_CUSTOMERS: [Column; 2] = [
         ],
         is_required: true,
     },
-    Column {
-        name: "group",
-        titles: &["customergroup", "客户分组", "分组", "segment", "客群"],
-        is_required: false,
-    },
+    optional(
+        "group",
+        &["customergroup", "客户分组", "分组", "segment", "客群"],
+    ),
 ];
+
+const fn optional(name: &'static str, titles: &'static [&'static str]) -> Column {
+    Column {
+        name,
+        titles,
+        is_required: false,
+    }
+}

@@ -72,14 +72,9 @@ impl<'a> Remarks<'a> {
         &self.diagnostics
     }
 
-    /// The first diagnostic with this code.
-    pub fn find(&self, code: DiagnosticCode) -> Option<Remark<'a>> {
-        self.diagnostics.iter().copied().find(|it| it.code == code)
-    }
-
     /// Whether any diagnostic has this code.
     pub fn has(&self, code: DiagnosticCode) -> bool {
-        self.find(code).is_some()
+        self.diagnostics.iter().any(|it| it.code == code)
     }
 
     /// A message for each diagnostic, with its times in `zone`. `None` if they would not say all

@@ -1,7 +1,7 @@
 //! What is too late: a version whose time has come before it was signed or applied.
 
 use interlock_record::Time;
-use interlock_rules::charter::{Charter, NotASuccessor};
+use interlock_rules::charter::Charter;
 
 use super::hints::claims_admission;
 use crate::clock::now;
@@ -9,65 +9,39 @@ use crate::exit::Failure;
 use crate::times::LocalTime;
 use crate::wording::Say;
 
-/// Whether a version may be signed or applied although its time has come.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Late {
-    /// It is refused.
-    Refused,
-    /// Nodes recompute all decisions made since.
-    Accepted,
+/// Refuses a version whose time has come.
+///
+/// # Errors
+/// When it is too late.
+pub fn check_date(previous: Option<&Charter>, draft: &Charter, say: Say) -> Result<(), Failure> {
+    if let Some(from) = missed_date(previous, draft) {
+        return Err(Failure::bad_input(format!(
+            "effective_from {from} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late. A version from --supersede needs --late to undo the measures of the policy that it corrects"
+        )));
+    }
+    if previous.is_none() && draft.effective_from < Some(now()) {
+        say(
+            "note: effective_from has passed, which is harmless if the draft only admits members, as its proposer says. Check that with `interlock charter diff`",
+        );
+    }
+    Ok(())
 }
 
-impl Late {
-    /// Refuses a version whose time has come, unless that is meant.
-    ///
-    /// # Errors
-    /// When it is too late.
-    pub fn check(
-        self,
-        previous: Option<&Charter>,
-        draft: &Charter,
-        say: Say,
-    ) -> Result<(), Failure> {
-        if self == Self::Accepted {
-            return Ok(());
-        }
-        if let Some(from) = missed_date(previous, draft) {
-            return Err(Failure::bad_input(format!(
-                "effective_from {from} has passed: nodes would revise what they have decided since. Propose the version again with a later time; or, if it must be this one, say --late. A version from --supersede needs --late to undo the measures of the policy that it corrects"
-            )));
-        }
-        if previous.is_none() && draft.effective_from < Some(now()) {
-            say(
-                "note: effective_from has passed, which is harmless if the draft only admits members, as its proposer says. Check that with `interlock charter diff`",
-            );
-        }
-        Ok(())
-    }
-
-    /// Refuses a version whose vote has outlasted the counter's old or new starting time.
-    ///
-    /// # Errors
-    /// When it is too late.
-    pub fn check_counter(self, previous: &Charter, next: &Charter) -> Result<(), Failure> {
-        let now = now();
-        if previous.counter_is_undone_by(next, now) {
-            return Err(Failure::bad_input(
-                NotASuccessor::CounterStarted.to_string(),
-            ));
-        }
-        let is_new =
-            |from: Time| Some(from) != previous.counter_from() && Some(from) >= next.issued_at;
-        match next
-            .counter_from()
-            .filter(|from| is_new(*from) && *from < now && self == Self::Refused)
-        {
-            None => Ok(()),
-            Some(from) => Err(Failure::bad_input(format!(
-                "the counter's starting time, {}, has passed: members without its settings would refuse application checks at once. Propose a later --counter-from, or use --late",
-                LocalTime(from)
-            ))),
-        }
+/// Refuses a version whose vote has outlasted the counter's new starting time.
+///
+/// # Errors
+/// When it is too late.
+pub fn check_counter_date(previous: &Charter, next: &Charter) -> Result<(), Failure> {
+    let is_new = |from: Time| Some(from) != previous.counter_from() && Some(from) >= next.issued_at;
+    match next
+        .counter_from()
+        .filter(|from| is_new(*from) && *from < now())
+    {
+        None => Ok(()),
+        Some(from) => Err(Failure::bad_input(format!(
+            "the counter's starting time, {}, has passed: members without its settings would refuse application checks at once. Propose a later --counter-from, or use --late",
+            LocalTime(from)
+        ))),
     }
 }
 

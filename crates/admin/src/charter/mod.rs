@@ -30,10 +30,10 @@ pub use edit::{NextDocument, inline, is_deliberate_end, last_item, quota_item};
 pub use feed_version::with_feed;
 pub use first::FirstCharter;
 pub use hints::with_hints;
-pub use late::{Late, late_option, warn_if_late};
+pub use late::{check_counter_date, check_date, late_option, warn_if_late};
 pub use member::{MemberLine, QuotaLine};
 pub use new_policy::{check_complete, check_first_policy, check_next_policy};
-pub use newer_rules::{NewerRules, Outdated, RulesSupport};
+pub use newer_rules::{NewerRules, RulesSupport};
 pub use open_drafts::{DeliveryProblems, OpenDraft, OpenDrafts};
 pub use pepper_notice::{replaced_by, warn_of_early_pepper};
 pub use signature_file::{

@@ -18,15 +18,6 @@ use crate::wording::or_dash;
 /// The first rules under which a device's identifier may count in small letters.
 const SMALL_LETTERS_FROM: u32 = 2;
 
-/// Whether members may be left behind.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Outdated {
-    /// Every member and the counter must support the version.
-    Refused,
-    /// They reject its records until they upgrade.
-    Accepted,
-}
-
 /// A version that raises `rules`, and who can follow it.
 #[derive(Debug, Serialize)]
 pub struct NewerRules {
@@ -121,14 +112,11 @@ impl NewerRules {
         Some(this)
     }
 
-    /// Refuses to leave members behind, unless that is meant.
+    /// Refuses to leave members behind.
     ///
     /// # Errors
     /// When a member or the counter may not support the version.
-    pub fn check(&self, outdated: Outdated) -> Result<(), Failure> {
-        if outdated == Outdated::Accepted {
-            return Ok(());
-        }
+    pub fn check(&self) -> Result<(), Failure> {
         if !self.counter_problems.is_empty() {
             return Err(Failure::bad_input(format!(
                 "{}. Application checks may fail under this version: fix that first, or use --allow-outdated",
@@ -241,12 +229,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whoever_cannot_follow_is_named_unless_that_is_meant() {
+    async fn whoever_cannot_follow_is_named() {
         let raised = raised(Ok(&[("a", 2), ("b", 1)])).await;
-        let refused = raised
-            .check(Outdated::Refused)
-            .expect_err("two may not follow")
-            .to_string();
+        let refused = raised.check().expect_err("two may not follow").to_string();
         for part in [
             "do not know them: b (up to 1);",
             "new rules: c (the node has not heard them since its start).",
@@ -254,13 +239,12 @@ mod tests {
         ] {
             assert!(refused.contains(part), "{part} in {refused}");
         }
-        assert!(raised.check(Outdated::Accepted).is_ok());
     }
 
     #[tokio::test]
     async fn members_that_know_the_rules_are_no_reason_to_refuse() {
         let raised = raised(Ok(&[("a", 2), ("b", 2), ("c", 3)])).await;
-        assert!(raised.check(Outdated::Refused).is_ok());
+        assert!(raised.check().is_ok());
         let text = raised.to_string();
         assert!(
             text.starts_with("rules 2: every member's program knows them\ndevices: "),
@@ -271,10 +255,7 @@ mod tests {
     #[tokio::test]
     async fn without_a_node_nothing_is_known_of_anybody() {
         let raised = raised(Err("no node there")).await;
-        let refused = raised
-            .check(Outdated::Refused)
-            .expect_err("nobody knows")
-            .to_string();
+        let refused = raised.check().expect_err("nobody knows").to_string();
         let expected =
             "cannot tell whether these members support the new rules: a, b, c (no node there)";
         assert!(refused.contains(expected), "{refused}");

@@ -6,16 +6,19 @@ use std::path::PathBuf;
 use clap::Args;
 use interlock_admin::chain::Chain;
 use interlock_admin::charter::{
-    DraftName, Late, NewerRules, RulesSupport, SignedDraft, changes, late_option, note_superseding,
-    read_signature, warn_if_cut_off, warn_of_competition, warn_of_departures, warn_of_discarded,
-    warn_of_early_pepper, warn_of_policy, why_ignored,
+    DraftName, NewerRules, RulesSupport, SignedDraft, changes, check_counter_date, check_date,
+    late_option, note_superseding, read_signature, warn_if_cut_off, warn_of_competition,
+    warn_of_departures, warn_of_discarded, warn_of_early_pepper, warn_of_policy, why_ignored,
 };
+use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::manual::LEAVING;
 use interlock_admin::wording::{quoted, short};
 use interlock_client::{Client, Error};
 use interlock_record::MemberId;
-use interlock_rules::charter::{Charter, CharterSignature, Charters, SignedCharter, Signers};
+use interlock_rules::charter::{
+    Charter, CharterSignature, Charters, NotASuccessor, SignedCharter, Signers,
+};
 use interlock_wire::v1;
 use serde::Serialize;
 use tonic::Code;
@@ -118,10 +121,13 @@ impl Apply {
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &charter, consortium, ask).await;
         if chain.version(charter.id()).is_none() {
-            newer_rules
-                .as_ref()
-                .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
-            Late::from(self.late).check_counter(previous, &charter)?;
+            self.outdated.check(newer_rules.as_ref())?;
+            if previous.counter_is_undone_by(&charter, now()) {
+                return Err(Failure::bad_input(NotASuccessor::CounterStarted.to_string()).into());
+            }
+            if !self.late.late {
+                check_counter_date(previous, &charter)?;
+            }
         }
 
         let id = charter.id();
@@ -204,11 +210,9 @@ impl Apply {
                 &self.node.option(),
                 say,
             );
-            Late::from(self.late).check(
-                Some(previous(&chain, &draft.charter)?),
-                &draft.charter,
-                say,
-            )?;
+            if !self.late.late {
+                check_date(Some(previous(&chain, &draft.charter)?), &draft.charter, say)?;
+            }
         }
         Ok((node, chain, draft))
     }

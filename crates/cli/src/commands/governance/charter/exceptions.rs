@@ -1,7 +1,8 @@
 //! The options that accept a version which would otherwise be refused.
 
 use clap::Args;
-use interlock_admin::charter::{Late, Outdated};
+use interlock_admin::charter::NewerRules;
+use interlock_admin::exit::Failure;
 
 /// Whether a version may be signed or applied although its time has come.
 #[derive(Debug, Clone, Copy, Args)]
@@ -9,17 +10,7 @@ pub(super) struct LateArgs {
     /// Proceed even though `effective_from` has passed: nodes then recompute all decisions made
     /// since. Not needed for an admission that changes no past decision.
     #[arg(long)]
-    late: bool,
-}
-
-impl From<LateArgs> for Late {
-    fn from(args: LateArgs) -> Self {
-        if args.late {
-            Self::Accepted
-        } else {
-            Self::Refused
-        }
-    }
+    pub late: bool,
 }
 
 /// Whether members may be left behind.
@@ -32,12 +23,11 @@ pub(super) struct OutdatedArgs {
     allow_outdated: bool,
 }
 
-impl From<OutdatedArgs> for Outdated {
-    fn from(args: OutdatedArgs) -> Self {
-        if args.allow_outdated {
-            Self::Accepted
-        } else {
-            Self::Refused
+impl OutdatedArgs {
+    pub(super) fn check(self, newer_rules: Option<&NewerRules>) -> Result<(), Failure> {
+        match newer_rules {
+            Some(newer) if !self.allow_outdated => newer.check(),
+            _ => Ok(()),
         }
     }
 }

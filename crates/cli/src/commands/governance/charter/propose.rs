@@ -194,9 +194,7 @@ impl Propose {
 
         let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
-        newer_rules
-            .as_ref()
-            .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
+        self.outdated.check(newer_rules.as_ref())?;
 
         let node = if self.publish {
             Some(self.node.connect().await?)

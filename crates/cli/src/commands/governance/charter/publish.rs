@@ -71,9 +71,7 @@ impl Publish {
         let previous = known.newest();
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;
-        newer_rules
-            .as_ref()
-            .map_or(Ok(()), |newer| newer.check(self.outdated.into()))?;
+        self.outdated.check(newer_rules.as_ref())?;
         warn_of_policy(&draft, say);
         warn_if_distant(&draft, say);
         let published = Some(publish(&node, &self.node, previous, &draft).await?);

@@ -7,8 +7,8 @@ use clap::Args;
 use interlock_admin::chain::Chain;
 use interlock_admin::charter::schedule::warn_if_distant;
 use interlock_admin::charter::{
-    Change, Late, changes, check_received_draft, late_option, warn_of_early_pepper, warn_of_policy,
-    why_ignored,
+    Change, changes, check_date, check_received_draft, late_option, warn_of_early_pepper,
+    warn_of_policy, why_ignored,
 };
 use interlock_admin::draft_file::DraftFile;
 use interlock_admin::exit::{Exit, Failure};
@@ -108,7 +108,9 @@ impl Sign {
             say,
         );
         let previous = chain.as_ref().and_then(|it| it.version(charter.previous?));
-        Late::from(self.late).check(previous, &charter, say)?;
+        if !self.late.late {
+            check_date(previous, &charter, say)?;
+        }
         let late_option = late_option(previous, &charter);
         warn_if_distant(&charter, say);
         warn_of_policy(&charter, say);

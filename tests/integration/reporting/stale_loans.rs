@@ -347,5 +347,5 @@ async fn an_uncounted_loan_is_named_and_keeps_its_dates() {
     // Only a person restores a count, and the socket is none.
     let line = "loan reinstate uncounted --why true --notice-ref N-2";
     let refused = cli(acme, "", line).expect_err("it is no person");
-    assert!(refused.contains("needs a person"), "{refused}");
+    assert!(refused.contains("names a person"), "{refused}");
 }

@@ -1,6 +1,6 @@
 //! A few rows of a file and what they would do, by which a person judges a map.
 
-use interlock_i18n::Language;
+use interlock_i18n::{Language, Message, msg};
 use interlock_tables::{Cause, CauseKind, mask_identifiers};
 use jiff::tz::TimeZone;
 
@@ -102,49 +102,49 @@ pub(crate) fn pick<T>(
 }
 
 impl Example {
-    /// An English sentence for the command line, with its times in `zone`.
+    /// What the row says, and what the node would do about it.
+    pub fn message(&self) -> Message {
+        let line = self.line.to_string();
+        match (self.fate, &self.key, self.state) {
+            (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
+                let days = msg!(days, count = self.days_overdue);
+                let mut row = msg!(ui_import_example, state, key, days = days.clone());
+                if state == "CURRENT" || (self.days_overdue > 0 && state != "OVERDUE") {
+                    row = msg!(ui_import_example_days, row, days);
+                }
+                if state == "OVERDUE"
+                    && let Some(amount) = &self.overdue_amount
+                {
+                    row = msg!(ui_import_example_amount, row, amount);
+                }
+
+                let usual = if self.fate == RowOutcome::Applied {
+                    "RECORDED"
+                } else {
+                    "UNCHANGED"
+                };
+                msg!(
+                    ui_import_example_effect,
+                    row,
+                    effect = self.effect.unwrap_or(usual)
+                )
+            }
+            (RowOutcome::Refused, ..) => msg!(ui_import_example_refused, line),
+            _ => msg!(ui_import_example_skipped, line),
+        }
+    }
+
+    /// The same in English for the command line. A row that is left out has its cause, with times in `zone`.
     pub fn text(&self, zone: &TimeZone) -> String {
         let line = self.line;
-        let days = self.days_overdue;
-        let key = self.key.as_deref().unwrap_or_default();
         let cause = self
             .cause
             .as_ref()
-            .map(|it| it.text(Language::English, zone))
-            .unwrap_or_default();
-
-        let state = match (self.fate, self.state.unwrap_or_default()) {
-            (RowOutcome::Refused, _) => return format!("Line {line} is refused: {cause}."),
-            (RowOutcome::Skipped, _) => return format!("Line {line} is skipped: {cause}."),
-            (_, "CUSTOMER") => format!("Customer {key} is registered"),
-            (_, "APPLIED") => format!("Application {key} counts"),
-            (_, "OVERDUE") if days == 1 => format!("Loan {key} is 1 day overdue"),
-            (_, "OVERDUE") => format!("Loan {key} is {days} days overdue"),
-            (_, "SETTLED") => format!("Loan {key} is repaid"),
-            (_, state) => format!("Loan {key} is {}", state.to_lowercase().replace('_', " ")),
-        };
-
-        let mut parts = vec![state];
-        if self.state == Some("CURRENT") || (days > 0 && self.state != Some("OVERDUE")) {
-            parts.push(format!("(days overdue: {days})"));
+            .map(|it| it.text(Language::English, zone));
+        match (self.fate, cause) {
+            (RowOutcome::Refused, Some(cause)) => format!("Line {line} is refused: {cause}."),
+            (RowOutcome::Skipped, Some(cause)) => format!("Line {line} is skipped: {cause}."),
+            _ => self.message().text(Language::English),
         }
-        if let Some(amount) = &self.overdue_amount {
-            parts.push(format!("with {amount} in arrears"));
-        }
-
-        let effect = match self.effect {
-            Some("FLAGGED") => ", and its borrower is flagged.",
-            Some("RENEWED") => ", and its flag is renewed.",
-            Some("FLAG_ENDS") => ", and its flag ends.",
-            Some("FLAG_STAYS") => {
-                ", and any flag stays unless the row names a member as the buyer."
-            }
-            Some("EXEMPT") => ", which is too little for a flag.",
-            Some("SOLD") => " to a member, and your flag ends.",
-            Some(_) => ", and no flag changes.",
-            None if self.fate == RowOutcome::Unchanged => ", as the node already knows.",
-            None => ".",
-        };
-        parts.join(" ") + effect
     }
 }

@@ -286,7 +286,7 @@ async fn a_malformed_customer_costs_only_himself_and_is_named_by_line() {
     for expected in [
         "customers.csv:3: ",
         "customers.csv:4: ",
-        "expected an identity number",
+        "placeholders only",
     ] {
         assert!(done.stderr.contains(expected), "{}", done.stderr);
     }

@@ -58,13 +58,13 @@ impl<'a> Fields<'a> {
             // The usual message repeats the value.
             Err(_) if find_identifier(cell.text).is_some() => cause!(HasIdentifier),
             Err(error) => {
-                let example = match cell.label.notation.order {
+                let cause = match cell.label.notation.order {
                     None => return Err(Cause::from(&error).under(name)),
-                    Some(DateOrder::DayFirst) => "31/01/2026",
-                    Some(DateOrder::MonthFirst) => "01/31/2026",
+                    Some(DateOrder::DayFirst) => cause!(BadDayFirstDate),
+                    Some(DateOrder::MonthFirst) => cause!(BadMonthFirstDate),
                 };
                 let text = in_quotes(&super::mask_caption(cell.text));
-                cause!(BadDateFormat, example).got(text)
+                cause.got(text)
             }
         };
         Err(cause.under(name))

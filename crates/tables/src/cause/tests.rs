@@ -31,8 +31,8 @@ fn the_command_line_has_details_and_advice_and_a_page_has_neither() {
 fn a_page_masks_an_identifier_in_an_argument_but_no_date() {
     let name = "999999199001010016";
     assert!(!page(&cause!(MissedSheet, name))[0].contains(name));
-    let example = "31/01/2026";
-    assert!(page(&cause!(BadDateFormat, example))[0].contains(example));
+    let caption = "as of 2026-01-31";
+    assert!(page(&cause!(CaptionDate, caption))[0].contains("2026-01-31"));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
-use interlock_import::{Draft, Entry, EntryId, Example, Kind, RowOutcome};
+use interlock_import::{Draft, Entry, EntryId, Example, Kind};
 use jiff::tz::TimeZone;
 
 pub(super) use interlock_import::shown;
@@ -147,40 +147,11 @@ fn requests(draft: &Draft, entries: &[Entry]) -> Vec<Message> {
     requests
 }
 
-/// What a row says, and what the node would do about it.
+/// An example, followed by its cause.
 fn sentence(example: &Example, zone: &TimeZone) -> Message {
-    let cause = example.cause.as_ref().map(|it| causes::in_zone(it, zone));
-    let line = example.line.to_string();
-    let first = match (example.fate, &example.key, example.state) {
-        (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
-            let days = msg!(days, count = example.days_overdue);
-            let mut row = msg!(ui_import_example, state, key, days = days.clone());
-            if state == "CURRENT" || (example.days_overdue > 0 && state != "OVERDUE") {
-                row = msg!(ui_import_example_days, row, days);
-            }
-            if state == "OVERDUE"
-                && let Some(amount) = &example.overdue_amount
-            {
-                row = msg!(ui_import_example_amount, row, amount);
-            }
-
-            let usual = if example.fate == RowOutcome::Applied {
-                "RECORDED"
-            } else {
-                "UNCHANGED"
-            };
-            msg!(
-                ui_import_example_effect,
-                row,
-                effect = example.effect.unwrap_or(usual)
-            )
-        }
-        (RowOutcome::Refused, ..) => msg!(ui_import_example_refused, line),
-        _ => msg!(ui_import_example_skipped, line),
-    };
-
-    match cause {
-        Some(next) => msg!(ui_sentences, first, next),
+    let first = example.message();
+    match &example.cause {
+        Some(cause) => msg!(ui_sentences, first, next = causes::in_zone(cause, zone)),
         None => first,
     }
 }

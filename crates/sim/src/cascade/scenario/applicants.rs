@@ -5,10 +5,10 @@ use interlock_rules::text::{Item, Table};
 
 use super::read::{Files, Read, span};
 use super::read_cause::{MAX_AMOUNT, name};
-use super::read_parts::{numbers, overlays, sizes, small, spread};
+use super::read_parts::{MAX_WEIGHTED, numbers, overlays, share, sizes, small, spread, weighted};
 use super::{
-    Borrowers, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, MeasureEffects, Numbers, PPM,
-    Platforms, Receipts, Spread,
+    Borrowers, Follows, Lenders, MAX_BORROWERS, MAX_PLATFORMS, MeasureEffects, Numbers, Platforms,
+    Receipts, Spread,
 };
 
 /// The most groups of people who apply.
@@ -17,9 +17,6 @@ const MAX_GROUPS: usize = 64;
 pub(super) const MAX_ASKED: u64 = 64;
 /// The most drawdowns on one credit line.
 const MAX_DRAWDOWNS: u64 = 64;
-/// The most entries of a list of weighted numbers.
-const MAX_WEIGHTED: usize = 64;
-const MAX_WEIGHT: u64 = 1_000_000;
 
 /// How many credit lines a regular has, unless the scenario says otherwise or has fewer lenders.
 const DEFAULT_LINES: u64 = 3;
@@ -152,9 +149,7 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
         within: table
             .optional("within", spread)?
             .unwrap_or(Spread::fixed(Span::ZERO)),
-        marketplace_ppm: table
-            .optional("marketplace_ppm", |item| item.whole(0..=PPM))?
-            .unwrap_or(0),
+        marketplace_ppm: table.optional("marketplace_ppm", share)?.unwrap_or(0),
         amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
         takes: table.optional("takes", |item| numbers(item, 1..=most))?,
         repays: repays(&table.require("repays")?)?,
@@ -196,20 +191,14 @@ pub(super) fn regulars(table: &mut Table<'_>, platforms: u32, horizon: Span) -> 
 /// How many lenders somebody asks: a number, two for the least and the most, or weighted numbers.
 fn lenders(item: &Item<'_>, most: u64) -> Read<Vec<(u64, u64)>> {
     let entries = item.list(MAX_WEIGHTED).unwrap_or_default();
-    let weighted = entries
+    let is_weighted = entries
         .first()
         .is_some_and(|first| first.whole(0..=u64::MAX >> 1).is_err());
-    if !weighted {
-        let Numbers { least, most } = numbers(item, 1..=most)?;
-        return Ok((least..=most).map(|count| (count, 1)).collect());
+    if is_weighted {
+        return weighted(item, most);
     }
-    let entry = |entry: &Item<'_>| {
-        entry.table(|table| {
-            let count = table.require("count")?.whole(1..=most)?;
-            Ok((count, table.require("weight")?.whole(1..=MAX_WEIGHT)?))
-        })
-    };
-    entries.iter().map(entry).collect()
+    let Numbers { least, most } = numbers(item, 1..=most)?;
+    Ok((least..=most).map(|count| (count, 1)).collect())
 }
 
 fn repays(item: &Item<'_>) -> Read<Repayment> {
@@ -235,7 +224,7 @@ pub(super) fn asked_platforms(
         Some(_) => {
             Err(item.key_error("expected only effects.reduced_ppm, which replaces this key"))
         }
-        None => item.whole(0..=PPM),
+        None => share(item),
     })?;
     Ok(Platforms {
         count,

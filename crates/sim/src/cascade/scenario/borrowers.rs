@@ -2,14 +2,10 @@
 
 use interlock_rules::text::{Item, Table};
 
+use super::MAX_BORROWERS;
 use super::read::{Files, Read};
-use super::read_parts::{graph, platform, small};
-use super::{MAX_BORROWERS, member};
+use super::read_parts::{graph, platform, platform_range, small, weighted};
 use crate::graph::{Lending, MAX_GRAPH_FILE_BYTES, NamedGraph};
-
-/// The most entries of the list of numbers of lenders.
-const MAX_LENDER_ENTRIES: usize = 64;
-const MAX_WEIGHT: u64 = 1_000_000;
 
 /// The borrowers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,13 +52,7 @@ pub(super) fn borrowers(
     }
     let count = small(&table.require("count")?, 1..=MAX_BORROWERS)?;
     let list = table.require("lenders")?;
-    let mut numbers = Vec::new();
-    for entry in list.list(MAX_LENDER_ENTRIES)? {
-        numbers.push(entry.table(|table| {
-            let count = table.require("count")?.whole(1..=u64::from(platforms))?;
-            Ok((count, table.require("weight")?.whole(1..=MAX_WEIGHT)?))
-        })?);
-    }
+    let numbers = weighted(&list, platforms.into())?;
     if numbers.is_empty() {
         return Err(list.error("expected at least one entry like { count = 1, weight = 1 }"));
     }
@@ -91,11 +81,10 @@ fn loans(item: &Item<'_>, platforms: u32, files: &Files<'_>) -> Read<Lending> {
     for (lender, from) in (0u32..).zip(&numbers) {
         for to in graph.neighbours(lender) {
             let (Some(platform), (None, borrower)) = (from.0, numbers[*to as usize]) else {
-                let first = member(platforms, 0);
-                let last = member(platforms, platforms - 1);
+                let all = platform_range(platforms);
                 let names = (&names[lender as usize], &names[*to as usize]);
                 return Err(item.error(format!(
-                    "expected loans from platforms {first} to {last} to borrowers, got one from {:?} to {:?}",
+                    "expected loans from platforms {all} to borrowers, got one from {:?} to {:?}",
                     names.0, names.1
                 )));
             };

@@ -61,17 +61,17 @@ impl Scenario {
         settings: &[Setting],
         load: &Load<'_>,
     ) -> Read<Self> {
-        let (policy, own): (Vec<Setting>, Vec<Setting>) = settings
-            .iter()
-            .cloned()
-            .partition(|setting| setting.key.starts_with(POLICY_PREFIX));
-        let policy: Vec<Setting> = policy
-            .into_iter()
-            .map(|setting| Setting {
-                key: setting.key[POLICY_PREFIX.len()..].to_owned(),
-                ..setting
-            })
-            .collect();
+        let mut policy = Vec::new();
+        let mut own = Vec::new();
+        for setting in settings {
+            match setting.key.strip_prefix(POLICY_PREFIX) {
+                Some(key) => policy.push(Setting {
+                    key: key.to_owned(),
+                    value: setting.value.clone(),
+                }),
+                None => own.push(setting.clone()),
+            }
+        }
         let text = settings::apply(file, text, &own)?;
         let files = Files {
             load,
@@ -117,9 +117,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     table.require("version")?.whole(FORMAT..=FORMAT)?;
     let name = table.require("name")?.text()?.to_owned();
     let about = table
-        .take("about")
-        .map(|item| item.text())
-        .transpose()?
+        .optional("about", Item::text)?
         .unwrap_or("")
         .to_owned();
     let start: Time = match table.take("start") {

@@ -5,7 +5,7 @@ use interlock_rules::text::{Item, Table};
 
 use super::applicants::{MAX_ASKED, applying};
 use super::read::{Read, span};
-use super::read_parts::{numbers, platform_of, spread};
+use super::read_parts::{numbers, platform_of, share, spread};
 use super::{
     Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, MAX_EPISODES, MAX_STAGES,
     Numbers, Observers, PPM, Recalls, Spread, Stage, Withdrawals,
@@ -24,7 +24,6 @@ const CERTAIN: Numbers = Numbers {
 const ONCE: Numbers = Numbers { least: 1, most: 1 };
 
 pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
-    let share = |item: &Item<'_>| item.whole(0..=PPM);
     let now = Spread::fixed(Span::ZERO);
     let name = name(&table.require("name")?)?;
     let read = Cause {
@@ -147,9 +146,7 @@ fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
                 after: table
                     .optional("after", |item| span(item, Span::ZERO))?
                     .unwrap_or(Span::ZERO),
-                goes_on_ppm: table
-                    .optional("goes_on_ppm", |item| item.whole(0..=PPM))?
-                    .unwrap_or(PPM),
+                goes_on_ppm: table.optional("goes_on_ppm", share)?.unwrap_or(PPM),
                 severity: table.require("severity")?.parse()?,
                 applied: table.require("applied")?.parse()?,
                 deserves: table.require("deserves")?.parse()?,

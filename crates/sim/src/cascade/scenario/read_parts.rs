@@ -18,6 +18,9 @@ use super::{
 
 /// The most overlays of a scenario.
 const MAX_OVERLAYS: usize = 64;
+/// The most entries of a list of weighted numbers.
+pub(super) const MAX_WEIGHTED: usize = 64;
+const MAX_WEIGHT: u64 = 1_000_000;
 const DEFAULT_RELEASE_K: u32 = 2;
 const DEFAULT_REVIEW: Span = Span::from_days(1);
 
@@ -149,11 +152,8 @@ fn given(item: &Item<'_>, file: &str, text: &str, count: u32) -> Read<Vec<(u32, 
     let mut platforms = Vec::with_capacity(names.len());
     for name in &names {
         platforms.push(platform(name, count).ok_or_else(|| {
-            let first = member(count, 0);
-            let last = member(count, count - 1);
-            item.error(format!(
-                "expected a graph of platforms {first} to {last}, got {name:?}"
-            ))
+            let all = platform_range(count);
+            item.error(format!("expected a graph of platforms {all}, got {name:?}"))
         })?);
     }
     let mut edges = Vec::new();
@@ -239,7 +239,6 @@ fn breaker(table: &mut Table<'_>) -> Read<Breaker> {
 
 pub(super) fn review(table: &mut Table<'_>) -> Read<Review> {
     let usual = Review::default();
-    let share = |item: &Item<'_>| item.whole(0..=PPM);
     Ok(Review {
         after: table.optional("after", spread)?.unwrap_or(usual.after),
         confirms_true_ppm: table
@@ -249,6 +248,22 @@ pub(super) fn review(table: &mut Table<'_>) -> Read<Review> {
             .optional("confirms_false_ppm", share)?
             .unwrap_or(usual.confirms_false_ppm),
     })
+}
+
+/// A share or a chance, in parts per million.
+pub(super) fn share(item: &Item<'_>) -> Read<u64> {
+    item.whole(0..=PPM)
+}
+
+/// A list of numbers of lenders up to `most`, each with its weight.
+pub(super) fn weighted(item: &Item<'_>, most: u64) -> Read<Vec<(u64, u64)>> {
+    let entry = |entry: &Item<'_>| {
+        entry.table(|table| {
+            let count = table.require("count")?.whole(1..=most)?;
+            Ok((count, table.require("weight")?.whole(1..=MAX_WEIGHT)?))
+        })
+    };
+    item.list(MAX_WEIGHTED)?.iter().map(entry).collect()
 }
 
 /// One duration, or the least and the most of them.
@@ -298,12 +313,14 @@ pub(super) fn numbers(item: &Item<'_>, range: std::ops::RangeInclusive<u64>) -> 
 pub(super) fn platform_of(item: &Item<'_>, count: u32) -> Read<u32> {
     let name = item.text()?;
     platform(name, count).ok_or_else(|| {
-        let first = member(count, 0);
-        let last = member(count, count - 1);
-        item.error(format!(
-            "expected a platform from {first} to {last}, got {name:?}"
-        ))
+        let all = platform_range(count);
+        item.error(format!("expected a platform from {all}, got {name:?}"))
     })
+}
+
+/// "p1 to p3", for errors.
+pub(super) fn platform_range(count: u32) -> String {
+    format!("{} to {}", member(count, 0), member(count, count - 1))
 }
 
 /// The platform of a name; how many zeros it has in front does not matter, so that a scenario can be read

@@ -116,8 +116,12 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
                     place(deeper, &steps[index + 2..].join("."))
                 };
             }
-            Item::Value(Value::Array(values)) => {
-                return within(values, &steps[index..], &way());
+            Item::Value(Value::Array(_)) => {
+                return Err(format!(
+                    "expected the whole of {} as a value, got its entry {:?}: give the whole list",
+                    way(),
+                    steps[index..].join(".")
+                ));
             }
             other => {
                 let table = other
@@ -134,16 +138,4 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
         };
     }
     Ok(item)
-}
-
-/// Values in lists are no items: this puts the list's tables where items can be.
-fn within<'a>(
-    _values: &'a mut toml_edit::Array,
-    steps: &[&str],
-    way: &str,
-) -> Result<&'a mut Item, String> {
-    Err(format!(
-        "expected the whole of {way} as a value, got its entry {:?}: give the whole list",
-        steps.join(".")
-    ))
 }

@@ -47,7 +47,12 @@ async fn a_write_backs_off_with_one_key_and_reports_it() {
         panic!("{result:?}")
     };
     assert!(!key.is_empty());
-    assert_eq!(waits_ms(&node.calls()), [100, 200, 400]);
+    // `backon` doubles in floating point, and the timer rounds up to a millisecond.
+    let waits = waits_ms(&node.calls());
+    assert!(
+        matches!(waits[..], [100, 200..=201, 400..=401]),
+        "{waits:?}"
+    );
     for call in node.calls() {
         assert_eq!(call.request::<v1::RaiseFlagsRequest>().idempotency_key, key);
     }

@@ -95,8 +95,8 @@ fn the_encoding_is_named_even_if_no_title_is_known() {
 }
 
 #[test]
-fn a_line_break_in_a_code_stays_within_its_comment() {
-    let draft = written("loan,id_number,status\nA,ID,\"Band\nC\"\n", "");
+fn a_control_character_in_a_code_stays_within_its_comment() {
+    let draft = written("loan,id_number,status\nA,ID,Band\u{1}C\n", "");
     assert!(draft.contains("# To do: What does the status"), "{draft}");
     assert!(!parsed(&draft).is_confirmed());
 }

@@ -227,7 +227,7 @@ impl Draft {
 
 fn to_do(text: &str, path: &[&str], line: &str, hint: &str) -> ToDo {
     ToDo {
-        // A line break in a title would end the comment.
+        // A TOML comment cannot have control characters.
         text: text.replace(char::is_control, " "),
         path: path.iter().map(ToString::to_string).collect(),
         line: line.to_owned(),

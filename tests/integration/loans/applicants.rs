@@ -91,7 +91,9 @@ async fn an_applicant_gets_one_answer_for_all_identifiers() {
         device.problem.contains("placeholder") && id.problem.is_empty(),
         "{found:?}"
     );
-    let placeholder = v1::DiagnosticCode::IdentifierPlaceholder.with("id_type", "DEVICE");
+    let placeholder = v1::DiagnosticCode::IdentifierPlaceholder
+        .with("id_type", "DEVICE")
+        .with("description", &device.problem);
     assert_eq!(
         (&device.problem_diagnostic, &id.problem_diagnostic),
         (&Some(placeholder), &None)

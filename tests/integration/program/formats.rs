@@ -157,7 +157,7 @@ async fn an_explanation_keeps_its_keys_and_values() {
 
 #[test]
 fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
-    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzzing/corpus/bundle");
+    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fuzzing/corpus/bundle");
     let consortium = "1ce23dfbdedb21b7858d0ab673e3934931b2c70baf8c605d46bcdcdc1b1e8083";
     for (file, stored) in [
         ("lock", "decision-verify-lock.json"),

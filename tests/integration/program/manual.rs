@@ -146,8 +146,16 @@ fn api_errors_match_the_source() {
         ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect()
     );
 
-    let sources = ["counter", "counter-core", "node", "wire"]
-        .map(|it| text_files(&root().join("crates").join(it).join("src")));
+    let sources = [
+        "api",
+        "counter",
+        "counter-core",
+        "node",
+        "server",
+        "transport",
+        "wire",
+    ]
+    .map(|it| text_files(&root().join("crates").join(it).join("src")));
     for reason in ErrorReason::ALL {
         let used = format!("ErrorReason::{reason:?}");
         assert!(

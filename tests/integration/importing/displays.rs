@@ -8,7 +8,7 @@ use crate::eventually;
 use crate::support::console_session::ConsoleSession;
 use crate::support::tokens::create;
 
-/// It raises a question about a column, a field, a code, a month and a setting.
+/// It raises questions about two columns, a field, a code, a month and a setting.
 const BOOK: &str = "Folio,id_number,Whose phone,date,type,closed_at\n\
     F-1,#1,13912345678,02/05/2026,K,15 Mei 2026\n";
 
@@ -53,7 +53,7 @@ async fn the_three_displays_ask_the_same_questions() {
     let hints = page.split("<small id=").skip(1);
     let on_page = sorted(hints.filter_map(|it| Some(it.split_once('>')?.1.split_once('<')?.0)));
 
-    assert_eq!(at_terminal.len(), 5, "{screen}");
+    assert_eq!(at_terminal.len(), 6, "{screen}");
     assert_eq!(in_map, at_terminal, "{draft}");
     assert_eq!(on_page, at_terminal, "{page}");
 }

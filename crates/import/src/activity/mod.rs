@@ -180,7 +180,7 @@ impl Plan {
                 }
                 // Counted from today, an old loan would speak against its borrower.
                 None if observed_at == Time::MIN => {
-                    self.set(id, RowOutcome::Refused, &cause!(NoDate))
+                    self.set(id, RowOutcome::Refused, &cause!(NoDate));
                 }
                 None if observed_at.plus(activity_kept(kind)) <= now => {
                     self.changes.too_old += 1;

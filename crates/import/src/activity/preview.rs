@@ -135,7 +135,7 @@ impl Plan {
             (Some(_), ActivityState::Open) => self.changes.closed += 1,
             (Some(WithdrawCause::Error), _) if preview.history => self.changes.closed += 1,
             (Some(_), ActivityState::Unknown) => {
-                self.set(id, RowOutcome::Skipped, &cause!(UnmatchedEnd))
+                self.set(id, RowOutcome::Skipped, &cause!(UnmatchedEnd));
             }
             (Some(_), ActivityState::Ended | ActivityState::Withdrawn) => {
                 self.set(id, RowOutcome::Unchanged, &Cause::NONE);

@@ -140,12 +140,9 @@ fn content(
     const MAGIC_BYTES: u64 = 16;
 
     let limits = options.limits;
-    let too_large = || {
-        let limit = size(limits.bytes);
-        Unreadable::Other(cause!(TooLarge, size = limit))
-    };
+    let limit = size(limits.bytes);
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
-        return Err(too_large());
+        return Err(Unreadable::Other(cause!(TooLarge, size = limit)));
     }
 
     let mut input = Input {
@@ -174,7 +171,7 @@ fn content(
 
     let size = input.measure(limits.bytes)?;
     if size > limits.bytes {
-        return Err(too_large());
+        return Err(Unreadable::Other(cause!(TooLargeUnpacked, size = limit)));
     }
     let guess = Guess::read(BufReader::new(input.restart()?), options.country)?;
     let mut lines = Lines::new(input.into_stream()?, guess, size);

@@ -12,6 +12,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use interlock_client::v1::Role;
 use interlock_i18n::{Message, msg};
 use interlock_import::{Kind, Map, NodeContext, Source};
+use interlock_record::Country;
 use interlock_tables::{Limits, decode, mask_identifiers};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio_stream::StreamExt as _;
@@ -127,7 +128,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     let Ok(parts) = Multipart::from_request(request, &()).await else {
         return Ok(Refusal::Missing.page(&staff));
     };
-    let read = tokio::time::timeout(UPLOAD_TIMEOUT, read(parts, length)).await;
+    let read = tokio::time::timeout(UPLOAD_TIMEOUT, read(parts, length, staff.country)).await;
     let Received {
         kind: (kind, role),
         name,
@@ -160,7 +161,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     Ok(Redirect::to(&upload.path()).into_response())
 }
 
-async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> {
+async fn read(mut parts: Multipart, length: usize, country: Country) -> Result<Received, Refusal> {
     let mut map = Map::default();
     let mut kind = None;
     let mut name = None;
@@ -186,7 +187,7 @@ async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> 
                         return Err(Refusal::BadMap);
                     }
                 }
-                let text = decode(bytes).or(Err(Refusal::BadMap))?;
+                let text = decode(&bytes, country).or(Err(Refusal::BadMap))?;
                 map = Map::parse("map", &text).or(Err(Refusal::BadMap))?;
             }
             _ => return Err(Refusal::Broken),

@@ -308,6 +308,7 @@ seconds =
     }
 separator_comma = { ", " }
 separator_items = { ", " }
+separator_remarks = { "; also, " }
 separator_reasons = { ", " }
 separator_semicolon = { "; " }
 
@@ -953,86 +954,6 @@ report_dispute_counts = For this lender to answer: { $received } received, { $up
 report_disputes_note = Forwarded to other lenders: { $forwarded }. The table includes disputes carried over from earlier months, and shows today's result.
 report_month_scope_erased = Flags, mistakes and disputes whose records have been erased. Make the report before erasing mistakes.
 report_month_scope_own = Other lenders' flags and mistakes, and simulated flags.
-
-## Node diagnostics
-##
-## What a node reports about its clock, signing and connections, named after the codes in
-## proto/interlock/v1/diagnostic.proto. $error is an untranslated message from the system.
-
-# $offset in the entries below.
-node_clock_ahead = { $seconds } s ahead of
-node_clock_behind = { $seconds } s behind
-node_clock_uncertain = this node's clock is { $offset } its peers' clocks, but too few are connected to tell which is wrong
-node_clock_skewed = this node's clock is { $offset } most other groups' clocks: correct it
-node_clock_behind_records = this node's clock is at least { $offset } most other groups' records: correct it
-node_clock_jumped = this node's clock is { $offset } its last trusted time, and no other group has confirmed it
-node_clock_unconfirmed = this node's clock jumped to { $offset } its previous time, and no peer has confirmed the new time
-node_feed_retired = charter version { $charter_version } has retired feed { $feed }: the node needs a new feed
-node_feed_forked = feed { $feed } forked at record { $sequence } and neither branch is final: the node needs a new feed
-node_key_in_use = another process signed record { $sequence } with this node's key: stop one of the two, then restart the other
-node_own_record_replaced = the stored record { $sequence } is not the one this node signed: its key is in use elsewhere, or the store belongs to another node
-node_own_records_missing = this node signed record { $sequence }, but its store ends at record { $stored }: signing resumes once it has fetched the rest from its peers
-node_own_records_claimed = { $peer } claims without proof that this node's feed reaches record { $sequence }, but its store ends at record { $stored }; the claim lapses at { $until } unless more records arrive
-node_awaiting_all_members = last-signed was missing and this feed has signed before, so the node asks every active member for its last record: waiting for { $members }
-node_signs_in = { $reason }; otherwise it signs in { $seconds } s
-node_signs_after = { $reason }; otherwise it signs { $seconds } s after all members of half of the other groups have answered (groups still needed: { $groups })
-node_awaiting_peers = the node is confirming the head of its feed after startup: { $answered } of { $needed } groups have answered; waiting for { $groups }
-node_signer_failed = cannot use the external signer: { $error }
-node_charter_file_outdated = the store is empty and unknown members are connecting, so the charter file may be outdated
-node_last_record_in_future = the time is { $now }, but the node's last record is dated { $until }: signing resumes then
-node_cannot_listen = the node cannot listen on { $address }, its address in the charter ({ $error }): if that address is forwarded to it, set `listen` and restart it
-node_peer_unreachable = the peer's address is invalid or accepts no connections ({ $reason })
-node_peer_error = the handshake or the stream failed ({ $reason })
-node_peer_left = the charter has retired all of the peer's feeds
-node_customer_unknown = no customer is registered with this reference
-node_customer_outdated = the customer was registered without a pepper that is in use and must be registered again
-node_customer_untyped = the types of the customer's identifiers are unknown; register the customer again with raw identifiers
-node_borrower_mismatch = the flag is on another identifier, not this borrower's: check the flag id and the borrower
-node_shared_identifier = flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone
-node_borrower_unverified = the disputed record is on none of the identifiers given: check that it is this borrower's
-node_nothing_corrected = nothing was corrected, so the flag counts again as it was, if only as history: withdraw or replace it if it is wrong
-node_import_removes_customer = a customer who is not in the file is removed
-node_import_moves_loan = a loan was reported for another borrower before, and those reports are withdrawn as mistakes
-node_measure_interrupted = a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again
-node_review_no_customers = no customers are registered, so only the figures for all borrowers show the effect
-node_review_changed_checks = in your application checks of the last 30 days, the activity rules would have been stricter for { $stricter } and milder for { $milder }
-node_review_unjudged = applicants whose stored counts do not show whether the activity rules are met, so that only their flags count: { $number }
-node_review_simulated = this node applies nothing in simulated mode, so only the figures for all borrowers show the effect
-node_review_new_pepper = flags under the new pepper will reach only the customers that you import after installing it
-node_review_new_counter = once the counter starts, only application checks count new applications and loans: look-ups, their attributes, explanations and watchers lose them. Checks then fail in simulated mode and without a working counter, and no member can switch back. Counts are partial until every member has moved its earlier activity
-node_review_counter = with a counter, the figures cover applications and loans only for your own applicants, as counted at their last check
-node_review_records_missing = the draft may make records count that this node has not accepted yet, and the figures leave those out
-node_flag_not_restored = an earlier flag is not restored, because it has ended or a newer flag has superseded it
-node_dispute_moot = nothing that the dispute covers counts any more, but it stays open until the reporting lender answers it
-node_loan_dispute_upheld = the arrears are not flagged, because a dispute of this loan was upheld: if they are true, choose “Reinstate” beside the loan
-node_loan_dispute_lapsed = the arrears are not flagged, because a dispute of this loan went unanswered: if they are true, choose “Reinstate” beside the loan
-node_loan_flagged_after_dispute = the loan is flagged again after it lost a dispute, although nobody has reinstated it: check the arrears, and notify the borrower
-node_loan_uncounted = the loan does not count as running, because it lost a dispute: its row on the borrower’s page says what you can do
-node_loan_not_reinstated =
-    { $needs ->
-        [PERSON] the loan is not reinstated, because that needs an account that names a person
-        [NOTICE] the loan is not reinstated: send the borrower a new notice, and enter its reference
-        [LATER_DATE] the loan is not reinstated, because the report is dated before the dispute ended
-       *[DISPUTE] there is nothing to reinstate, because no dispute affects this loan
-    }
-node_loan_flagged_at_next_report = the loan’s latest report dates from before the end of the dispute, so only the next report of arrears raises a flag
-node_loan_reopened = the loan runs again, although it was reported as settled: if this report is outdated, correct it
-node_loan_flags_stay = the loan no longer counts as running, and its arrears are not flagged again until new ones begin or it is reinstated; its flags and history stay: if they are wrong, report the repayment or correct the loan
-node_loan_disowned = the loan is not this borrower’s, so its flags and its history of arrears are withdrawn too
-node_loan_field_ignored = the report is accepted without an invalid value that it does not need, such as a phone, loan date or balance
-node_loan_not_shared = this report neither shares the new loan with the counter nor marks it as private: choose whether other members may count the running loans
-node_loan_stays_shared = the loan is already shared, and marking it as private does not end that: to remove its entry from the counter, erase it
-node_applied_measure_missing = the flag is refused, because it does not say which measure this lender has applied
-node_would_lower_flag = the flag is refused, because without a case number it would replace a more severe one: enter a case number, or withdraw that flag first
-node_loan_not_repayment = a trustee can only report that a loan is settled or no longer overdue: if a flag is a mistake, withdraw it
-node_loan_repayment_unmatched = no flag is withdrawn, because this borrower has none with this loan number: check the number and the borrower
-node_old_pepper_missing = this node lacks the pepper for epoch { $epoch }, so flags under that pepper are not covered
-node_peer_feed_retired = the charter has retired the feed that the peer uses
-node_peer_moved = the peer has moved to its new address
-node_peer_closed = the peer closed the stream
-node_peer_no_hello = the peer answered without a handshake
-node_peer_timeout = the handshake timed out
-node_shutting_down = the node is shutting down
 
 ## Doctor: report layout
 ##

@@ -324,6 +324,7 @@ minutes = { $count } 分钟
 seconds = { $count } 秒
 separator_comma = ，
 separator_items = 、
+separator_remarks = ；另外，
 separator_reasons = ；
 separator_semicolon = ；
 
@@ -933,86 +934,6 @@ report_dispute_counts = 应由本机构答复的异议：本月收到 { $receive
 report_disputes_note = 转交其他机构 { $forwarded } 件。下表含往月结转的异议，处理结果截至生成时间。
 report_month_scope_erased = 记录已删除的标记、误报和异议。如需删除误报，请先生成报告。
 report_month_scope_own = 其他机构的标记和误报，以及试运行的标记。
-
-## Node diagnostics
-##
-## What a node reports about its clock, signing and connections, named after the codes in
-## proto/interlock/v1/diagnostic.proto. $error is an untranslated message from the system.
-
-# $offset in the entries below.
-node_clock_ahead = 快 { $seconds } 秒
-node_clock_behind = 慢 { $seconds } 秒
-node_clock_uncertain = 本节点时钟比已连接的机构{ $offset }，但可比对的机构太少，无法判断哪一方有误
-node_clock_skewed = 本节点时钟比过半数的其他独立机构{ $offset }，请校准
-node_clock_behind_records = 本节点时钟比过半数其他独立机构的记录时间至少{ $offset }，请校准
-node_clock_jumped = 本节点时钟比最后可信的时间{ $offset }，尚未得到其他独立机构的确认
-node_clock_unconfirmed = 本节点时钟发生跳变，比此前{ $offset }，尚未得到其他机构的确认
-node_feed_retired = 章程第 { $charter_version } 版已停用签名序列 { $feed }，需要启用新的签名序列
-node_feed_forked = 签名序列 { $feed } 在第 { $sequence } 条记录处分叉，两个分支均未最终确认，需要启用新的签名序列
-node_key_in_use = 另一个进程用本节点的密钥签署了第 { $sequence } 条记录：请停止其中一个，再重启另一个
-node_own_record_replaced = 存储中的第 { $sequence } 条记录与本节点签署的不同：密钥正在别处使用，或存储属于其他节点
-node_own_records_missing = 本节点签署过第 { $sequence } 条记录，但存储只到第 { $stored } 条：从其他机构取回缺少的记录后恢复签署
-node_own_records_claimed = { $peer } 声称本节点的签名序列已到第 { $sequence } 条（未提供证明），但存储只到第 { $stored } 条；如无新记录到达，等待至 { $until } 为止
-node_awaiting_all_members = last-signed 文件曾丢失，而本节点此前签署过记录，正在向所有正常参与的机构核对最新记录；尚未答复：{ $members }
-node_signs_in = { $reason }；如仍无答复，将在 { $seconds } 秒后恢复签署
-node_signs_after = { $reason }；只要再有 { $groups } 家独立机构（含其全部关联机构）答复，即可在 { $seconds } 秒后恢复签署
-node_awaiting_peers = 节点启动后正在核对自己的最新记录：需要 { $needed } 家独立机构答复，已有 { $answered } 家；尚未答复：{ $groups }
-node_signer_failed = 无法使用外部签名程序：{ $error }
-node_charter_file_outdated = 存储为空，且有未知机构正在连接，章程文件可能已过时
-node_last_record_in_future = 当前时间为 { $now }，但本节点最后一条记录的时间为 { $until }，届时恢复签署
-node_cannot_listen = 节点无法监听章程所列的地址 { $address }（{ $error }）：如果该地址会转发到本机，请配置 listen 并重启节点
-node_peer_unreachable = 对方地址无效或无法连通（{ $reason }）
-node_peer_error = 握手或数据传输失败（{ $reason }）
-node_peer_left = 章程已停用对方的全部签名序列
-node_customer_unknown = 该客户编号未登记
-node_customer_outdated = 该客户登记时缺少某个在用的密钥（pepper），请重新登记
-node_customer_untyped = 该客户的标识类型未知，请使用原始号码重新登记
-node_borrower_mismatch = 该标记对应的身份标识与此借款人不符，请核对标记编号和借款人
-node_shared_identifier = 与他人共用的身份标识上的标记未被修复，请指定业务编号，或单独指定该标识
-node_borrower_unverified = 被异议的记录不在所提供的任何身份标识上，请核实其确属该借款人
-node_nothing_corrected = 该标记未作任何更正，将按原样恢复计入（已结束的仍计入历史记录）；如其有误，请撤回或重新报送
-node_import_removes_customer = 不在文件中的客户将被移除
-node_import_moves_loan = 贷款此前报送在另一借款人名下，原报送将按错误撤回
-node_measure_interrupted = 措施将先解除再重新发出，预告期重新计算，需人工确认的措施须重新确认
-node_review_no_customers = 尚未登记客户，请以全部借款人的数据判断影响
-node_review_changed_checks = 若按新的多头规则，本机构近 30 天的申请核查中有 { $stricter } 次结果更严，{ $milder } 次更宽
-node_review_unjudged = 有 { $number } 名申请人无法根据已保存的计数判断是否触发多头规则，仅按其标记计算
-node_review_simulated = 本节点处于模拟模式，不执行任何措施，请以全部借款人的数据判断影响
-node_review_new_pepper = 安装新一期密钥（pepper）后须重新导入客户，否则新的标记不会关联到这些客户
-node_review_new_counter = 计数服务启用后，只有申请核查会统计新的申请和贷款，查询及其属性、解释和订阅均不再包含这些信息。届时在模拟模式下或计数服务不可用时，申请核查会失败，且任何机构都无法改回。在所有机构迁移完此前的申请和贷款之前，计数不完整
-node_review_counter = 使用计数服务时，申请和借款仅涵盖本机构的申请人，且以其最近一次核查的计数为准
-node_review_records_missing = 该草案可能使本节点尚未接收的记录生效，以上数据不含这些记录
-node_flag_not_restored = 旧标记已失效或已被更新的标记取代，不会重新报送
-node_dispute_moot = 该异议涉及的标记均已不再计入，但在报送机构答复前，异议仍处于待处理状态
-node_loan_dispute_upheld = 这笔借款的异议已成立，逾期不再标记；如逾期属实，请点击该借款旁的“恢复”
-node_loan_dispute_lapsed = 这笔借款的异议未按期答复，逾期不再标记；如逾期属实，请点击该借款旁的“恢复”
-node_loan_flagged_after_dispute = 这笔借款在异议成立或未按期答复后，未经人工恢复即被再次标记：请核实逾期情况，并告知借款人
-node_loan_uncounted = 这笔借款因异议不再计为在贷；处理办法见借款人页面中的该笔借款
-node_loan_not_reinstated =
-    { $needs ->
-        [PERSON] 借款未恢复：须使用实名的个人账号操作
-        [NOTICE] 借款未恢复：请重新告知借款人，并填写新的告知编号
-        [LATER_DATE] 借款未恢复：报送的日期早于异议结束的时间
-       *[DISPUTE] 这笔借款未受异议影响，无需恢复
-    }
-node_loan_flagged_at_next_report = 这笔借款最近一次报送早于异议结束之时，因此要到下次报送逾期时才会重新标记
-node_loan_reopened = 这笔借款此前已报送为结清，现又报送为未结清；如本次报送的数据已过时，请更正
-node_loan_flags_stay = 这笔借款不再计为在贷，且在发生新的逾期或人工恢复之前不再标记；已有的标记和逾期历史仍然保留：如有错误，请报送还款或更正这笔借款
-node_loan_disowned = 这笔借款并非本人所借，其标记和逾期历史一并撤回
-node_loan_field_ignored = 报送已受理；其中非必需的无效内容（如手机号、放款日期或余额）已忽略
-node_loan_not_shared = 本次报送既未将这笔新借款计入多头借贷统计，也未将其标为不共享；请选择是否将未结清的借款计入多头借贷统计
-node_loan_stays_shared = 这笔借款已经共享，标为不共享不会撤销共享；如需从计数服务中移除，请将其删除
-node_applied_measure_missing = 标记被拒绝：未填写本机构已采取的措施
-node_would_lower_flag = 标记被拒绝：没有业务编号时，它会取代一条更严重的标记；请填写业务编号，或先撤回该标记
-node_loan_not_repayment = 受托机构只能报送借款已结清或不再逾期；如标记有误，请将其撤回
-node_loan_repayment_unmatched = 未撤回任何标记：该借款人名下没有这笔借款的标记，请核对编号和借款人
-node_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
-node_peer_feed_retired = 章程已停用对方所用的签名序列
-node_peer_moved = 对方已迁至新地址
-node_peer_closed = 对方关闭了连接
-node_peer_no_hello = 对方的应答中没有握手消息
-node_peer_timeout = 握手超时
-node_shutting_down = 节点正在关闭
 
 ## Doctor: report layout
 ##

@@ -1,7 +1,9 @@
 //! A new pepper changes no answer, and a missing one is reported.
 
 use interlock_wire::WARNING_CODE_HEADER;
-use interlock_wire::v1::{LookupRequest, Measure, WatchDecisionsRequest};
+use interlock_wire::v1::{
+    CureKind, DiagnosticCode, LookupRequest, Measure, RaiseCureRequest, WatchDecisionsRequest,
+};
 use serde_json::json;
 
 use super::{
@@ -126,6 +128,7 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     bolt.degraded(&[interlock_wire::v1::DegradedReason::MissingPepper])
         .await;
     assert_only_warns(bolt).await;
+    assert_cure_has_both_warnings(bolt).await;
     assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
     assert!(!doctor(bolt).contains("cannot start"));
     let request = WatchDecisionsRequest {
@@ -207,4 +210,21 @@ async fn assert_only_warns(node: &Node) {
         (&*decision.problem, &decision.problem_diagnostic),
         ("", &None)
     );
+}
+
+/// A cure that matches no flag, at a node that lacks an old pepper.
+async fn assert_cure_has_both_warnings(node: &Node) {
+    let request = RaiseCureRequest {
+        subject: Some(id_number()),
+        kind: CureKind::Repaid.into(),
+        ..Default::default()
+    };
+    let answer = node.platform().await.raise_cure(request).await;
+    let outcome = &answer.expect("a valid request").into_inner().outcomes[0];
+
+    let gap = DiagnosticCode::OldPepperMissing.with("epoch", 1);
+    let unmatched = DiagnosticCode::NoFlagToCure.into();
+    assert_eq!(outcome.diagnostics, [gap.clone(), unmatched]);
+    assert_eq!(outcome.why_diagnostic, Some(gap));
+    assert_eq!(outcome.why.split("; also, ").count(), 2, "{}", outcome.why);
 }

@@ -2,8 +2,10 @@
 
 use std::fmt::Debug;
 
+use interlock_i18n::Language;
 use interlock_wire::methods::{Effect, Method};
 use interlock_wire::v1;
+use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
@@ -140,10 +142,7 @@ impl Driver<'_> {
                 got = Ok(Outcome::new([], Some(stored.unwrap_or_default())));
                 expected.items.clear();
                 if let Some(effect) = &mut expected.effect {
-                    effect
-                        .warnings
-                        .iter_mut()
-                        .for_each(v1::EffectWarning::remove_cases);
+                    effect.warnings.iter_mut().for_each(remove_cases);
                 }
             }
             if let Ok(got) = &mut got {
@@ -182,4 +181,17 @@ pub(super) fn cause(status: &Status) -> String {
     status
         .get_details_error_info()
         .map_or_else(|| status.to_string(), |it| it.reason)
+}
+
+/// Turns a warning into the one that a request for approval stores, which has no case numbers.
+fn remove_cases(warning: &mut v1::EffectWarning) {
+    if let Some(v1::Diagnostic { code, args }) = &mut warning.why_diagnostic
+        && let Some(cases) = args.get_mut("cases").filter(|it| !it.is_empty())
+    {
+        "…".clone_into(cases);
+        let message = interlock_i18n::diagnostic(*code, args, &TimeZone::UTC);
+        warning.why = message
+            .expect("a known code")
+            .text_with_advice(Language::English);
+    }
 }

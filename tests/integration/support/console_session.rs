@@ -60,6 +60,13 @@ impl ConsoleSession {
         self.request(path, &["-d", form])
     }
 
+    /// Uploads a file to the Import page, as a list of this kind.
+    pub(crate) fn upload(&self, kind: &str, file: &Path) -> Answer {
+        let kind = format!("kind={kind}");
+        let file = format!("file=@{}", word(file));
+        self.request("/import", &["-F", &kind, "-F", &file])
+    }
+
     fn request(&self, path: &str, options: &[&str]) -> Answer {
         let (address, cookies) = (&self.address, word(&self.cookies));
         let (url, origin) = (

@@ -1,7 +1,5 @@
 """What the tests of the client and of its examples share."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

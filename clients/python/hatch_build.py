@@ -5,8 +5,6 @@ The wheel gets the files' descriptors and their types. Code made by protoc would
 protoc itself, and would clash with other messages of the same names in the caller's program.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

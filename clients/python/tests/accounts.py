@@ -1,7 +1,5 @@
 """The caller's own table in tests of the follower."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Any
 

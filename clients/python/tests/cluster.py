@@ -1,7 +1,5 @@
 """One member's three real nodes on PostgreSQL, from `scripts/devnet --cluster`, to be stopped one by one."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The consent and the notice that a real node requires."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from interlock_client import Flag, Measure, Reason, Severity, Subject

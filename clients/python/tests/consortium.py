@@ -1,7 +1,5 @@
 """Real nodes that form a consortium on this machine, and that can be killed one by one."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

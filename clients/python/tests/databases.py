@@ -1,11 +1,10 @@
 """Databases for tests: those of scripts/databases, and SQLite."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 from urllib.parse import urlsplit
 
 import psycopg

@@ -1,7 +1,5 @@
 """Running one test with both clients."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

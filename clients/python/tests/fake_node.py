@@ -1,12 +1,10 @@
 """A node in this process, for what a real one does not do on command: break a stream, be too busy, lose its data."""
 
-from __future__ import annotations
-
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent import futures
 from pathlib import Path
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 import grpc
 from google.protobuf.message import Message
@@ -59,7 +57,7 @@ def refusal(code: grpc.StatusCode, reason: str, message: str, retry_after: float
     return Status(code, message, (("grpc-status-details-bin", status.SerializeToString()),))
 
 
-class FakeNode(grpc.GenericRpcHandler):  # type: ignore[type-arg]
+class FakeNode(grpc.GenericRpcHandler):
     """Answers each method with the function that `answers` has for it."""
 
     def __init__(self, directory: Path) -> None:

@@ -1,9 +1,7 @@
 """Waiting for what must become true."""
 
-from __future__ import annotations
-
 import time
-from typing import Callable
+from collections.abc import Callable
 
 
 def until(condition: Callable[[], object], what: str, within: float = 30.0) -> float:

@@ -1,7 +1,5 @@
 """Runs `interlock dev`."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,9 +1,7 @@
 """Applications and loans: what the client sends and makes of the answers, and what real nodes count."""
 
-from __future__ import annotations
-
 import asyncio
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import grpc
@@ -54,7 +52,7 @@ def test_a_check_is_tried_again_with_its_number(node: FakeNode) -> None:
         return response
 
     node.answers[ACTIVITIES + "CheckApplication"] = answer
-    applied = datetime(2026, 1, 5, 20, 30, tzinfo=timezone.utc)
+    applied = datetime(2026, 1, 5, 20, 30, tzinfo=UTC)
     with Client(node.target, deadline=10) as client:
         said = client.check_application(
             [phone("13912345678"), Tag(b"t" * 32, IdType.ID_NUMBER)],
@@ -71,7 +69,7 @@ def test_a_check_is_tried_again_with_its_number(node: FakeNode) -> None:
         "loan application",
         "K-1",
     )
-    assert (IdType(asked[0].id_type), asked[0].observed_at.ToDatetime(timezone.utc)) == (IdType.ID_NUMBER, applied)
+    assert (IdType(asked[0].id_type), asked[0].observed_at.ToDatetime(UTC)) == (IdType.ID_NUMBER, applied)
     assert (said.apply, said.decided_by, said.complete) == (Measure.REVIEW, 0, True)
     assert (said.activity, said.is_repeated) == (b"a" * 32, True)
     assert str(said.counts) == "asked 5 lenders within 7 days, 1 running loan"
@@ -127,7 +125,7 @@ def test_the_third_lender_sees_the_others(consortium: Consortium) -> None:
     disputed = third.dispute_activity(applicant[1], kind=ActivityKind.APPLIED, by="li", why="stolen card")
     assert disputed.disputed == 3
     assert disputed.deadline
-    assert disputed.deadline > datetime.now(timezone.utc)
+    assert disputed.deadline > datetime.now(UTC)
     assert third.dispute_activity(applicant[1]).disputed == 0
 
 

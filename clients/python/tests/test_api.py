@@ -1,7 +1,5 @@
 """What the package says of the API agrees with the proto files, and addresses are those of the command line."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from enum import IntEnum

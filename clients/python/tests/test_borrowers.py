@@ -1,7 +1,5 @@
 """Calls that name a person, and what their answers say beside the measure."""
 
-from __future__ import annotations
-
 import pytest
 from consent import CONSENT, severe_flag
 from consortium import Consortium

@@ -1,7 +1,5 @@
 """Both clients and a follower with a real cluster whose nodes are restarted, killed and frozen."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """The client at the sandbox's counter."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,12 +1,10 @@
 """Followers and mirrors with pools, isolation levels and standbys, on real databases."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Iterator
 from contextlib import closing
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import psycopg
@@ -31,7 +29,7 @@ LOCK_ROW = "UPDATE interlock_follower SET name = name WHERE name = 'default'"
 
 
 def lock(connect: Connect, reference: str) -> None:
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     with closing(connect()) as connection:
         store = FollowerStore(connection, "default", Tables())
         with store.step(store.place()[0], reference, to_micros(now)):

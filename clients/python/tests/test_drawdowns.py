@@ -1,10 +1,8 @@
 """Drawdown checks at the sandbox, and at fake nodes that fail."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import grpc
@@ -23,7 +21,7 @@ OUTAGE = id_number("999999199001010120")
 
 @pytest.fixture(scope="module")
 def sandbox() -> Iterator[Sandbox]:
-    granted = datetime.now(timezone.utc) - timedelta(days=200)
+    granted = datetime.now(UTC) - timedelta(days=200)
     with running_sandbox() as running, Client(running.address, token=running.token) as client:
         for loan, borrower in [("L-1", OWES), ("L-2", OUTAGE)]:
             report = LoanReport(loan, borrower, granted, LoanStatus.CURRENT, record_activity=True, granted_at=granted)

@@ -1,7 +1,5 @@
 """Which of several fake nodes get a call."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Iterator

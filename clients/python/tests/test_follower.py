@@ -1,13 +1,11 @@
 """The follower with each database, against a node that loses streams and data."""
 
-from __future__ import annotations
-
 import random
 import threading
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import closing, suppress
-from datetime import datetime, timezone
-from typing import Any, Callable
+from datetime import UTC, datetime
+from typing import Any
 from uuid import UUID
 
 import pytest
@@ -151,7 +149,7 @@ def test_a_stream_that_opens_while_the_node_stops_ends(node: FakeNode) -> None:
 
 
 def test_a_follower_that_was_overtaken_writes_nothing(connect: Connect) -> None:
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     with closing(connect()) as first, closing(connect()) as second:
         one, two = FollowerStore(first, "default", Tables()), FollowerStore(second, "default", Tables())
         one.create_tables()

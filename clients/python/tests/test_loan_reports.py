@@ -1,9 +1,7 @@
 """Loan reports: batches, retries and outcomes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
@@ -31,7 +29,7 @@ from interlock_client import (
 )
 
 DAY = timedelta(days=1)
-AS_OF = datetime.now(timezone.utc) - 3 * DAY
+AS_OF = datetime.now(UTC) - 3 * DAY
 CURRENT = LoanReport("L-1", device("loan-book"), AS_OF, LoanStatus.CURRENT, notice_ref="N-1", keep_private=True)
 BOOK = [replace(CURRENT, loan=f"B-{number}") for number in range(1_001)]
 

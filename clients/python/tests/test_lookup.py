@@ -1,12 +1,11 @@
 """Look-ups over streams and single calls, and what the caller gets when the node does not answer."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
 from typing import Any
 
 import grpc
@@ -143,7 +142,7 @@ def test_a_busy_node_is_asked_again_when_it_wants(node: FakeNode) -> None:
     delay = 0.3
     with Client(node.target, deadline=10) as client:
         assert client.lookup_applicant([device(LOCKED)]).apply is Measure.LOCK
-    assert all(after - before >= delay for before, after in zip(times, times[1:]))
+    assert all(after - before >= delay for before, after in pairwise(times))
     delay = 60
     with Client(node.target, deadline=10, on_unavailable=Measure.REVIEW) as client:
         times.clear()

@@ -1,7 +1,5 @@
 """The examples of docs/guides/python.md and the README, as they stand there."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

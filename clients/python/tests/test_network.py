@@ -1,7 +1,5 @@
 """Proxies and silent connections between the client and a real node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import closing, suppress

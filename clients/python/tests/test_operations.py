@@ -1,7 +1,5 @@
 """Token rotation, client certificates, outages and restores, each on a real consortium of its own."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The clients and the follower behind a real nginx."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Explanations, notices, flag search and dispute lists."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Answers, followers and mirrors are either right or marked as degraded."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, closing

@@ -1,7 +1,5 @@
 """The client and its follower with real nodes."""
 
-from __future__ import annotations
-
 import random
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -107,7 +105,7 @@ def follow_through_kills(consortium: Consortium, connect: Connect, database: str
     references = [f"K-{number}" for number in range(len(devices))]
     own = consortium.clients[OWN]
     own.remove_customers([known.reference for known in own.list_customers()])
-    own.add_customers(Customer(reference, [device(it)]) for reference, it in zip(references, devices))
+    own.add_customers(Customer(reference, [device(it)]) for reference, it in zip(references, devices, strict=True))
     accounts = Accounts(connect)
     flags: dict[tuple[str, str], bytes] = {}
     consortium.clients["lender-2"].raise_flags([locked(devices[0])])  # it stays
@@ -133,7 +131,7 @@ def follow_through_kills(consortium: Consortium, connect: Connect, database: str
             applied = consortium.applied(OWN, [device(device_name) for device_name in devices])
             if applied is None:
                 return False
-            customers = {reference: measure for reference, measure in zip(references, applied) if measure}
+            customers = {reference: measure for reference, measure in zip(references, applied, strict=True) if measure}
             return accounts.mirror() == customers
 
         until(is_right, "the mirror equals what the node says", 60)

@@ -1,7 +1,5 @@
 """The example backend of the last release, unchanged, with this client."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,8 +1,6 @@
 """Writes: retries with one key, and outcomes that the caller cannot overlook."""
 
-from __future__ import annotations
-
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import grpc
@@ -147,7 +145,7 @@ def test_times_need_a_time_zone(node: FakeNode) -> None:
     flag = Flag(device("d"), Reason.OVERDUE, Severity.HIGH, 90, Measure.LOCK, observed_at=datetime(2026, 1, 1))  # noqa: DTZ001
     with Client(node.target) as client, pytest.raises(ValueError, match="time zone"):
         client.raise_flags([flag])
-    assert datetime.now(timezone.utc).tzinfo
+    assert datetime.now(UTC).tzinfo
 
 
 def test_identifiers_do_not_show() -> None:

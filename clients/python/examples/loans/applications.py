@@ -1,7 +1,5 @@
 """Checks applications and drawdowns, and pays them out."""
 
-from __future__ import annotations
-
 import uuid
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple

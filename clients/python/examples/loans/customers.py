@@ -1,7 +1,5 @@
 """Opens accounts, registers them with the node, and enforces the measures that the follower delivers."""
 
-from __future__ import annotations
-
 import logging
 import uuid
 from collections.abc import Sequence

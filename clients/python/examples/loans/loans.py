@@ -1,7 +1,5 @@
 """The loan book. Each state of a loan is stored before it is reported, so a repeated report is always identical."""
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from datetime import datetime
@@ -141,7 +139,7 @@ class Loans:
             [state.report() for state in states], over_quota=OverQuota.REFUSE, allow=tuple(LoanResult)
         )
         updates = []
-        for state, outcome in zip(states, outcomes):
+        for state, outcome in zip(states, outcomes, strict=True):
             # A successful report can carry a warning too.
             if outcome.why or not outcome.ok:
                 logging.log(logging.WARNING if outcome.ok else logging.ERROR, "loan %s: %s", state.loan, outcome)

@@ -1,7 +1,5 @@
 """Reports the whole loan book. It is safe to run again, and exits with code 1 unless every report succeeded."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from datetime import datetime, timedelta

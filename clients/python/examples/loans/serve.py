@@ -1,14 +1,13 @@
 """Serves the loans over HTTP, on this machine only: see README.md."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import logging
 import threading
+from collections.abc import Callable
 from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, Callable
+from typing import Any
 
 from applications import Applications
 from customers import NO_CREDIT_FROM, Customers, enforce

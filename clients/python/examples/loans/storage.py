@@ -1,10 +1,8 @@
 """Connections to the lender's database, and the times that it stores."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -13,7 +11,7 @@ import psycopg
 import pymysql
 
 BATCH = 1_000
-EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 # The time zone in which this lender counts days.
 ZONE = timezone(timedelta(hours=8))
 

@@ -1,7 +1,5 @@
 """The messages of the API, made from the descriptors of the proto files."""
 
-from __future__ import annotations
-
 from importlib import resources
 from typing import Any
 

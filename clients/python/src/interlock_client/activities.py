@@ -1,26 +1,19 @@
 """Applications for credit and loans, which all members count together: for both clients."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from typing import Generic, TypeVar
 
 from . import methods
 from .calls import Fallback, Question, Substitute
 from .counter import MetRule, SharedIdentifier, read_rule, read_shared
 from .lookups import ApplicantAnswer, decision_fields
-from .statements import Result, Statements
+from .statements import Statements
 from .subjects import Borrower, applicant_message, borrower_field, borrower_message, tag_type
 from .terms import ActivityKind, DisputeGround, Measure, WithdrawCause, number
 from .times import optional_time, to_micros
 from .v1 import activity_pb2, decision_pb2, platform_pb2
 from .writing import InEffect, NoEffect, Outcome, new_key
-
-ApplicationResult = TypeVar("ApplicationResult")
-ClosedResult = TypeVar("ClosedResult")
-DisputedResult = TypeVar("DisputedResult")
 
 
 @dataclass(frozen=True)
@@ -111,7 +104,7 @@ class DisputedActivities:
     over_limit: int = 0
 
 
-class Activities(Statements[Result], Generic[Result, ApplicationResult, ClosedResult, DisputedResult]):
+class Activities[Result, ApplicationResult, ClosedResult, DisputedResult](Statements[Result]):
     """Records applications and loans, and says how many lenders have seen the applicant."""
 
     def check_application(

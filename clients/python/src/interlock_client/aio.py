@@ -1,14 +1,12 @@
 """The client for programs with asyncio."""
 
-from __future__ import annotations
-
 import asyncio
 import time
-from collections.abc import AsyncIterator, Coroutine, Iterable, Sequence
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Sequence
 from contextlib import closing
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Callable, TypeVar
+from typing import Any, Self
 
 import grpc
 from google.protobuf.message import Message
@@ -34,8 +32,7 @@ from .tokens import TokenSource
 from .v1 import customers_pb2
 from .writing import Written
 
-Answer = TypeVar("Answer")
-Awaited = Coroutine[Any, Any, Answer]
+type Awaited[Answer] = Coroutine[Any, Any, Answer]
 
 
 class AsyncClient(
@@ -99,7 +96,7 @@ class AsyncClient(
                 if not request.page_token:
                     break
 
-    def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
+    def open_stream[Response: Message](self, method: methods.Method[Response], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""
         return self._links[self._ranking.best()].open_stream(method, request)
 
@@ -108,7 +105,7 @@ class AsyncClient(
         for link in self._links:
             await link.close()
 
-    async def __aenter__(self) -> AsyncClient:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(
@@ -119,7 +116,7 @@ class AsyncClient(
     ) -> None:
         await self.close()
 
-    async def _answer(
+    async def _answer[Answer](
         self, question: Question[Answer], deadline: float | None, on_unavailable: Measure | None
     ) -> Answer:
         seconds = self._deadline if deadline is None else deadline
@@ -137,7 +134,7 @@ class AsyncClient(
                     error.message += f"; a look-up failed too: {lookup_error}"
             return question.unanswered(error, measure)
 
-    async def _ask_with_retries(self, question: Question[Answer], retry: Retry) -> Answer:
+    async def _ask_with_retries[Answer](self, question: Question[Answer], retry: Retry) -> Answer:
         while True:
             try:
                 return question.read(await self._ask(question, retry))
@@ -159,11 +156,11 @@ class AsyncClient(
                 # It also sends the current token, whereas a stream keeps the one that opened it.
         return await self._try(question.method, question.request, retry)
 
-    async def _write(
+    async def _write[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         request: Write,
-        read: Callable[[methods.Answer], Answer],
+        read: Callable[[Response], Answer],
         deadline: float | None,
     ) -> Answer:
         try:
@@ -172,31 +169,31 @@ class AsyncClient(
             error.idempotency_key = request.idempotency_key
             raise
 
-    async def _call_each(
+    async def _call_each[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         requests: Sequence[Message],
-        read: Callable[[list[methods.Answer]], Answer],
+        read: Callable[[list[Response]], Answer],
         deadline: float | None,
     ) -> Answer:
         return read([await self._call(method, request, deadline) for request in requests])
 
-    async def _call_pages(
+    async def _call_pages[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         request: Message,
-        advance: Callable[[methods.Answer], bool],
-        read: Callable[[list[methods.Answer]], Answer],
+        advance: Callable[[Response], bool],
+        read: Callable[[list[Response]], Answer],
         deadline: float | None,
     ) -> Answer:
-        pages: list[methods.Answer] = []
+        pages: list[Response] = []
         while not pages or advance(pages[-1]):
             pages.append(await self._call(method, request, deadline))
         return read(pages)
 
-    async def _call(
-        self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
-    ) -> methods.Answer:
+    async def _call[Response: Message](
+        self, method: methods.Method[Response], request: Message, deadline: float | None = None
+    ) -> Response:
         """Makes a call that is safe to repeat, until it is answered or refused, or its time is over."""
         retry = Retry(self._write_deadline if deadline is None else deadline)
         while True:
@@ -205,15 +202,17 @@ class AsyncClient(
             except InterlockError as error:
                 await asyncio.sleep(retry.wait_after(error))
 
-    async def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
+    async def _try[Response: Message](
+        self, method: methods.Method[Response], request: Message, retry: Retry
+    ) -> Response:
         return await self._run(method, retry, lambda link, left: link.call(method, request, left))
 
-    async def _run(
+    async def _run[Response: Message](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         retry: Retry,
-        attempt: Callable[[AsyncLink, float], Awaited[methods.Answer]],
-    ) -> methods.Answer:
+        attempt: Callable[[AsyncLink, float], Awaited[Response]],
+    ) -> Response:
         if len(self._links) == 1:
             return await attempt(self._links[0], retry.remaining())
 
@@ -229,5 +228,5 @@ class AsyncClient(
                     await asyncio.wait(call.futures, timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
                 else:
                     await asyncio.sleep(seconds)
-            answer: methods.Answer = call.answer
+            answer: Response = call.answer
             return answer

@@ -1,7 +1,5 @@
 """The connection to one node, for programs with asyncio."""
 
-from __future__ import annotations
-
 import grpc
 from google.protobuf.message import Message
 
@@ -22,12 +20,14 @@ class AsyncLink:
         self.open_stream = self._stubs.open_stream
         self.lookups = AsyncLookupStream(lambda questions: self.open_stream(methods.STREAM_LOOKUP, questions))
 
-    async def call(self, method: methods.Method[methods.Answer], request: Message, timeout: float) -> methods.Answer:
+    async def call[Response: Message](
+        self, method: methods.Method[Response], request: Message, timeout: float
+    ) -> Response:
         """Makes one attempt."""
         stub = self._stubs.get(method)
         try:
             call = stub(request, timeout=timeout, metadata=self._connection.metadata)
-            answer: methods.Answer = await call
+            answer: Response = await call
         except grpc.RpcError as error:
             raise from_rpc(error, method.path) from None
         log_warnings(method, await call.initial_metadata())

@@ -1,11 +1,9 @@
 """Many look-ups over one StreamLookup call, for programs with asyncio."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
-from collections.abc import AsyncIterator
-from typing import Any, Callable
+from collections.abc import AsyncIterator, Callable
+from typing import Any
 
 import grpc
 
@@ -13,8 +11,8 @@ from .errors import InterlockError, Refused, Unavailable, from_rpc
 from .lookup_stream import refused
 from .v1 import platform_pb2
 
-Questions = AsyncIterator[platform_pb2.StreamLookupRequest]
-Answers = Any  # a call of grpc.aio: an asynchronous iterator of StreamLookupResponse that can be cancelled
+type Questions = AsyncIterator[platform_pb2.StreamLookupRequest]
+type Answers = Any  # a call of grpc.aio: an asynchronous iterator of StreamLookupResponse that can be cancelled
 
 # If the node refuses a stream while its first question is being written, grpc.aio replaces the status with INTERNAL.
 STATUS_LOST = "STATUS_LOST"
@@ -84,8 +82,9 @@ class AsyncLookupStream:
             self._stream = _Stream(self._open_call)
         stream, number = self._stream, next(self._numbers)
         try:
-            return await asyncio.wait_for(stream.ask(number, question), timeout)
-        except asyncio.TimeoutError:
+            async with asyncio.timeout(timeout):
+                return await stream.ask(number, question)
+        except TimeoutError:
             message = f"no answer within {timeout:.3f} s"
             raise Unavailable(message, code=grpc.StatusCode.DEADLINE_EXCEEDED) from None
         finally:

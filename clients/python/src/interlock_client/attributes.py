@@ -1,7 +1,5 @@
 """Scorecard attributes, as defined in docs/reference/attributes.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 

@@ -1,12 +1,10 @@
 """What both clients have in common: how they make calls. They differ only in whether the answers are awaited."""
 
-from __future__ import annotations
-
 import logging
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, Callable, Generic, TypeVar, Union
+from typing import Any
 
 from . import methods
 from .errors import InterlockError, Unavailable
@@ -15,23 +13,22 @@ from .v1 import activity_pb2, platform_pb2
 
 LOG = logging.getLogger("interlock_client")
 
-Answer = TypeVar("Answer")
 
 # The share of an application check's deadline that is reserved for the look-up that may replace it.
 _LOOKUP_SHARE = 0.25
 # Refusals of a valid write by a node that still answers look-ups.
 _CANNOT_RECORD = frozenset({"DISK_FULL", "TOO_MANY_ACTIVITIES"})
 
-Write = Union[
-    platform_pb2.RaiseFlagsRequest,
-    platform_pb2.WithdrawRequest,
-    platform_pb2.RaiseCureRequest,
-    platform_pb2.OpenDisputeRequest,
-    platform_pb2.ResolveDisputeRequest,
-    activity_pb2.RecordActivityRequest,
-    activity_pb2.CloseActivityRequest,
-    activity_pb2.DisputeActivityRequest,
-]
+type Write = (
+    platform_pb2.RaiseFlagsRequest
+    | platform_pb2.WithdrawRequest
+    | platform_pb2.RaiseCureRequest
+    | platform_pb2.OpenDisputeRequest
+    | platform_pb2.ResolveDisputeRequest
+    | activity_pb2.RecordActivityRequest
+    | activity_pb2.CloseActivityRequest
+    | activity_pb2.DisputeActivityRequest
+)
 
 
 @dataclass(frozen=True)
@@ -43,7 +40,7 @@ class Fallback:
 
 
 @dataclass(frozen=True)
-class Substitute(Generic[Answer]):
+class Substitute[Answer]:
     """A look-up that replaces a failed question. `read` also gets the mildest measure to answer, and the cause."""
 
     request: platform_pb2.LookupRequest
@@ -51,7 +48,7 @@ class Substitute(Generic[Answer]):
 
 
 @dataclass(frozen=True)
-class Question(Generic[Answer]):
+class Question[Answer]:
     """Asks what to enforce. `read` makes the answer out of the node's, and `fall_back` out of the caller's measure."""
 
     method: methods.Method[Any]

@@ -1,7 +1,5 @@
 """What the node says of customers, and what is new in it."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime

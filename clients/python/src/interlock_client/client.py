@@ -1,14 +1,12 @@
 """The client for programs with threads."""
 
-from __future__ import annotations
-
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent import futures
 from contextlib import closing
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Callable, TypeVar
+from typing import Any, Self
 
 import grpc
 from google.protobuf.message import Message
@@ -32,8 +30,6 @@ from .tokens import TokenSource
 from .v1 import customers_pb2, platform_pb2
 from .watch import Liveness, Watch
 from .writing import Written
-
-Answer = TypeVar("Answer")
 
 # After how many seconds to try again whether the node takes streams of look-ups.
 STREAM_AGAIN = 60.0
@@ -116,7 +112,7 @@ class Client(
         liveness.on_connect(request)
         return Watch(self._links[node].open_stream(methods.WATCH_DECISIONS, request), self._ranking, node, liveness)
 
-    def open_stream(self, method: methods.Method[methods.Answer], request: Any) -> Any:
+    def open_stream[Response: Message](self, method: methods.Method[Response], request: Any) -> Any:
         """A call of gRPC whose answers are a stream."""
         return self._links[self._ranking.best()].open_stream(method, request)
 
@@ -125,7 +121,7 @@ class Client(
         for link in self._links:
             link.close()
 
-    def __enter__(self) -> Client:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(
@@ -136,7 +132,9 @@ class Client(
     ) -> None:
         self.close()
 
-    def _answer(self, question: Question[Answer], deadline: float | None, on_unavailable: Measure | None) -> Answer:
+    def _answer[Answer](
+        self, question: Question[Answer], deadline: float | None, on_unavailable: Measure | None
+    ) -> Answer:
         seconds = self._deadline if deadline is None else deadline
         measure = self._on_unavailable if on_unavailable is None else on_unavailable
         reserve = question.reserve(seconds)
@@ -152,7 +150,7 @@ class Client(
                     error.message += f"; a look-up failed too: {lookup_error}"
             return question.unanswered(error, measure)
 
-    def _ask_with_retries(self, question: Question[Answer], retry: Retry) -> Answer:
+    def _ask_with_retries[Answer](self, question: Question[Answer], retry: Retry) -> Answer:
         while True:
             try:
                 return question.read(self._ask(question, retry))
@@ -172,11 +170,11 @@ class Client(
                 # It also sends the current token, whereas a stream keeps the one that opened it.
         return self._try(question.method, question.request, retry)
 
-    def _write(
+    def _write[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         request: Write,
-        read: Callable[[methods.Answer], Answer],
+        read: Callable[[Response], Answer],
         deadline: float | None,
     ) -> Answer:
         try:
@@ -185,31 +183,31 @@ class Client(
             error.idempotency_key = request.idempotency_key
             raise
 
-    def _call_each(
+    def _call_each[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         requests: Sequence[Message],
-        read: Callable[[list[methods.Answer]], Answer],
+        read: Callable[[list[Response]], Answer],
         deadline: float | None,
     ) -> Answer:
         return read([self._call(method, request, deadline) for request in requests])
 
-    def _call_pages(
+    def _call_pages[Response: Message, Answer](
         self,
-        method: methods.Method[methods.Answer],
+        method: methods.Method[Response],
         request: Message,
-        advance: Callable[[methods.Answer], bool],
-        read: Callable[[list[methods.Answer]], Answer],
+        advance: Callable[[Response], bool],
+        read: Callable[[list[Response]], Answer],
         deadline: float | None,
     ) -> Answer:
-        pages: list[methods.Answer] = []
+        pages: list[Response] = []
         while not pages or advance(pages[-1]):
             pages.append(self._call(method, request, deadline))
         return read(pages)
 
-    def _call(
-        self, method: methods.Method[methods.Answer], request: Message, deadline: float | None = None
-    ) -> methods.Answer:
+    def _call[Response: Message](
+        self, method: methods.Method[Response], request: Message, deadline: float | None = None
+    ) -> Response:
         """Makes a call that is safe to repeat, until it is answered or refused, or its time is over."""
         retry = Retry(self._write_deadline if deadline is None else deadline)
         while True:
@@ -218,7 +216,7 @@ class Client(
             except InterlockError as error:
                 time.sleep(retry.wait_after(error))
 
-    def _try(self, method: methods.Method[methods.Answer], request: Message, retry: Retry) -> methods.Answer:
+    def _try[Response: Message](self, method: methods.Method[Response], request: Message, retry: Retry) -> Response:
         if len(self._links) == 1:
             return self._links[0].call(method, request, retry.remaining())
         return self._fail_over(method, retry, lambda node, left: self._links[node].start(method, request, left))
@@ -228,14 +226,14 @@ class Client(
             return self._links[0].lookups.ask(request, retry.remaining())
         return self._fail_over(methods.LOOKUP, retry, lambda node, _: self._links[node].lookups.start(request))
 
-    def _fail_over(
-        self, method: methods.Method[methods.Answer], retry: Retry, start: Callable[[int, float], Attempt]
-    ) -> methods.Answer:
+    def _fail_over[Response: Message](
+        self, method: methods.Method[Response], retry: Retry, start: Callable[[int, float], Attempt]
+    ) -> Response:
         with closing(Failover(self._ranking, method, retry.remaining(), start)) as call:
             while (seconds := call.advance()) is not None:
                 if call.futures:
                     futures.wait(call.futures, seconds, futures.FIRST_COMPLETED)
                 else:
                     time.sleep(seconds)
-            answer: methods.Answer = call.answer
+            answer: Response = call.answer
             return answer

@@ -1,7 +1,5 @@
 """How a node is reached: its address, the token, the options of the connection."""
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import re

@@ -1,7 +1,5 @@
 """What a counter adds to the answer to a check: the rules that are met, and the users of shared identifiers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

@@ -1,18 +1,13 @@
 """Requests about this platform's own customers, in batches that the node takes, and what became of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from itertools import islice
-from typing import TypeVar
+from itertools import batched
 
 from .subjects import Customer, customer_message
 from .v1 import customers_pb2
 
 BATCH = 1_000
-
-Item = TypeVar("Item")
 
 
 @dataclass(frozen=True)
@@ -63,10 +58,9 @@ class KnownCustomer:
     tags: tuple[bytes, ...]
 
 
-def batches(items: Iterable[Item]) -> Iterator[list[Item]]:
+def batches[Item](items: Iterable[Item]) -> Iterator[list[Item]]:
     """The items in lists of at most 1,000."""
-    rest = iter(items)
-    return iter(lambda: list(islice(rest, BATCH)), [])
+    return map(list, batched(items, BATCH, strict=False))
 
 
 def add_request(batch: list[Customer], *, partial: bool, correction: bool) -> customers_pb2.AddCustomersRequest:

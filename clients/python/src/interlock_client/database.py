@@ -1,7 +1,5 @@
 """SQL for the caller's own database, through a DB-API 2 driver."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

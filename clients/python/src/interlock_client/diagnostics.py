@@ -1,7 +1,5 @@
 """The codes behind the sentence of an outcome."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

@@ -1,17 +1,15 @@
 """What a call can fail with."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import grpc
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
 
-if TYPE_CHECKING:
-    from .loans import LoanOutcome
-    from .writing import Outcome, Written
+# These modules import this one.
+lazy from .loans import LoanOutcome
+lazy from .writing import Outcome, Written
 
 # The node, or one of the caller's own limits there, has no room for the call now.
 _BUSY = frozenset({"OVERLOADED", "TOO_MANY_CALLS", "TOO_MANY_STREAMS", "TOO_MANY_CONNECTIONS"})

@@ -1,7 +1,5 @@
 """Explanations, notices, flags and disputes as the node reports them. Each keeps the whole message in `details`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 

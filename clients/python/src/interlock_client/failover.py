@@ -1,12 +1,10 @@
 """Which of a member's nodes gets a call. Nothing here blocks: the clients do the waiting."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time
-from collections.abc import Container
-from typing import Any, Callable, NamedTuple
+from collections.abc import Callable, Container
+from typing import Any, NamedTuple
 
 import grpc
 

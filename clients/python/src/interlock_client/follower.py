@@ -1,18 +1,16 @@
 """Follows the decisions on the platform's own customers."""
 
-from __future__ import annotations
-
 import inspect
 import logging
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from enum import Enum
 from types import TracebackType
-from typing import Any, Callable
+from typing import Any, Self
 
 import grpc
 
@@ -124,7 +122,7 @@ class Follower:
         if self._thread.is_alive() and threading.current_thread() is not self._thread:
             self._thread.join()
 
-    def __enter__(self) -> Follower:
+    def __enter__(self) -> Self:
         self.start()
         return self
 
@@ -176,7 +174,7 @@ class Follower:
 
     def _follow(self, store: FollowerStore, connection: Any) -> None:
         place = self._prepare(store)
-        started = datetime.now(timezone.utc)
+        started = datetime.now(UTC)
         snapshot = Snapshot(started) if place is None or self._must_compare else None
         is_first = True
         # The stored cursor stays before the first withheld change, so the next stream repeats it, in any follower.
@@ -200,7 +198,7 @@ class Follower:
             elif kind == "event":
                 changes = event_changes(message.event)
                 # Others may wait behind it.
-                as_of = min(datetime.now(timezone.utc), from_micros(message.event.recorded_at.ToMicroseconds()))
+                as_of = min(datetime.now(UTC), from_micros(message.event.recorded_at.ToMicroseconds()))
             else:
                 # A greeting and an early warning come before pending events.
                 as_of = from_micros(0) if is_greeting or message.caught_up.early else arrived
@@ -311,7 +309,7 @@ class Follower:
                 asked = time.monotonic()
                 message = watch.next()
                 if time.monotonic() - asked > _WAITED:
-                    arrived = datetime.now(timezone.utc)
+                    arrived = datetime.now(UTC)
                 yield message, arrived
         finally:
             watch.close()

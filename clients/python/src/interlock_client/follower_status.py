@@ -1,7 +1,5 @@
 """The status row, through which a follower informs mirrors and standbys. docs/reference/formats.md defines it."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A follower's place in the node's stream, and its mirror, in the caller's database."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress

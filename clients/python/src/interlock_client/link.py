@@ -1,7 +1,5 @@
 """The connection to one node, for programs with threads."""
 
-from __future__ import annotations
-
 from concurrent.futures import Future
 from typing import Any
 
@@ -26,10 +24,10 @@ class Link:
         self.open_stream = self._stubs.open_stream
         self.lookups = LookupStream(lambda questions: self.open_stream(methods.STREAM_LOOKUP, questions))
 
-    def call(self, method: methods.Method[methods.Answer], request: Message, timeout: float) -> methods.Answer:
+    def call[Response: Message](self, method: methods.Method[Response], request: Message, timeout: float) -> Response:
         """Makes one attempt, and waits for it."""
         stub = self._stubs.get(method)
-        answer: methods.Answer
+        answer: Response
         try:
             answer, call = stub.with_call(request, timeout=timeout, metadata=self._connection.metadata)
         except grpc.RpcError as error:

@@ -1,12 +1,9 @@
 """Loan reports, for both clients."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
-from typing import Generic, TypeVar
 
 from . import methods
 from .calls import Calls
@@ -17,9 +14,6 @@ from .subjects import Borrower, Tag, borrower_message
 from .terms import DerivedKind, IdType, LoanResult, LoanStatus, Measure, OverQuota, Severity, WithdrawCause, number
 from .times import from_micros, optional_time, to_micros
 from .v1 import decision_pb2, loans_pb2
-
-OutcomesResult = TypeVar("OutcomesResult")
-LoansResult = TypeVar("LoansResult")
 
 
 @dataclass(frozen=True)
@@ -129,7 +123,7 @@ class Loan:
     standing: loans_pb2.LoanStanding | None = field(default=None, repr=False)
 
 
-class Loans(Calls, Generic[OutcomesResult, LoansResult]):
+class Loans[OutcomesResult, LoansResult](Calls):
     """Reports and reads any number of loans, in batches of 1,000. `deadline` (seconds) applies to each batch."""
 
     def report_loans(
@@ -231,12 +225,12 @@ def _outcomes(
     requests: list[loans_pb2.ReportLoansRequest], responses: list[loans_pb2.ReportLoansResponse]
 ) -> list[LoanOutcome]:
     outcomes = []
-    for request, response in zip(requests, responses):
+    for request, response in zip(requests, responses, strict=True):
         reports = request.loans or request.backfill
         if len(response.outcomes) != len(reports):
             message = f"expected {len(reports)} outcomes from the node, got {len(response.outcomes)}"
             raise InterlockError(message)
-        for report, outcome in zip(reports, response.outcomes):
+        for report, outcome in zip(reports, response.outcomes, strict=True):
             outcomes.append(_outcome(report.loan, outcome, is_hidden=response.measures_hidden))
     return outcomes
 

@@ -1,14 +1,11 @@
 """Many look-ups over one StreamLookup call."""
 
-from __future__ import annotations
-
 import itertools
 import queue
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from concurrent.futures import TimeoutError as FutureTimeout
-from typing import Any, Callable
+from typing import Any
 
 import grpc
 
@@ -16,8 +13,8 @@ from .errors import CODES, InterlockError, Unavailable, from_rpc, refusal
 from .failover import Attempt
 from .v1 import platform_pb2
 
-Questions = Iterator[platform_pb2.StreamLookupRequest]
-Answers = Any  # a call of gRPC: an iterator of StreamLookupResponse that can be cancelled
+type Questions = Iterator[platform_pb2.StreamLookupRequest]
+type Answers = Any  # a call of gRPC: an iterator of StreamLookupResponse that can be cancelled
 
 
 def refused(refusal_message: platform_pb2.Refused) -> InterlockError:
@@ -101,7 +98,7 @@ class LookupStream:
         stream, answer = self._send(number, question)
         try:
             return answer.result(timeout)
-        except FutureTimeout:
+        except TimeoutError:
             message = f"no answer within {timeout:.3f} s"
             raise Unavailable(message, code=grpc.StatusCode.DEADLINE_EXCEEDED) from None
         finally:

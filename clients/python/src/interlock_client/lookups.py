@@ -1,11 +1,9 @@
 """Look-ups of borrowers, for both clients, and their answers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import methods
 from .attributes import Attributes, read_attributes
@@ -97,11 +95,7 @@ class ApplicantAnswer(_WithReadiness):
         return tuple(dict.fromkeys(text for it in self.identifiers for text in (it.problem, it.warning) if text))
 
 
-ApplicantResult = TypeVar("ApplicantResult")
-SubjectsResult = TypeVar("SubjectsResult")
-
-
-class Lookups(Calls, Generic[ApplicantResult, SubjectsResult]):
+class Lookups[ApplicantResult, SubjectsResult](Calls):
     """Looks borrowers up. `purpose` and `consent` go into the node's log of look-ups.
 
     If the node cannot be reached, is too slow or too busy, the answer is `on_unavailable`, after at most `deadline`

@@ -1,9 +1,6 @@
 """The methods of the API that the clients call."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
@@ -15,11 +12,8 @@ def serialize(request: Message) -> bytes:
     return request.SerializeToString()
 
 
-Answer = TypeVar("Answer", bound=Message)
-
-
 @dataclass(frozen=True)
-class Method(Generic[Answer]):
+class Method[Answer: Message]:
     """A method, by its path, and the type of its answers."""
 
     path: str

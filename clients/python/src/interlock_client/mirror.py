@@ -1,7 +1,5 @@
 """The mirror: which measure applies to each customer, in the caller's own database."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

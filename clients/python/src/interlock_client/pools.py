@@ -1,12 +1,10 @@
 """Connections that pools and frameworks have wrapped."""
 
-from __future__ import annotations
-
 import inspect
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 # Where DBUtils, SQLAlchemy's pools and SQLAlchemy's `Connection` keep what they wrap.
 _INNER_ATTRIBUTES = ("_con", "dbapi_connection", "connection")

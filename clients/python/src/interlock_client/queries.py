@@ -1,10 +1,7 @@
 """The methods that explain decisions and list flags and disputes, for both clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
-from typing import Generic, TypeVar
 
 from . import methods
 from .calls import Calls
@@ -14,13 +11,8 @@ from .subjects import Borrower, borrower_field
 from .times import to_micros
 from .v1 import platform_pb2, review_pb2
 
-ExplanationResult = TypeVar("ExplanationResult")
-NoticeResult = TypeVar("NoticeResult")
-FlagsResult = TypeVar("FlagsResult")
-DisputesResult = TypeVar("DisputesResult")
 
-
-class Queries(Calls, Generic[ExplanationResult, NoticeResult, FlagsResult, DisputesResult]):
+class Queries[ExplanationResult, NoticeResult, FlagsResult, DisputesResult](Calls):
     """Reads all pages of a result. Each may take `deadline` seconds, by default the client's `write_deadline`."""
 
     def explain(

@@ -1,7 +1,5 @@
 """Whether a node's answers can be relied on: its readiness verdict and its alarm for lost commits."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import datetime
 

@@ -1,9 +1,6 @@
 """The methods that write statements, for both clients."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import Generic, TypeVar
 
 from . import methods
 from .calls import Calls, Write
@@ -12,12 +9,10 @@ from .terms import CureKind, DisputeGround, DisputeOutcome, OverQuota, WithdrawC
 from .v1 import platform_pb2
 from .writing import Flag, InEffect, Outcome, Written, flag_message, new_key, written
 
-Result = TypeVar("Result")
-
 IN_EFFECT: tuple[type[Outcome], ...] = (InEffect,)
 
 
-class Statements(Calls, Generic[Result]):
+class Statements[Result](Calls):
     """Writes statements of this member.
 
     The node may accept a statement that does not count now. Each method then raises `NotInEffect`, unless `accept` has

@@ -1,10 +1,9 @@
 """One node's channel and the stubs of its methods, for threads or asyncio."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Callable
 from types import ModuleType
-from typing import Any, Callable
+from typing import Any
 
 from . import methods
 from .connection import Connection

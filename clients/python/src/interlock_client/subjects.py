@@ -1,10 +1,8 @@
 """Borrowers and customers, as requests name them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Any, Union
+from typing import Any
 
 from .terms import IdType, number
 from .v1 import borrower_pb2, customers_pb2, platform_pb2
@@ -33,8 +31,8 @@ class CustomerRef:
     reference: str
 
 
-Subject = Union[Identifier, Tag]
-Borrower = Union[Subject, Sequence[Subject], CustomerRef]
+Subject = Identifier | Tag
+Borrower = Subject | Sequence[Subject] | CustomerRef
 
 
 def id_number(value: str) -> Identifier:

@@ -1,7 +1,5 @@
 """The vocabularies of the API, with the numbers of `proto/interlock/v1`."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import Any
 

@@ -1,11 +1,9 @@
 """API tokens that can be rotated while the client runs."""
 
-from __future__ import annotations
-
 import logging
 import os
+from collections.abc import Callable
 from pathlib import Path
-from typing import Callable
 
 LOG = logging.getLogger("interlock_client")
 

@@ -1,11 +1,9 @@
 """Transactions on the caller's connections. These may belong to a pool, so every changed setting is restored."""
 
-from __future__ import annotations
-
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
-from typing import Any, Callable
+from typing import Any
 
 from .database import Dialect, Session
 

@@ -1,7 +1,5 @@
 """A stream of decisions from the client's preferred node."""
 
-from __future__ import annotations
-
 import threading
 import time
 from typing import Any

@@ -1,7 +1,5 @@
 """Flags and other statements, and what became of them."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -165,7 +163,7 @@ def written(answer: platform_pb2.PublishResponse, key: str, accept: tuple[type[O
     result = Written(
         outcomes=tuple(
             _outcome(statement, outcome, is_hidden=answer.measures_hidden)
-            for statement, outcome in zip(answer.statements, outcomes)
+            for statement, outcome in zip(answer.statements, outcomes, strict=False)
         ),
         time=from_micros(answer.time.ToMicroseconds()),
         sequence=answer.sequence,

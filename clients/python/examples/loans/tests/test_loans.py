@@ -1,7 +1,5 @@
 """The loan service as its callers see it, with real nodes and databases that come and go."""
 
-from __future__ import annotations
-
 import json
 import os
 import random
@@ -116,7 +114,7 @@ def test_a_lock_is_enforced_and_opens_again(consortium: Consortium, service: Ser
     assert flags[1].in_force_at
     print(f"enforced {time.time() - flags[1].in_force_at.timestamp():.3f} s after it came into force")
     assert service.borrow("C-1") == "REFUSED"
-    for member, flag in zip(("lender-2", "lender-3"), flags):
+    for member, flag in zip(("lender-2", "lender-3"), flags, strict=True):
         consortium.clients[member].withdraw(flag.statement, WithdrawCause.REPAID)
     until(lambda: service.may_borrow("C-1"), "the account is open again")
     until(lambda: service.borrow("C-1") == "PAID", "he gets a loan again")
@@ -178,7 +176,7 @@ def live_through_kills(consortium: Consortium, service: Service, database: str, 
     for turn in range(rounds):
         reference = random.choice(list(devices))
         if reference in flags:
-            for member, flag in zip(("lender-2", "lender-3"), flags.pop(reference)):
+            for member, flag in zip(("lender-2", "lender-3"), flags.pop(reference), strict=True):
                 consortium.clients[member].withdraw(flag.statement, WithdrawCause.ERROR)
         else:
             flags[reference] = lock(consortium, devices[reference])
@@ -200,7 +198,7 @@ def live_through_kills(consortium: Consortium, service: Service, database: str, 
                 for reference, measure in Session(connection).execute("SELECT reference, measure FROM accounts")
                 if measure != "NONE"
             }
-        said = {reference: measure for reference, measure in zip(devices, applied or ()) if measure}
+        said = {reference: measure for reference, measure in zip(devices, applied or (), strict=False) if measure}
         return applied is not None and said == mirror == enforced == expected
 
     until(is_right, "the node, the mirror and the accounts agree", 60)

@@ -1,7 +1,5 @@
 """The README's three backends, on the nodes that the go-live page starts."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

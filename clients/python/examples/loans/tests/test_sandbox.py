@@ -1,7 +1,5 @@
 """Applications and the nightly job, at the sandbox and with a backend's token."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from dataclasses import replace

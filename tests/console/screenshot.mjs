@@ -2,7 +2,6 @@
 // Takes screenshots of a console's pages, and reports overflow, script errors and axe-core's findings.
 
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
 import {
@@ -78,7 +77,7 @@ async function drawReadme(page, language, report) {
   await page.setViewportSize({ width: WIDTHS[0], height: 1000 });
   const draw = async (name, target) => {
     const file = language === "en" ? `${name}.png` : `${name}.${language}.png`;
-    const path = fileURLToPath(new URL(`../../docs/images/${file}`, import.meta.url));
+    const path = join(import.meta.dirname, `../../docs/images/${file}`);
     await target.screenshot({ path, caret: "initial" });
     console.log(path);
   };
@@ -93,7 +92,7 @@ async function drawReadme(page, language, report) {
 async function drawGuide(page, language, report) {
   const draw = async (name, selector) => {
     const file = `${name}.${language}.png`;
-    const path = fileURLToPath(new URL(`../../docs/images/${file}`, import.meta.url));
+    const path = join(import.meta.dirname, `../../docs/images/${file}`);
     await page.locator(selector).screenshot({ path, caret: "initial" });
     console.log(path);
   };

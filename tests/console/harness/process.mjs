@@ -6,7 +6,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 const WAIT_LIMIT_MS = 60_000;
@@ -79,7 +78,7 @@ export async function interlock(args, options) {
 
 /** Founds a consortium in a directory, with the arguments of `scripts/found`. */
 export function found(directory, args) {
-  const script = fileURLToPath(new URL("../../../scripts/found", import.meta.url));
+  const script = join(import.meta.dirname, "../../../scripts/found");
   return promisify(execFile)(script, [program, directory, ...args], { env: inherited });
 }
 

@@ -94,7 +94,10 @@ function configuration(sites, secret, accounts) {
     clients: [{ ...client, grant_types: ["authorization_code", "refresh_token"] }],
     jwks: { keys: [SIGNING_KEY.export({ format: "jwk" })] },
     cookies: { keys: [randomUUID()] },
-    features: { devInteractions: { enabled: false }, revocation: { enabled: true } },
+    features: {
+      devInteractions: { enabled: false },
+      revocation: { enabled: true, allowedPolicy: (_, caller, token) => token.clientId === caller.clientId },
+    },
     pkce: { required: () => true },
     claims: { profile: ["preferred_username", "groups"] },
     // Otherwise those claims would be only in the UserInfo response.

@@ -162,6 +162,38 @@ async fn a_report_with_several_warnings_returns_the_code_of_each() {
 }
 
 #[tokio::test]
+async fn the_cause_of_a_result_hides_no_warning() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let acme = &consortium.nodes[0];
+    let overdue = "--status OVERDUE --days-overdue 95 --applied-measure NONE";
+    for (rest, expected) in [
+        (
+            "L-1 --id-number 532926198802297150",
+            ["NO_APPLIED_MEASURE", "LOAN_SEVERAL_ID_NUMBERS"],
+        ),
+        (
+            "L-2 --correction",
+            ["LOAN_NOTHING_CORRECTED", "NO_APPLIED_MEASURE"],
+        ),
+    ] {
+        let outcome = done(acme, &format!("loan report {rest} {ID} {overdue}"));
+        let diagnostics = outcome["diagnostics"].as_array().expect("a list");
+        let codes: Vec<_> = diagnostics.iter().map(|it| it["code"].clone()).collect();
+        assert_eq!(codes, expected, "{outcome}");
+    }
+}
+
+#[tokio::test]
+async fn a_terminal_shows_the_times_of_a_refusal_in_its_zone() {
+    let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
+    let node = consortium.nodes[0].api();
+    let exempt = format!("review exempt {ID} --until 2020-01-02T00:00:00Z --by li --why paid");
+    let line = format!("{exempt} --greatest REVIEW --node {node}");
+    let shown = typing(terminal(&line.split(' ').collect::<Vec<_>>()), "").stdout;
+    assert!(shown.contains("got 2020-01-02T08:00:00+08"), "{shown}");
+}
+
+#[tokio::test]
 async fn a_terminal_shows_warnings_in_its_language_and_time_zone() {
     let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
     let acme = &consortium.nodes[0];

@@ -35,6 +35,7 @@ impl Caveat {
         let text = match outcome.result {
             LoanResult::Applied | LoanResult::Held => why?,
             LoanResult::Unchanged => followed_by(msg!(ui_loan_unchanged), why),
+            LoanResult::Superseded if remarks.has(DiagnosticCode::LoanSuperseded) => why?,
             LoanResult::Superseded => followed_by(msg!(ui_loan_superseded), why),
             result => no_effect(why, result.name()),
         };

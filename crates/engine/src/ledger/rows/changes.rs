@@ -149,7 +149,7 @@ pub struct ReportRow {
     /// The digest of the application's number.
     #[prost(fixed64, optional, tag = "8")]
     pub application: Option<u64>,
-    /// The dispute that the loan's entry at the counter had lost when the report was approved.
+    /// The dispute that the loan's entry at the counter had lost. An approval reads it again.
     #[prost(message, optional, tag = "9")]
     pub lost_entry: Option<super::LostActivity>,
     /// The date of the reinstatement that it makes, µs, if that is not its `as_of`.
@@ -158,7 +158,7 @@ pub struct ReportRow {
     /// Whether it says that the loan is not to be shared.
     #[prost(bool, tag = "11")]
     pub keep_private: bool,
-    /// Whether the loan had an entry at the counter when the report was approved.
+    /// Whether the loan had an entry at the counter. An approval reads it again.
     #[prost(bool, tag = "12")]
     pub has_entry: bool,
 }

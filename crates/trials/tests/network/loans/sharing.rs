@@ -1,5 +1,6 @@
 //! A loan is shared only through a counter, and only if its lender has chosen that.
 
+use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_engine::local::{ActionError, CounterUse, LocalSettings};
 use interlock_engine::replica::LoanResult::{Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{
@@ -224,6 +225,10 @@ fn an_approval_goes_by_the_present_entry_and_not_by_that_of_the_request() {
         ..WriteRequest::new(Write::Loans(batch(vec![recorded])), four_eyes::named("li"))
     };
     let id = lender.waits(request).expect("it waits");
+
+    // A cluster's leader of 0.6.0 goes by the stored state.
+    let pending = PendingChangeRow::pending(&lender.lone.ledger, lender.now).expect("it reads");
+    assert!(pending[0].change.reports[0].has_entry);
 
     for (entries, expected) in [
         (vec![], Err(ActionError::Incomplete)),

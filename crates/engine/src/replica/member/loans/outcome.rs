@@ -11,7 +11,7 @@ use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::waiting::is_waiting_history;
-use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
+use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
 /// The result of an accepted report, and its most important caveat. A repeat gets the same warning
 /// result as the first attempt, whose answer may have been lost.
@@ -51,7 +51,7 @@ pub(super) fn report_outcome(
         return (result, doubt);
     }
 
-    let caveat = caveat.or_else(|| fallback_caveat(report, merged, loan, derived));
+    let caveat = caveat.or_else(|| remarks(report, merged, loan, derived).next());
     (result, caveat)
 }
 
@@ -85,13 +85,14 @@ fn main_caveat(
     }
 }
 
-/// The most important warning for a report without a main caveat. None of them changes its result.
-fn fallback_caveat(
+/// The warnings that never change a report's result, the most important first.
+fn remarks(
     report: &LoanReport,
     merged: Merged,
     loan: &MergedLoan,
     derived: &Derived,
-) -> Option<LoanCaveat> {
+) -> impl Iterator<Item = LoanCaveat> {
+    let keeps_fraud_flags = derived.mistakes.keeps_fraud_flags;
     let removes_document = report.correction && !loan.changes.removed.is_empty();
     let document_waits = derived.current.has_waiting_document && !merged.is_past;
     let id_numbers = report
@@ -109,43 +110,46 @@ fn fallback_caveat(
             .find(|it| is_waiting_history(*it))
     };
 
-    derived
-        .mistakes
-        .keeps_fraud_flags
-        .then_some(LoanCaveat::FraudFlagsKept)
-        .or(removes_document.then_some(LoanCaveat::DocumentRemoved))
-        .or(document_waits.then_some(LoanCaveat::DocumentWaits))
-        .or(derived.advice)
-        .or(derived.erased)
-        .or((id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers))
-        .or(interpretation(merged, derived))
-        .or(waiting_history)
-}
-
-/// The warnings that no other caveat may hide.
-pub(super) fn warnings(result: LoanResult, merged: Merged, derived: &Derived) -> Vec<LoanCaveat> {
-    use LoanCaveat as It;
-    let is_warning = |it: &It| match it {
-        // Withdrawals are signed even if a limit refuses the report.
-        It::BorrowerChanged | It::FlagLeft(_) | It::RepaymentLeft(_) => true,
-        It::Erased | It::BorrowerAssumed | It::NothingCorrected(_) | It::FlaggedAfterSale(_) => {
-            result != LoanResult::Refused && merged.dropped().is_none()
-        }
-        _ => false,
-    };
-    [
-        interpretation(merged, derived),
+    let remarks = [
+        keeps_fraud_flags.then_some(LoanCaveat::FraudFlagsKept),
+        removes_document.then_some(LoanCaveat::DocumentRemoved),
+        document_waits.then_some(LoanCaveat::DocumentWaits),
         derived.advice,
         derived.erased,
-    ]
-    .into_iter()
-    .flatten()
-    .filter(is_warning)
-    .collect()
+        (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers),
+        interpretation(merged, derived),
+        waiting_history,
+    ];
+    remarks.into_iter().flatten()
+}
+
+/// The warnings that an outcome has whatever its caveat is.
+pub(super) fn warnings(
+    outcome: &LoanOutcome,
+    report: &LoanReport,
+    merged: Merged,
+    loan: &MergedLoan,
+    derived: &Derived,
+) -> Vec<LoanCaveat> {
+    use LoanCaveat::{BorrowerChanged, FlagLeft, RepaymentLeft};
+    let mut warnings: Vec<_> = remarks(report, merged, loan, derived).collect();
+    if outcome.result == LoanResult::Refused || merged.dropped().is_some() {
+        // Withdrawals are signed even if a limit refuses the report.
+        warnings.retain(|it| matches!(it, BorrowerChanged | FlagLeft(_) | RepaymentLeft(_)));
+        return warnings;
+    }
+
+    // A possible misunderstanding has taken the place of the main caveat.
+    if outcome.caveat.is_some() && outcome.caveat == merged.interpretation {
+        let displaced = main_caveat(report, merged, loan, derived);
+        warnings.extend(displaced.filter(|it| !warnings.contains(it)));
+    }
+    warnings.extend(loan_warnings(report, merged, loan, derived));
+    warnings
 }
 
 /// The warnings about a loan's standing, and about a settled loan that runs again.
-pub(super) fn loan_warnings(
+fn loan_warnings(
     report: &LoanReport,
     merged: Merged,
     loan: &MergedLoan,
@@ -327,25 +331,4 @@ pub(super) fn similar_cases(
     let mut cases = history.open_cases(CureKind::Repaid)?;
     cases.retain(|case| case.is_empty() || folded(case) == folded(number));
     Ok(cases)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn other_remarks_do_not_hide_an_erasure() {
-        let mut derived = Derived {
-            advice: Some(LoanCaveat::UnmatchedRepayment),
-            erased: Some(LoanCaveat::Erased),
-            ..Derived::default()
-        };
-        derived.current.caveat = Some(LoanCaveat::NoAppliedMeasure);
-        let found = warnings(
-            LoanResult::Stored,
-            Merged::past(LoanResult::Stored),
-            &derived,
-        );
-        assert_eq!(found, [LoanCaveat::Erased]);
-    }
 }

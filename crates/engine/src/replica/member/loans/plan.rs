@@ -20,7 +20,7 @@ use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Admission, Budget};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
 use crate::replica::member::loans::outcome::{
-    loan_warnings, moot_dispute_caveat, report_outcome, similar_cases, warnings,
+    moot_dispute_caveat, report_outcome, similar_cases, warnings,
 };
 use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
@@ -438,7 +438,9 @@ impl<'a> Planner<'a> {
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
 
-            if planned.is_counted && outcome.result != LoanResult::Superseded {
+            let is_current =
+                !matches!(outcome.result, LoanResult::Superseded | LoanResult::Refused);
+            if planned.is_counted && is_current {
                 outcome.running = loan.running(self.reader.now);
             }
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
@@ -463,10 +465,8 @@ impl<'a> Planner<'a> {
             let outcome = &mut self.plan.outcomes[*index];
             let is_main = *index == reports.main;
 
-            outcome.warnings = warnings(outcome.result, *merged, derived);
+            outcome.warnings = warnings(outcome, report, *merged, loan, derived);
             if outcome.result != LoanResult::Refused && merged.dropped().is_none() {
-                let about_loan = loan_warnings(report, *merged, loan, derived);
-                outcome.warnings.extend(about_loan);
                 outcome.is_reinstatement = merged.reinstatement == Some(Ok(()));
             }
             if is_main && outcome.result != LoanResult::Refused {

@@ -109,10 +109,11 @@ impl ChangeRow {
         Ok(row)
     }
 
-    /// Adds what the node has read about the reported loans for an approval. The row is stored with it
-    /// only if the signer fails, for the retries that the engine then makes by itself.
+    /// Replaces what the row says of the loans' entries with what the node has read for an approval.
+    /// The stored state is for a leader of 0.6.0, and for the engine's retries if the signer fails.
     pub(super) fn set_entries(&mut self, entries: &[CounterEntry]) {
-        for (report, entry) in self.reports.iter_mut().zip(entries) {
+        for (index, report) in self.reports.iter_mut().enumerate() {
+            let entry = entries.get(index).unwrap_or(&CounterEntry::Unknown);
             report.has_entry = entry.exists();
             report.lost_entry = entry.lost();
         }
@@ -249,8 +250,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         application,
         keep_private,
         reinstated_at,
-        // It may change while the report waits.
-        entry: _,
+        entry,
     } = report;
     let borrower = rows(&borrower);
     ReportRow {
@@ -264,8 +264,8 @@ fn report_row(report: LoanReport) -> ReportRow {
         application,
         reinstated_at,
         keep_private,
-        lost_entry: None,
-        has_entry: false,
+        lost_entry: entry.lost(),
+        has_entry: entry.exists(),
     }
 }
 

@@ -6,6 +6,7 @@ use interlock_client::view::ErrorReason;
 use crate::connection::{CA_VARIABLE, TOKEN_VARIABLE, ca_file};
 use crate::exit::{Exit, Failure};
 use crate::manual;
+use crate::times::with_local_times;
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
@@ -44,7 +45,7 @@ impl From<Error> for Failure {
                 Self::new(exit, error.to_string())
             }
             Error::Unavailable { .. } | Error::Refused { .. } => {
-                let mut text = error.to_string();
+                let mut text = with_local_times(&error.to_string());
                 if error.reason() == Some(&ErrorReason::NoToken) {
                     text = format!(
                         "{text}: the environment variable {TOKEN_VARIABLE} has it for this program"

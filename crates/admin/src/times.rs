@@ -117,6 +117,18 @@ pub fn stored_time(value: &str) -> Option<String> {
     Some(in_zone(value.parse().ok()?, zone))
 }
 
+/// Text that has no arguments, such as an error's message, with each word that is a time as a terminal shows it.
+pub fn with_local_times(text: &str) -> String {
+    let word = |word: &str| {
+        let value = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
+        match stored_time(value) {
+            Some(time) => word.replacen(value, &time, 1),
+            None => word.to_owned(),
+        }
+    };
+    text.split(' ').map(word).collect::<Vec<_>>().join(" ")
+}
+
 /// To the second, as RFC 3339 has it but for minutes of the offset that are zero.
 pub fn in_zone(time: Time, zone: &TimeZone) -> String {
     // The years 1 and 9999 may have other numbers elsewhere.

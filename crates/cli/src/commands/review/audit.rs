@@ -7,7 +7,7 @@ use std::fmt;
 
 use clap::{Args, Subcommand};
 use interlock_admin::exit::Exit;
-use interlock_admin::times::stored_time;
+use interlock_admin::times::with_local_times;
 use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{AuditVerdict, AuditView, EffectView};
 use interlock_record::hex;
@@ -140,13 +140,10 @@ impl Entry {
 fn shown_detail(text: &str) -> String {
     let is_id = |word: &str| word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
     let word = |word: &str| {
-        let value = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
         if is_id(word) {
             short(word)
-        } else if let Some(time) = stored_time(value) {
-            word.replacen(value, &time, 1)
         } else {
-            word.to_owned()
+            with_local_times(word)
         }
     };
     if screen::is_for_people() {

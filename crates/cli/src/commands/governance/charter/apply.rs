@@ -13,6 +13,7 @@ use interlock_admin::charter::{
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::manual::LEAVING;
+use interlock_admin::times::with_local_times;
 use interlock_admin::wording::{quoted, short};
 use interlock_client::{Client, Error};
 use interlock_record::MemberId;
@@ -210,8 +211,9 @@ impl Apply {
                 &self.node.option(),
                 say,
             );
+            let previous = previous(&chain, &draft.charter)?;
             if !self.late.late {
-                check_date(Some(previous(&chain, &draft.charter)?), &draft.charter, say)?;
+                check_date(Some(previous), &draft.charter, say)?;
             }
         }
         Ok((node, chain, draft))
@@ -307,7 +309,7 @@ async fn send(
                 Code::FailedPrecondition | Code::InvalidArgument
             ) =>
         {
-            Ok(Err(refusal.to_string()))
+            Ok(Err(with_local_times(&refusal.to_string())))
         }
         Err(error) => Err(error.into()),
     }

@@ -1,6 +1,6 @@
 //! One journal entry as text: what people look for first stands first.
 
-use interlock_admin::times::{LocalTime, stored_time, time};
+use interlock_admin::times::{LocalTime, time, with_local_times};
 use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::Scope;
 use interlock_wire::v1;
@@ -195,7 +195,7 @@ fn phrase(key: &str, value: &Value) -> Option<String> {
 /// A value without quotes. A time is in the reader's time zone.
 fn plain(value: &Value) -> String {
     match value {
-        Value::String(text) => stored_time(text).unwrap_or_else(|| text.clone()),
+        Value::String(text) => with_local_times(text),
         value => value.to_string(),
     }
 }

@@ -30,12 +30,11 @@ pub fn decode(bytes: &[u8], country: Country) -> Result<String, BadText> {
     let guess = Guess::read(bytes, country).expect("memory can be read");
     let (text, encoding, has_errors) = guess.encoding.decode(bytes);
 
-    let is_doubtful = encoding != UTF_8 && !guess.is_reliable;
     let bad = text.find(|letter: char| {
         // UTF-16 without a byte-order mark has zeros.
         letter == '\0'
             || (has_errors && letter == char::REPLACEMENT_CHARACTER)
-            || (is_doubtful && !letter.is_ascii())
+            || (guess.is_doubtful() && !letter.is_ascii())
     });
     match bad {
         None => Ok(text.into_owned()),
@@ -89,6 +88,11 @@ impl Guess {
             encoding: if encoding == GBK { GB18030 } else { encoding },
             is_reliable: is_reliable(encoding, usual, &sample),
         })
+    }
+
+    /// Whether words that are not ASCII may be garbled. Words in other encodings are rarely valid UTF-8.
+    pub(crate) fn is_doubtful(self) -> bool {
+        self.encoding != UTF_8 && !self.is_reliable
     }
 
     /// Whether a cell that is not ASCII, before it is cleaned, can be trusted to be as it was written.

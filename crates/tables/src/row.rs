@@ -89,6 +89,21 @@ impl<'a> Row<'a> {
         Ok(text)
     }
 
+    /// A cell whose words are read, such as a remark. It may be long, and have several lines.
+    ///
+    /// # Errors
+    /// When a wrong guess of the file's encoding may have garbled its words.
+    pub fn prose_at(&self, place: usize) -> Result<String, Cause> {
+        let text = clean(self.record.get(place).unwrap_or_default());
+        match self.guess {
+            Some(guess) if guess.is_doubtful() && !text.is_ascii() => {
+                let encoding = guess.encoding.name();
+                Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)))
+            }
+            _ => Ok(text.into_owned()),
+        }
+    }
+
     /// As [`Self::value`], for a key.
     ///
     /// # Errors

@@ -35,6 +35,20 @@ async fn a_new_current_loan_needs_an_answer_and_arrears_do_not() {
 }
 
 #[tokio::test]
+async fn an_overdue_loan_that_stops_being_shared_is_no_repayment() {
+    let consortium = with_counter().await;
+    let acme = &consortium.nodes[0];
+    let table = "loan,id_number,days_overdue,granted_at\nA,#1,95,@200\n";
+    let shared = import(acme, &format!("{LIST} @2 --record-activity"), table);
+    assert_eq!(rows(&shared), (0, [1, 0, 0, 0]));
+
+    let command = format!("{LIST} @2 --correction --keep-private");
+    let private = import(acme, &command, table);
+    assert_eq!(rows(&private), (0, [1, 0, 0, 0]));
+    assert_eq!(private.json["repayments"], 0, "{private:?}");
+}
+
+#[tokio::test]
 async fn a_map_remembers_the_answer_and_an_option_prevails() {
     let consortium = with_counter().await;
     let acme = &consortium.nodes[0];

@@ -217,6 +217,7 @@ impl Claim<'_> {
 
     /// Refuses an overdue or written-off loan if another cell shows that the person owes nothing.
     fn check_arrears(&self, row: &Fields<'_>) -> Result<(), Cause> {
+        row.check_readable(|it| it == Field::Remark)?;
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Arrears));
         self.refuse(
             row.all(Field::Remark)

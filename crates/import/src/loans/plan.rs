@@ -379,8 +379,8 @@ impl Plan {
             }
             // `order` turns this into a change if the flag differs from the loan's present one.
             _ if count > 0 && !has_relief => Class::Renewal,
-            _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
             _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
+            _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
             _ if outcome.already_signed => {
                 if is_in_arrears {
                     Class::Renewal

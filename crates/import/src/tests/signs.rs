@@ -2,7 +2,7 @@
 
 use super::agreement::outcome;
 use super::drafts::accepted;
-use super::{ID, book, loan_list, loans, options, source, workbook_source};
+use super::{ID, book, loan_list, loans, options, refused_lines, source, workbook_source};
 use crate::loans::{LoanList, Options};
 use crate::{Kind, Map};
 
@@ -76,6 +76,19 @@ fn signs_that_the_person_owes_nothing_refuse_a_flag() {
             "{cell}: {got}"
         );
     }
+}
+
+#[test]
+fn a_remark_that_a_wrong_guess_of_the_encoding_has_garbled_refuses_its_row() {
+    let text = format!(
+        "loan,id_number,days_overdue,remark\nA,{ID},95,身份被冒用\nB,{ID},95,\nC,{ID},95,电话无人接听"
+    );
+    // The last character is cut, which rules out UTF-8.
+    let bytes = [&text.as_bytes()[..text.len() - 1], b"\n"].concat();
+    let list = loan_list(workbook_source(bytes), &Map::default()).expect("a table");
+    assert_eq!(refused_lines(&list.input), [2, 4]);
+    let cause = list.input.rows.cause(0).expect("a cause").to_string();
+    assert!(cause.contains("the file was read as gb18030"), "{cause}");
 }
 
 #[test]

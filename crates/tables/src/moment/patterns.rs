@@ -20,15 +20,16 @@ const YEAR_FIRST: [&str; 6] = [
     "%Y-%m月 -%d",
 ];
 /// [`normalised`] has abbreviated an English month, and removed the punctuation around it.
-const YEAR_LAST: [&str; 9] = [
+const YEAR_LAST: [&str; 10] = [
     "%d%b%Y",
     "%b%d,%Y",
-    "%b%d-%Y",
+    "%b%d - %Y",
     "%b%d/%Y",
     "%b%d.%Y",
     "%b%d %Y",
     "%d-%m月 -%Y",
     "%d/%m月/%Y",
+    "%d.%m月.%Y",
     "%d %m月 %Y",
 ];
 /// Either number could be the month.
@@ -46,7 +47,7 @@ const TIMES: [&str; 7] = [
 ];
 const COMPACT_TIMES: [&str; 2] = ["%H%M%S%.f", "%I%M%S%.f %p"];
 
-/// A text with ASCII spaces, an English month as in `5Jan26`, and 上午 or 下午 as a final AM or PM.
+/// A text with ASCII spaces, an English month as in `5Jan26`, and 上午 or 下午 as AM or PM after the time.
 pub(super) fn normalised(text: &str) -> Cow<'_, str> {
     const GAPS: [char; 5] = [' ', '-', '/', '.', ','];
     let mut text = Cow::Borrowed(text);
@@ -54,7 +55,9 @@ pub(super) fn normalised(text: &str) -> Cow<'_, str> {
         text = text.replace(char::is_whitespace, " ").into();
         for (chinese, english) in [("上午", "AM"), ("下午", "PM")] {
             if let Some((date, time)) = text.split_once(chinese) {
-                text = format!("{date} {time} {english}").into();
+                let (time, offset) =
+                    time.split_at(time.find(['+', '-', 'Z']).unwrap_or(time.len()));
+                text = format!("{date} {time} {english}{offset}").into();
             }
         }
     }

@@ -100,8 +100,11 @@ impl Draft {
                 to_do(&text, COLUMNS, &title_line(field), &hint)
             }
             EntryId::Missing(name) => {
-                let mut columns =
-                    Vec::from_iter(self.rivals(name).iter().map(|it| &self.columns[*it]));
+                let mut columns: Vec<_> = self
+                    .rivals(name)
+                    .iter()
+                    .map(|it| &self.columns[*it])
+                    .collect();
                 // No column is drafted until the table opens.
                 if columns.is_empty() && self.problem.is_some() {
                     columns.extend(self.columns.iter().filter(|it| is_free(it)));

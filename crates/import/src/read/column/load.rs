@@ -1,7 +1,7 @@
 //! Reads a column's cell in each row, and looks up what it means.
 
 use interlock_record::{Measure, find_identifier};
-use interlock_tables::{Row, UtcOffset, clean, is_no_date, is_placeholder, moment, term};
+use interlock_tables::{Row, UtcOffset, is_no_date, is_placeholder, moment, term};
 
 use super::{Column, CurrentCell, FileCode};
 use crate::map::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
@@ -22,8 +22,7 @@ impl Column {
         let Some(label) = &self.label else { return };
         let field = label.field;
         let text = if field == Field::Remark {
-            // Remarks may be long, and have several lines.
-            Ok(clean(raw).into_owned())
+            row.prose_at(index)
         } else if (self.is_sum() || field.is_days())
             && let Some(plain) = label.notation.without_exponent(raw)
         {

@@ -13,9 +13,6 @@ use interlock_wire::{Diagnose as _, WARNING_CODE_HEADER, WARNING_CODES_HEADER, W
 
 use super::diagnostics::{Gap, Tolerated};
 
-/// Operators' log filters may name this target.
-const LOG_TARGET: &str = "interlock_node::services::warning";
-
 /// The warnings about a call.
 #[derive(Default)]
 struct Noted {
@@ -83,7 +80,7 @@ pub(crate) fn note_input(input: Tolerated) {
         Tolerated::HashedPlaceholder => &HASHED_PLACEHOLDER,
     };
     logged.call_once(|| {
-        tracing::warn!(target: LOG_TARGET, "{} (logged once)", sentence(&input.diagnostic()));
+        tracing::warn!("{} (logged once)", sentence(&input.diagnostic()));
     });
     update(|noted| {
         if !noted.inputs.contains(&input) {

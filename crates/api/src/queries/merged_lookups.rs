@@ -21,8 +21,6 @@ use super::journal_stream::{MessageSender, stream};
 use crate::responses;
 use crate::{ReadContext, read_for_stream};
 
-/// Operators' log filters may name this target.
-const LOG_TARGET: &str = "interlock_node::services::merged_lookups";
 /// The most messages that are read ahead from one log.
 const MAX_QUEUED: usize = 2;
 /// The most look-ups in one merged batch.
@@ -212,12 +210,7 @@ impl MergedLookups {
                 let Some(node) = self.sources.remove(index).sibling else {
                     return Err(status);
                 };
-                tracing::warn!(
-                    target: LOG_TARGET,
-                    node,
-                    error = status.message(),
-                    "cannot read a look-up log"
-                );
+                tracing::warn!(node, error = status.message(), "cannot read a look-up log");
                 self.coverage.incomplete = true;
                 self.coverage.missing_nodes.push(node);
             }
@@ -294,7 +287,6 @@ async fn send_entries(
 
     if !reader.damaged().is_empty() {
         tracing::error!(
-            target: LOG_TARGET,
             damaged = ?reader.damaged(),
             "parts of the log of look-ups cannot be read"
         );
@@ -318,7 +310,7 @@ async fn read<T: Send + 'static>(
 ) -> Result<T, Status> {
     let read = read_for_stream(move || Ok::<_, LedgerError>(work())).await?;
     read.map_err(|error| {
-        tracing::error!(target: LOG_TARGET, %error, "cannot read the log of look-ups");
+        tracing::error!(%error, "cannot read the log of look-ups");
         refusal(
             ErrorReason::StoreFailed,
             "the log of look-ups cannot be read, see the node's log",

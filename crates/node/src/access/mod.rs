@@ -85,6 +85,7 @@ impl Access {
     }
 
     /// Also accepts the ID tokens that `sso` verifies.
+    #[must_use]
     pub fn with_sso(self, sso: Option<Arc<Sso>>) -> Self {
         Self { sso, ..self }
     }

@@ -90,8 +90,7 @@ pub async fn read_store_in<T: Send + 'static>(
             Err(refusal(ErrorReason::JournalCut, error))
         }
         Ok(Err(error)) => {
-            // Operators' log filters may name this target.
-            tracing::error!(target: "interlock_node::services", %error, "cannot read the store");
+            tracing::error!(%error, "cannot read the store");
             Err(refusal(
                 ErrorReason::StoreFailed,
                 "the store cannot be read, see the node's log",

@@ -175,7 +175,6 @@ die_missing() {
             postgresql) names+=(postgresql-server) ;;
             mariadb-server-core) names+=(mariadb-server) ;;
             mariadb-client-core) names+=(mariadb) ;;
-            default-jdk-headless) names+=(java-17-openjdk-devel) ;;
             fonts-noto-cjk) names+=(google-noto-sans-cjk-ttc-fonts) ;;
             *) names+=("$package") ;;
         esac

@@ -17,26 +17,20 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- What users run the library on. Tests and examples may use what is newer. -->
-    <maven.compiler.release>8</maven.compiler.release>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Another place for what is built: mvn -Dout=/some/directory verify -->
     <out>${maven.multiModuleProjectDirectory}/target</out>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The one that grpc-protobuf is built with. -->
-    <protobuf.version>3.25.9</protobuf.version>
-    <!-- Generated code needs a runtime at least as new as protoc, and applications choose the runtime.
-         MySQL Connector/J 8.0.33 brings this one. -->
-    <protoc.version>3.21.9</protoc.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- Also that of protoc. Generated code needs a runtime at least as new. -->
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.11</mariadb.version>
-    <mysql.version>8.4.0</mysql.version>
-    <hikari.version>6.3.3</hikari.version>
-    <!-- The newest that run on Java 17 and Maven 3.8. -->
-    <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <mysql.version>26.10.0</mysql.version>
+    <hikari.version>7.1.0</hikari.version>
+    <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
   <dependencyManagement>
@@ -98,12 +92,11 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Newer JDKs warn that release 8 is obsolete. -->
-              <arg>-Xlint:all,-options</arg>
+              <arg>-Xlint:all</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -121,17 +114,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${tests.left.out}</excludedGroups>
@@ -140,7 +133,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -150,7 +143,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -160,11 +153,33 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

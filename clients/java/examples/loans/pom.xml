@@ -13,10 +13,6 @@
   <name>Interlock example: loans</name>
   <description>A small loan backend that checks applicants and enforces locks.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>interlock</groupId>

@@ -92,7 +92,7 @@ public class ApplicantAnswer {
 
   /** Whether {@link #apply} may be wrong, because the node is degraded or gave no answer. */
   public boolean isDegraded() {
-    return !readiness().filter(Readiness::isReady).isPresent();
+    return readiness().filter(Readiness::isReady).isEmpty();
   }
 
   /** How far to rely on the answer; empty if the node gave no answer. */

@@ -5,7 +5,6 @@ import interlock.v1.PlatformOuterClass.LookupRequest;
 import interlock.v1.PlatformOuterClass.LookupResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,8 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ApplicationCheck {
   /** Refusals that concern only the write. */
-  private static final List<String> CANNOT_RECORD =
-      Arrays.asList("DISK_FULL", "TOO_MANY_ACTIVITIES");
+  private static final List<String> CANNOT_RECORD = List.of("DISK_FULL", "TOO_MANY_ACTIVITIES");
 
   private final Node node;
   private final Lookups lookups;
@@ -52,13 +50,12 @@ final class ApplicationCheck {
                 limit.toNanos() / 2 - (System.nanoTime() - startedNanos),
                 TimeUnit.NANOSECONDS);
     return check
-        .handle(
-            (response, error) -> {
-              halfway.cancel(false);
-              return error == null
-                  ? CompletableFuture.completedFuture(new ApplicationAnswer(response, failure))
-                  : fallBack(error);
-            })
+        .handle((response, error) -> {
+          halfway.cancel(false);
+          return error == null
+              ? CompletableFuture.completedFuture(new ApplicationAnswer(response, failure))
+              : fallBack(error);
+        })
         .thenCompose(answer -> answer);
   }
 
@@ -68,28 +65,24 @@ final class ApplicationCheck {
     // A look-up does not see applications and loans, so its NONE is not enough by default.
     Measure floor = stated == null ? Measure.REVIEW : stated;
     return lookup()
-        .handle(
-            (response, lookupError) -> {
-              if (lookupError == null) {
-                return new ApplicationAnswer(response, floor, why);
-              } else if (stated != null && error instanceof UnavailableException) {
-                return new ApplicationAnswer(stated, why);
-              }
-              throw new CompletionException(error);
-            });
+        .handle((response, lookupError) -> {
+          if (lookupError == null) {
+            return new ApplicationAnswer(response, floor, why);
+          } else if (stated != null && error instanceof UnavailableException) {
+            return new ApplicationAnswer(stated, why);
+          }
+          throw new CompletionException(error);
+        });
   }
 
   /** The error as the reason for a fallback. Rethrows errors that the caller must fix. */
   private static UnavailableException unavailable(Throwable error) {
-    if (error instanceof UnavailableException) {
-      return (UnavailableException) error;
+    if (error instanceof UnavailableException unavailable) {
+      return unavailable;
     }
-    if (error instanceof RefusedException) {
-      RefusedException refused = (RefusedException) error;
-      if (CANNOT_RECORD.contains(refused.reason())) {
-        return new UnavailableException(
-            refused.reason(), refused.explanation(), refused.retryAfter().orElse(null), refused);
-      }
+    if (error instanceof RefusedException refused && CANNOT_RECORD.contains(refused.reason())) {
+      return new UnavailableException(
+          refused.reason(), refused.explanation(), refused.retryAfter().orElse(null), refused);
     }
     throw new CompletionException(error);
   }

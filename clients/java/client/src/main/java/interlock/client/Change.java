@@ -23,10 +23,10 @@ public final class Change {
       Ending ended,
       boolean isRemoved,
       boolean isFromSnapshot) {
-    this.reference = row.reference;
-    this.group = row.group;
+    this.reference = row.reference();
+    this.group = row.group();
     this.before = before;
-    this.after = row.measure;
+    this.after = row.measure();
     this.at = at;
     this.because = because;
     this.ended = ended;

@@ -48,7 +48,7 @@ final class Changes {
 
   /** The rule for events and snapshots alike: nothing from a degraded node may ease a measure. */
   private boolean mustWithhold(MirrorRow before, Measure after) {
-    return !after.atLeast(before.measure) && monitor.health().mayLackFlags();
+    return !after.atLeast(before.measure()) && monitor.health().mayLackFlags();
   }
 
   /** The node's whole state, as far as it has come. */
@@ -65,7 +65,7 @@ final class Changes {
 
     private Measure measure(String reference) {
       MirrorRow row = rows.get(reference);
-      return row == null ? Measure.NONE : row.measure;
+      return row == null ? Measure.NONE : row.measure();
     }
 
     void add(SubjectDecision decision) {
@@ -73,12 +73,12 @@ final class Changes {
           decision.getOwn().hasSince() ? Wire.instant(decision.getOwn().getSince()) : begun;
       for (CustomerDecision customer : decision.getCustomersList()) {
         MirrorRow row = row(customer, since);
-        MirrorRow other = rows.get(row.reference);
+        MirrorRow other = rows.get(row.reference());
         if (other != null && decision.getApplyValue() != customer.getApplyValue()) {
           // Another of his identifiers has the measure.
-          row = row(customer, other.since);
+          row = row(customer, other.since());
         }
-        rows.put(row.reference, row);
+        rows.put(row.reference(), row);
       }
     }
   }
@@ -91,8 +91,8 @@ final class Changes {
     Map<String, MirrorRow> mirror = store.rows();
     Set<String> gone = new HashSet<>(mirror.keySet());
     snapshot.rows.values().stream()
-        .filter(row -> row.measure != Measure.NONE)
-        .forEach(row -> gone.remove(row.reference));
+        .filter(row -> row.measure() != Measure.NONE)
+        .forEach(row -> gone.remove(row.reference()));
     Set<String> unknown = monitor.unknownAmong(gone);
     Set<String> lost = new TreeSet<>(unknown);
     lost.removeIf(reference -> snapshot.forgetsUnknown || !snapshot.isCustomer.test(reference));
@@ -110,7 +110,7 @@ final class Changes {
         connection -> {
           store.checkUnchanged(connection, mirror);
           for (String reference : gone) {
-            MirrorRow none = MirrorRow.none(reference, mirror.get(reference).group);
+            MirrorRow none = MirrorRow.none(reference, mirror.get(reference).group());
             boolean isRemoved = unknown.contains(reference);
             tell(
                 connection,
@@ -120,13 +120,13 @@ final class Changes {
           }
           for (MirrorRow row : snapshot.rows.values()) {
             MirrorRow before =
-                mirror.getOrDefault(row.reference, MirrorRow.none(row.reference, ""));
-            if (row.measure != Measure.NONE) {
+                mirror.getOrDefault(row.reference(), MirrorRow.none(row.reference(), ""));
+            if (row.measure() != Measure.NONE) {
               tell(
                   connection,
                   before,
                   row,
-                  new Cause(row.since, AppliedBecause.UNSPECIFIED, null, false, true));
+                  new Cause(row.since(), AppliedBecause.UNSPECIFIED, null, false, true));
             }
           }
         });
@@ -143,16 +143,17 @@ final class Changes {
               + unknown.size()
               + " have a measure here, which stays: tell the node its customers with addCustomers");
     }
-    if (!health.unknownCustomers.isEmpty()) {
+    if (!health.unknownCustomers().isEmpty()) {
       throw new RefusedException(
           "UNKNOWN_CUSTOMERS",
           "the node does not know "
-              + health.unknownCustomers.size()
+              + health.unknownCustomers().size()
               + " customers who have a measure here: add them again, or use forgetUnknown");
     }
-    if (mirror.values().stream().anyMatch(it -> mustWithhold(it, snapshot.measure(it.reference)))) {
+    if (mirror.values().stream()
+        .anyMatch(it -> mustWithhold(it, snapshot.measure(it.reference())))) {
       throw new RefusedException(
-          "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness);
+          "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness());
     }
   }
 
@@ -171,7 +172,7 @@ final class Changes {
             Cause cause = new Cause(at, because, ended, customer.getRemoved(), false);
             MirrorRow before = store.row(connection, customer.getReference());
             MirrorRow after = row(customer, at);
-            if (mustWithhold(before, after.measure)) {
+            if (mustWithhold(before, after.measure())) {
               hasWithheld = true;
             } else {
               tell(connection, before, after, cause);
@@ -181,45 +182,31 @@ final class Changes {
   }
 
   /** When and why a measure has changed. */
-  private static final class Cause {
-    final Instant at;
-    final AppliedBecause because;
-    final Ending ended;
-    final boolean isRemoved;
-    final boolean isFromSnapshot;
-
-    Cause(
-        Instant at,
-        AppliedBecause because,
-        Ending ended,
-        boolean isRemoved,
-        boolean isFromSnapshot) {
-      this.at = at;
-      this.because = because;
-      this.ended = ended;
-      this.isRemoved = isRemoved;
-      this.isFromSnapshot = isFromSnapshot;
-    }
-  }
+  private record Cause(
+      Instant at,
+      AppliedBecause because,
+      Ending ended,
+      boolean isRemoved,
+      boolean isFromSnapshot) {}
 
   private void tell(Connection connection, MirrorRow before, MirrorRow after, Cause cause)
       throws Exception {
-    if (before.measure == after.measure) {
-      if (after.measure != Measure.NONE && !before.group.equals(after.group)) {
-        store.write(connection, before, after.since(before.since));
+    if (before.measure() == after.measure()) {
+      if (after.measure() != Measure.NONE && !before.group().equals(after.group())) {
+        store.write(connection, before, after.since(before.since()));
       }
       return;
     }
-    Ending ended = after.measure.atLeast(before.measure) ? null : cause.ended;
+    Ending ended = after.measure().atLeast(before.measure()) ? null : cause.ended();
     Change change =
         new Change(
             after,
-            before.measure,
-            cause.at,
-            cause.because,
+            before.measure(),
+            cause.at(),
+            cause.because(),
             ended,
-            cause.isRemoved,
-            cause.isFromSnapshot);
+            cause.isRemoved(),
+            cause.isFromSnapshot());
     handler.apply(HandlerConnection.of(connection), change);
     store.write(connection, before, after);
   }

@@ -83,15 +83,11 @@ enum Dialect {
   }
 
   static Dialect of(Connection connection) throws SQLException {
-    switch (connection.getMetaData().getDatabaseProductName()) {
-      case "PostgreSQL":
-        return POSTGRESQL;
-      case "MySQL":
-      case "MariaDB":
-        return MYSQL;
-      default:
-        return OTHER;
-    }
+    return switch (connection.getMetaData().getDatabaseProductName()) {
+      case "PostgreSQL" -> POSTGRESQL;
+      case "MySQL", "MariaDB" -> MYSQL;
+      default -> OTHER;
+    };
   }
 
   /**

@@ -4,8 +4,6 @@ import interlock.v1.PlatformOuterClass.Refused;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -13,9 +11,7 @@ import java.util.Set;
 final class Errors {
   /** Reasons that pass by themselves. */
   private static final Set<String> BUSY =
-      new HashSet<>(
-          Arrays.asList(
-              "OVERLOADED", "TOO_MANY_CALLS", "TOO_MANY_STREAMS", "TOO_MANY_CONNECTIONS"));
+      Set.of("OVERLOADED", "TOO_MANY_CALLS", "TOO_MANY_STREAMS", "TOO_MANY_CONNECTIONS");
 
   private Errors() {}
 
@@ -27,8 +23,8 @@ final class Errors {
   }
 
   static InterlockException of(Throwable error) {
-    if (error instanceof InterlockException) {
-      return (InterlockException) error;
+    if (error instanceof InterlockException known) {
+      return known;
     }
     ErrorDetails details = new ErrorDetails(error);
     return of(
@@ -44,8 +40,7 @@ final class Errors {
 
   /** Whether to try again within the deadline. */
   static boolean isRetried(Throwable error) {
-    return error instanceof UnavailableException
-        && !((UnavailableException) error).isCounterFailure();
+    return error instanceof UnavailableException unavailable && !unavailable.isCounterFailure();
   }
 
   /** Whether to try another node at once. A busy node asks the caller to wait instead. */
@@ -75,20 +70,13 @@ final class Errors {
    * look at.
    */
   private static boolean isUnavailable(Status.Code code, String reason) {
-    switch (code) {
-      case UNAVAILABLE:
-      case DEADLINE_EXCEEDED:
-        return true;
-      case RESOURCE_EXHAUSTED:
-        // A full disk or a used up quota has the same code.
-        return reason.isEmpty() || BUSY.contains(reason);
-      case CANCELLED:
-      case INTERNAL:
-      case UNKNOWN:
-        // The connection broke in the middle of a call. A node that refuses names its reason.
-        return reason.isEmpty();
-      default:
-        return false;
-    }
+    return switch (code) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
+      // A full disk or a used up quota has the same code.
+      case RESOURCE_EXHAUSTED -> reason.isEmpty() || BUSY.contains(reason);
+      // The connection broke in the middle of a call. A node that refuses names its reason.
+      case CANCELLED, INTERNAL, UNKNOWN -> reason.isEmpty();
+      default -> false;
+    };
   }
 }

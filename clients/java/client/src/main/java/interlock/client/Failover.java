@@ -8,7 +8,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,7 @@ final class Failover<A> {
   private static final Duration AVOID_DEGRADED = Duration.ofSeconds(5);
 
   private static final List<String> HEDGED =
-      Arrays.asList("Lookup", "Explain", "CheckApplication", "CheckDrawdown");
+      List.of("Lookup", "Explain", "CheckApplication", "CheckDrawdown");
 
   private final Node node;
   private final BiFunction<Link, Duration, CompletableFuture<A>> attempt;
@@ -158,13 +157,11 @@ final class Failover<A> {
   }
 
   private static DecisionOuterClass.Readiness readiness(Object answer) {
-    if (answer instanceof LookupResponse) {
-      return ((LookupResponse) answer).getFreshness().getReadiness();
-    } else if (answer instanceof CheckApplicationResponse) {
-      return ((CheckApplicationResponse) answer).getFreshness().getReadiness();
-    } else if (answer instanceof ExplainResponse) {
-      return ((ExplainResponse) answer).getFreshness().getReadiness();
-    }
-    return DecisionOuterClass.Readiness.getDefaultInstance();
+    return switch (answer) {
+      case LookupResponse lookup -> lookup.getFreshness().getReadiness();
+      case CheckApplicationResponse check -> check.getFreshness().getReadiness();
+      case ExplainResponse explanation -> explanation.getFreshness().getReadiness();
+      case null, default -> DecisionOuterClass.Readiness.getDefaultInstance();
+    };
   }
 }

@@ -5,7 +5,6 @@ import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -32,7 +31,7 @@ public final class Follower implements AutoCloseable {
 
   /** The node forgets no cursor, but its data may have been replaced. */
   private static final Set<String> LOST_PLACE =
-      new HashSet<>(Arrays.asList("BAD_CURSOR", "CURSOR_OF_OTHER_STORE", "CURSOR_IN_FUTURE"));
+      Set.of("BAD_CURSOR", "CURSOR_OF_OTHER_STORE", "CURSOR_IN_FUTURE");
 
   /**
    * Something comes at least every five seconds, except while the node searches its whole state.
@@ -103,13 +102,13 @@ public final class Follower implements AutoCloseable {
   private void run() {
     while (!isClosing()) {
       try {
-        follow(store.place().cursor);
+        follow(store.place().cursor());
       } catch (FollowerStore.OvertakenException overtaken) {
         standBy();
       } catch (Exception failed) {
         boolean isNewLoss =
-            failed instanceof InterlockException
-                && LOST_PLACE.contains(((InterlockException) failed).reason())
+            failed instanceof InterlockException error
+                && LOST_PLACE.contains(error.reason())
                 && !hasLostPlace;
         if (isNewLoss) {
           LOG.warn(

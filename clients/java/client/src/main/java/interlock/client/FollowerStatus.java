@@ -52,12 +52,12 @@ public final class FollowerStatus {
 
   /** The node's latest verdict; empty if unknown. On a standby, read {@link Mirror#status}. */
   public Optional<Readiness> readiness() {
-    return Optional.ofNullable(health.readiness);
+    return Optional.ofNullable(health.readiness());
   }
 
   /** The commits that the node has lost, until an operator acknowledges the loss. */
   public Optional<Loss> loss() {
-    return Optional.ofNullable(health.loss);
+    return Optional.ofNullable(health.loss());
   }
 
   /**
@@ -65,7 +65,7 @@ public final class FollowerStatus {
    * replaced. The follower waits until you add them again.
    */
   public Set<String> unknownCustomers() {
-    return Collections.unmodifiableSet(health.unknownCustomers);
+    return Collections.unmodifiableSet(health.unknownCustomers());
   }
 
   /** Whether the node is degraded, has lost commits, or has unknown or outdated customers. */

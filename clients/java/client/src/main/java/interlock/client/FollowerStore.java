@@ -40,30 +40,8 @@ final class FollowerStore {
     this.status = status;
   }
 
-  /** How far a follower is. */
-  static final class Place {
-    /** Null: it has never had the whole state. */
-    final String cursor;
-
-    final long asOf;
-
-    Place(String cursor, long asOf) {
-      this.cursor = cursor;
-      this.asOf = asOf;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Place
-          && Objects.equals(((Place) other).cursor, cursor)
-          && ((Place) other).asOf == asOf;
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(cursor, asOf);
-    }
-  }
+  /** How far a follower is. The cursor is null if it has never had the whole state. */
+  record Place(String cursor, long asOf) {}
 
   /** What is done in a transaction. */
   interface Work {
@@ -112,23 +90,21 @@ final class FollowerStore {
    * next place is read from {@code to} after the work.
    */
   void advance(String from, Supplier<String> to, Instant asOf, Work work) throws Exception {
-    transaction(
-        connection -> {
-          Place stored = lock(connection, from);
-          long started = System.nanoTime();
-          try {
-            work.run(connection);
-            // A time far ahead comes from a wrong clock, and must not outlast it.
-            boolean isAhead = stored.asOf > Wire.micros(Instant.now().plusSeconds(timeoutSeconds));
-            Place next =
-                new Place(to.get(), Math.max(isAhead ? 0 : stored.asOf, Wire.micros(asOf)));
-            update(connection, name, next);
-            writeStatus(connection, status.get(), next.asOf);
-          } catch (Exception failed) {
-            retrySeconds = TimeUnit.NANOSECONDS.toSeconds(2 * (System.nanoTime() - started));
-            throw failed;
-          }
-        });
+    transaction(connection -> {
+      Place stored = lock(connection, from);
+      long started = System.nanoTime();
+      try {
+        work.run(connection);
+        // A time far ahead comes from a wrong clock, and must not outlast it.
+        boolean isAhead = stored.asOf() > Wire.micros(Instant.now().plusSeconds(timeoutSeconds));
+        Place next = new Place(to.get(), Math.max(isAhead ? 0 : stored.asOf(), Wire.micros(asOf)));
+        update(connection, name, next);
+        writeStatus(connection, status.get(), next.asOf());
+      } catch (Exception failed) {
+        retrySeconds = TimeUnit.NANOSECONDS.toSeconds(2 * (System.nanoTime() - started));
+        throw failed;
+      }
+    });
     if (!Objects.equals(from, to.get())) {
       retrySeconds = 0;
     }
@@ -141,23 +117,22 @@ final class FollowerStore {
 
   /** Tells standbys to take over. */
   void release(String cursor) throws Exception {
-    transaction(
-        connection ->
-            writeStatus(connection, status.get().stopped(), lock(connection, cursor).asOf));
+    transaction(connection ->
+        writeStatus(connection, status.get().stopped(), lock(connection, cursor).asOf));
   }
 
   /** Whether the follower that wrote {@code place} has stopped cleanly. */
   boolean isReleased(Place place) throws Exception {
     Place row = query(connection -> read(connection, MirrorStatus.rowName(name), ""));
     return row != null
-        && row.asOf == place.asOf
-        && row.cursor != null
-        && new MirrorStatus(row.cursor).isStopped();
+        && row.asOf() == place.asOf()
+        && row.cursor() != null
+        && new MirrorStatus(row.cursor()).isStopped();
   }
 
   private Place lock(Connection connection, String cursor) throws SQLException, OvertakenException {
     Place stored = read(connection, name, " FOR UPDATE");
-    if (stored == null || !Objects.equals(stored.cursor, cursor)) {
+    if (stored == null || !Objects.equals(stored.cursor(), cursor)) {
       throw new OvertakenException();
     }
     return stored;
@@ -183,8 +158,8 @@ final class FollowerStore {
   private void update(Connection connection, String key, Place place) throws SQLException {
     String update = "UPDATE " + tables.follower + " SET node_cursor = ?, as_of = ? WHERE name = ?";
     try (PreparedStatement statement = connection.prepareStatement(update)) {
-      statement.setString(1, place.cursor);
-      statement.setLong(2, place.asOf);
+      statement.setString(1, place.cursor());
+      statement.setLong(2, place.asOf());
       statement.setString(3, key);
       statement.executeUpdate();
     }
@@ -266,7 +241,7 @@ final class FollowerStore {
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           MirrorRow row = row(rows);
-          mirror.put(row.reference, row);
+          mirror.put(row.reference(), row);
         }
       }
     }
@@ -280,8 +255,8 @@ final class FollowerStore {
   void checkUnchanged(Connection connection, Map<String, MirrorRow> earlier)
       throws SQLException, OvertakenException {
     for (MirrorRow row : rows(connection, tables, name).values()) {
-      MirrorRow before = earlier.get(row.reference);
-      if (before == null || before.measure != row.measure) {
+      MirrorRow before = earlier.get(row.reference());
+      if (before == null || before.measure() != row.measure()) {
         throw new OvertakenException();
       }
     }
@@ -298,27 +273,27 @@ final class FollowerStore {
   /** Writes a customer's row, where {@code before} is the one that is there. */
   void write(Connection connection, MirrorRow before, MirrorRow after) throws SQLException {
     String key = " WHERE follower = ? AND reference = ?";
-    if (after.measure == Measure.NONE) {
+    if (after.measure() == Measure.NONE) {
       try (PreparedStatement statement =
           connection.prepareStatement("DELETE FROM " + tables.mirror + key)) {
         statement.setString(1, name);
-        statement.setString(2, after.reference);
+        statement.setString(2, after.reference());
         statement.executeUpdate();
       }
       return;
     }
     String command =
-        before.measure == Measure.NONE
+        before.measure() == Measure.NONE
             ? "INSERT INTO "
                 + tables.mirror
                 + " (customer_group, measure, since, follower, reference) VALUES (?, ?, ?, ?, ?)"
             : "UPDATE " + tables.mirror + " SET customer_group = ?, measure = ?, since = ?" + key;
     try (PreparedStatement statement = connection.prepareStatement(command)) {
-      statement.setString(1, after.group);
-      statement.setString(2, after.measure.name());
-      statement.setLong(3, Wire.micros(after.since));
+      statement.setString(1, after.group());
+      statement.setString(2, after.measure().name());
+      statement.setLong(3, Wire.micros(after.since()));
       statement.setString(4, name);
-      statement.setString(5, after.reference);
+      statement.setString(5, after.reference());
       statement.executeUpdate();
     }
   }

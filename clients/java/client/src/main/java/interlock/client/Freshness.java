@@ -35,16 +35,12 @@ public final class Freshness {
    * docs/integrating.md, "Freshness".
    */
   public ClockState clock() {
-    switch (message.getClock().getState()) {
-      case CLOCK_STATE_GOOD:
-        return ClockState.GOOD;
-      case CLOCK_STATE_UNCERTAIN:
-        return ClockState.UNCERTAIN;
-      case CLOCK_STATE_WRONG:
-        return ClockState.WRONG;
-      default:
-        return ClockState.UNKNOWN;
-    }
+    return switch (message.getClock().getState()) {
+      case CLOCK_STATE_GOOD -> ClockState.GOOD;
+      case CLOCK_STATE_UNCERTAIN -> ClockState.UNCERTAIN;
+      case CLOCK_STATE_WRONG -> ClockState.WRONG;
+      default -> ClockState.UNKNOWN;
+    };
   }
 
   /** How far the clock is ahead of the others (negative: behind), if that is known. */

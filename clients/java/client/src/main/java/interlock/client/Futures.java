@@ -21,8 +21,8 @@ final class Futures {
       throw new RefusedException("INTERRUPTED", "the waiting thread was interrupted");
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
-      if (cause instanceof InterlockException) {
-        throw ((InterlockException) cause).here();
+      if (cause instanceof InterlockException known) {
+        throw known.here();
       }
       throw new IllegalStateException(cause.getMessage(), cause);
     }

@@ -4,14 +4,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Set;
 
 /** A follower's connection as its handler gets it: the transaction stays the follower's. */
 final class HandlerConnection {
   private static final Set<String> NOT_ITS_OWN =
-      new HashSet<>(Arrays.asList("commit", "setAutoCommit", "close", "abort"));
+      Set.of("commit", "setAutoCommit", "close", "abort");
 
   private HandlerConnection() {}
 

@@ -3,6 +3,7 @@ package interlock.client;
 import interlock.v1.PlatformOuterClass.StateEnd;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -30,7 +31,7 @@ final class HealthMonitor {
 
   void onHeartbeat(StateEnd heartbeat) {
     refreshedNanos = System.nanoTime();
-    Set<String> unknown = unknownAmong(health.unknownCustomers);
+    Set<String> unknown = unknownAmong(health.unknownCustomers());
     Readiness readiness = Readiness.of(heartbeat.getReadiness());
     Loss loss = heartbeat.hasLoss() ? new Loss(heartbeat.getLoss()) : null;
     set(new NodeHealth(readiness, loss, unknown, heartbeat.getOutdatedCustomers()));
@@ -40,19 +41,19 @@ final class HealthMonitor {
   void onEvent() {
     if (System.nanoTime() - refreshedNanos > POLL_INTERVAL.toNanos()) {
       refreshedNanos = System.nanoTime();
-      setUnknown(unknownAmong(health.unknownCustomers));
+      setUnknown(unknownAmong(health.unknownCustomers()));
     }
   }
 
   /** Reports these customers until the node knows them again. */
   void setUnknown(Set<String> unknown) {
-    set(new NodeHealth(health.readiness, health.loss, unknown, health.outdatedCustomers));
+    set(new NodeHealth(health.readiness(), health.loss(), unknown, health.outdatedCustomers()));
   }
 
   /** A rebuilt node sends nothing, not even its verdict, while it catches up. */
   void onLostPlace() {
     if (!MirrorStatus.of(health).isDegraded()) {
-      Readiness behind = new Readiness(Collections.singletonList("BEHIND"), true);
+      Readiness behind = new Readiness(List.of("BEHIND"), true);
       set(new NodeHealth(behind, null, Collections.emptySet(), 0));
     }
   }
@@ -69,24 +70,24 @@ final class HealthMonitor {
   }
 
   private void set(NodeHealth next) {
-    if (next.readiness != null
-        && !next.readiness.toString().equals(String.valueOf(health.readiness))) {
-      if (next.readiness.isReady()) {
+    if (next.readiness() != null
+        && !next.readiness().toString().equals(String.valueOf(health.readiness()))) {
+      if (next.readiness().isReady()) {
         LOG.info("the node is ready");
       } else {
-        LOG.warn("the node is {}", next.readiness);
+        LOG.warn("the node is {}", next.readiness());
       }
     }
-    if (next.loss != null && health.loss == null) {
-      LOG.error("the node has {}: add your customers again and repeat manual actions", next.loss);
+    if (next.loss() != null && health.loss() == null) {
+      LOG.error("the node has {}: add your customers again and repeat manual actions", next.loss());
     }
-    if (next.unknownCustomers.size() > health.unknownCustomers.size()) {
+    if (next.unknownCustomers().size() > health.unknownCustomers().size()) {
       LOG.error(
           "the node no longer knows {} customers who had a measure: add them again",
-          next.unknownCustomers.size());
+          next.unknownCustomers().size());
     }
-    if (next.outdatedCustomers != 0 && next.outdatedCustomers != health.outdatedCustomers) {
-      LOG.warn("{} customers predate the current pepper: add them again", next.outdatedCustomers);
+    if (next.outdatedCustomers() != 0 && next.outdatedCustomers() != health.outdatedCustomers()) {
+      LOG.warn("{} customers predate the current pepper: add them again", next.outdatedCustomers());
     }
     health = next;
   }

@@ -114,12 +114,11 @@ final class Link {
           @Override
           public void onCompleted() {}
         });
-    answer.whenComplete(
-        (value, error) -> {
-          if (error != null) {
-            call.cancel("the caller has stopped waiting", null);
-          }
-        });
+    answer.whenComplete((value, error) -> {
+      if (error != null) {
+        call.cancel("the caller has stopped waiting", null);
+      }
+    });
     return answer;
   }
 

@@ -32,11 +32,10 @@ final class LookupStream {
     Runnable forget = send(question, answer);
     ScheduledFuture<?> timeout =
         node.timer().schedule(() -> expire(answer, limit), limit.toNanos(), TimeUnit.NANOSECONDS);
-    answer.whenComplete(
-        (value, error) -> {
-          timeout.cancel(false);
-          forget.run();
-        });
+    answer.whenComplete((value, error) -> {
+      timeout.cancel(false);
+      forget.run();
+    });
     return answer;
   }
 

@@ -68,12 +68,11 @@ final class Lookups {
               (stated, why) -> Collections.nCopies(part.size(), new SubjectAnswer(stated, why))));
     }
     return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-        .thenApply(
-            done -> {
-              List<SubjectAnswer> answers = new ArrayList<>(all.size());
-              parts.forEach(part -> answers.addAll(part.join()));
-              return answers;
-            });
+        .thenApply(done -> {
+          List<SubjectAnswer> answers = new ArrayList<>(all.size());
+          parts.forEach(part -> answers.addAll(part.join()));
+          return answers;
+        });
   }
 
   private static List<SubjectAnswer> answers(LookupResponse response) {
@@ -98,16 +97,15 @@ final class Lookups {
             .build();
     Measure stated = stated(options);
     return ask(question, deadline(options))
-        .handle(
-            (response, error) -> {
-              if (error == null) {
-                return read.apply(response);
-              }
-              if (error instanceof UnavailableException && stated != null) {
-                return fallback.apply(stated, (UnavailableException) error);
-              }
-              throw new CompletionException(error);
-            });
+        .handle((response, error) -> {
+          if (error == null) {
+            return read.apply(response);
+          }
+          if (error instanceof UnavailableException && stated != null) {
+            return fallback.apply(stated, (UnavailableException) error);
+          }
+          throw new CompletionException(error);
+        });
   }
 
   /** Retries a question for {@code limit}. */
@@ -144,20 +142,19 @@ final class Lookups {
     streams
         .get(link)
         .ask(question, left)
-        .whenComplete(
-            (value, error) -> {
-              if (error == null) {
-                isSingle = false;
-                answer.complete(value);
-              } else if (needsSingle(error)) {
-                // Composed, so that an exception from the token supplier reaches the caller.
-                CompletableFuture.completedFuture(question)
-                    .thenCompose(it -> link.call(PlatformGrpc.getLookupMethod(), it, left))
-                    .whenComplete((single, failure) -> finish(answer, single, failure));
-              } else {
-                answer.completeExceptionally(error);
-              }
-            });
+        .whenComplete((value, error) -> {
+          if (error == null) {
+            isSingle = false;
+            answer.complete(value);
+          } else if (needsSingle(error)) {
+            // Composed, so that an exception from the token supplier reaches the caller.
+            CompletableFuture.completedFuture(question)
+                .thenCompose(it -> link.call(PlatformGrpc.getLookupMethod(), it, left))
+                .whenComplete((single, failure) -> finish(answer, single, failure));
+          } else {
+            answer.completeExceptionally(error);
+          }
+        });
     return answer;
   }
 

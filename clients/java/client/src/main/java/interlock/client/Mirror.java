@@ -74,7 +74,7 @@ public final class Mirror {
   public Map<String, Measure> measures() throws SQLException {
     Map<String, Measure> measures = new TreeMap<>();
     read((connection, isInSnapshot) -> FollowerStore.rows(connection, tables, follower))
-        .forEach((reference, row) -> measures.put(reference, row.measure));
+        .forEach((reference, row) -> measures.put(reference, row.measure()));
     return measures;
   }
 
@@ -98,17 +98,16 @@ public final class Mirror {
             + " s ON s.name = ? AND s.as_of = f.as_of LEFT JOIN "
             + tables.mirror
             + " m ON m.follower = f.name AND m.reference = ? WHERE f.name = ?";
-    return read(
-        (connection, isInSnapshot) -> {
-          try (PreparedStatement statement = connection.prepareStatement(query)) {
-            statement.setString(1, MirrorStatus.rowName(follower));
-            statement.setString(2, reference);
-            statement.setString(3, follower);
-            try (ResultSet rows = statement.executeQuery()) {
-              return answer(reference, rows, isInSnapshot);
-            }
-          }
-        });
+    return read((connection, isInSnapshot) -> {
+      try (PreparedStatement statement = connection.prepareStatement(query)) {
+        statement.setString(1, MirrorStatus.rowName(follower));
+        statement.setString(2, reference);
+        statement.setString(3, follower);
+        try (ResultSet rows = statement.executeQuery()) {
+          return answer(reference, rows, isInSnapshot);
+        }
+      }
+    });
   }
 
   private static MirrorAnswer answer(String reference, ResultSet rows, boolean isInSnapshot)

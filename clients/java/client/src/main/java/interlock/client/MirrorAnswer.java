@@ -27,17 +27,17 @@ public final class MirrorAnswer {
 
   /** What to enforce. */
   public Measure apply() {
-    return isStale() ? row.measure.graver(onStale) : row.measure;
+    return isStale() ? row.measure().graver(onStale) : row.measure();
   }
 
   /** His group; empty: none, or no measure applies. */
   public String group() {
-    return row.group;
+    return row.group();
   }
 
   /** Since when the mirror's measure applies. */
   public Optional<Instant> since() {
-    return row.measure == Measure.NONE ? Optional.empty() : Optional.of(row.since);
+    return row.measure() == Measure.NONE ? Optional.empty() : Optional.of(row.since());
   }
 
   /** When the mirror was up to date last. */

@@ -30,23 +30,23 @@ public final class MirrorStatus {
 
   static MirrorStatus of(NodeHealth health) {
     List<String> words = new ArrayList<>();
-    if (health.readiness != null) {
+    if (health.readiness() != null) {
       words.add(
-          health.readiness.isReady()
+          health.readiness().isReady()
               ? "ready"
-              : "degraded=" + String.join(",", health.readiness.names));
-      if (health.readiness.isDerived()) {
+              : "degraded=" + String.join(",", health.readiness().names));
+      if (health.readiness().isDerived()) {
         words.add("derived");
       }
     }
-    if (health.loss != null) {
+    if (health.loss() != null) {
       words.add("lost_commits");
     }
-    if (!health.unknownCustomers.isEmpty()) {
-      words.add("unknown_customers=" + health.unknownCustomers.size());
+    if (!health.unknownCustomers().isEmpty()) {
+      words.add("unknown_customers=" + health.unknownCustomers().size());
     }
-    if (health.outdatedCustomers != 0) {
-      words.add("outdated_customers=" + health.outdatedCustomers);
+    if (health.outdatedCustomers() != 0) {
+      words.add("outdated_customers=" + health.outdatedCustomers());
     }
     return new MirrorStatus(String.join(" ", words));
   }

@@ -23,22 +23,16 @@ public abstract class Outcome {
   }
 
   static Outcome of(StatementOutcome outcome, String statement, boolean hidesMeasures) {
-    switch (outcome.getEffect()) {
-      case STATEMENT_EFFECT_IN_EFFECT:
-      case STATEMENT_EFFECT_UNSPECIFIED:
-        // Nodes that know no outcomes have written what they accept.
-        return new InEffect(statement, outcome, hidesMeasures);
-      case STATEMENT_EFFECT_HELD:
-        return new Held(statement, outcome);
-      case STATEMENT_EFFECT_INERT:
-        return new Inert(statement, outcome);
-      case STATEMENT_EFFECT_NO_EFFECT:
-        return new NoEffect(statement, outcome);
-      case STATEMENT_EFFECT_REFUSED:
-        return new NotWritten(statement, outcome);
-      default:
-        return new Unknown(statement, outcome);
-    }
+    return switch (outcome.getEffect()) {
+      // Nodes that know no outcomes have written what they accept.
+      case STATEMENT_EFFECT_IN_EFFECT, STATEMENT_EFFECT_UNSPECIFIED ->
+          new InEffect(statement, outcome, hidesMeasures);
+      case STATEMENT_EFFECT_HELD -> new Held(statement, outcome);
+      case STATEMENT_EFFECT_INERT -> new Inert(statement, outcome);
+      case STATEMENT_EFFECT_NO_EFFECT -> new NoEffect(statement, outcome);
+      case STATEMENT_EFFECT_REFUSED -> new NotWritten(statement, outcome);
+      default -> new Unknown(statement, outcome);
+    };
   }
 
   /** The effect as docs/integrating.md names it, such as {@code HELD}. */

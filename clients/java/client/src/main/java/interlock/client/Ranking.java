@@ -11,7 +11,6 @@ import interlock.v1.DecisionOuterClass;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +43,7 @@ final class Ranking {
   }
 
   Link best() {
-    return best(Collections.emptySet());
+    return best(Set.of());
   }
 
   /** The most preferred node that is not busy; null if all are. */

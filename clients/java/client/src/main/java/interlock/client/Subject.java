@@ -83,7 +83,7 @@ public final class Subject {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Subject && ((Subject) other).message.equals(message);
+    return other instanceof Subject subject && subject.message.equals(message);
   }
 
   @Override

@@ -42,7 +42,7 @@ public final class SubjectAnswer {
    * LookupOptions#partial}.
    */
   public boolean isMalformed() {
-    return !fallback().isPresent() && decision.getSubject().isEmpty();
+    return fallback().isEmpty() && decision.getSubject().isEmpty();
   }
 
   /** What is wrong with the identifier: it is malformed, or many people have it. Empty: nothing. */
@@ -87,7 +87,7 @@ public final class SubjectAnswer {
 
   /** Whether {@link #apply} may be wrong, because the node is degraded or gave no answer. */
   public boolean isDegraded() {
-    return !readiness().filter(Readiness::isReady).isPresent();
+    return readiness().filter(Readiness::isReady).isEmpty();
   }
 
   /** How far to rely on the answer; empty in a fallback. */

@@ -1,6 +1,5 @@
 package interlock.client;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -80,12 +79,7 @@ public final class Tables {
 
   private static String read(String name) {
     try (InputStream file = Tables.class.getResourceAsStream(name)) {
-      ByteArrayOutputStream content = new ByteArrayOutputStream();
-      byte[] part = new byte[4096];
-      for (int size = file.read(part); size > 0; size = file.read(part)) {
-        content.write(part, 0, size);
-      }
-      return new String(content.toByteArray(), StandardCharsets.UTF_8);
+      return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }

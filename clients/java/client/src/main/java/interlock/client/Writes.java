@@ -39,16 +39,15 @@ final class Writes {
     String key =
         options.idempotencyKey.isEmpty() ? UUID.randomUUID().toString() : options.idempotencyKey;
     return call(method, request.apply(key), options.deadline)
-        .handle(
-            (response, error) -> {
-              if (error instanceof UnavailableException) {
-                throw new UnavailableException((UnavailableException) error, key);
-              }
-              if (error != null) {
-                throw new CompletionException(error);
-              }
-              return read.apply(response, key);
-            });
+        .handle((response, error) -> {
+          if (error instanceof UnavailableException) {
+            throw new UnavailableException((UnavailableException) error, key);
+          }
+          if (error != null) {
+            throw new CompletionException(error);
+          }
+          return read.apply(response, key);
+        });
   }
 
   /**

@@ -62,7 +62,8 @@ public enum Database {
     if (this == MYSQL) {
       return withMysqlDriver(uri, database);
     }
-    MariaDbDataSource source = new MariaDbDataSource("jdbc:mariadb://" + server + database);
+    MariaDbDataSource source =
+        new MariaDbDataSource("jdbc:mariadb://" + server + database + "?sslMode=disable");
     source.setUser(user[0]);
     source.setPassword(user[1]);
     return source;

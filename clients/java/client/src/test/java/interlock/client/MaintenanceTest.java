@@ -109,12 +109,11 @@ class MaintenanceTest {
       Files.writeString(file, token("new"));
       AtomicBoolean revoked = new AtomicBoolean();
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!revoked.get()) {
-                  lookUp(tls, LOCKED);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (!revoked.get()) {
+              lookUp(tls, LOCKED);
+            }
+          });
       consortium.run(1, "token", "revoke", "old");
       revoked.set(true);
       load.join();

@@ -6,17 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The guide's examples, at the sandbox and with a backend's token. */
 class ManualTest {
   @ParameterizedTest
-  @CsvSource({"POSTGRES, 4.36.2", "MARIADB, 3.21.9", "MYSQL, 3.25.1"})
-  void theExamplesWork(Database database, String protobuf, @TempDir Path directory)
-      throws Exception {
+  @EnumSource
+  void theExamplesWork(Database database, @TempDir Path directory) throws Exception {
     Path page = Consortium.root().resolve("docs/guides/java.md");
     try (Sandbox sandbox = Sandbox.start()) {
-      String output = Page.run(page, directory, sandbox, database, protobuf);
+      String output = Page.run(page, directory, sandbox, database);
       for (String expected :
           List.of(
               "NONE, asked 1 lender",

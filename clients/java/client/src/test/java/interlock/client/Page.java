@@ -48,8 +48,8 @@ final class Page {
 
   private Page() {}
 
-  /** Compiles and runs them, on that version of protobuf, and returns what they print. */
-  static String run(Path page, Path directory, Sandbox sandbox, Database database, String protobuf)
+  /** Compiles and runs them, and returns what they print. */
+  static String run(Path page, Path directory, Sandbox sandbox, Database database)
       throws Exception {
     StringBuilder imports = new StringBuilder();
     StringBuilder statements = new StringBuilder();
@@ -74,8 +74,6 @@ final class Page {
             .run(null, null, null, "-cp", classes, "-d", directory.toString(), source.toString());
     assertTrue(errors == 0, "the examples of " + page + " do not compile");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    Path runtime = Path.of(Page.class.getResource("/protobuf-java-" + protobuf + ".jar").toURI());
-    classes = runtime + ":" + classes.replaceAll("[^:]*/protobuf-java-[^:]*:?", "");
     ProcessBuilder program =
         new ProcessBuilder(
             List.of(java, "-cp", directory + ":" + classes, "Main", database.name()));

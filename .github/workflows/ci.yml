@@ -16,11 +16,11 @@ concurrency:
 
 jobs:
   readme:
-    name: The README's commands, without root, on the oldest supported Rust
+    name: The README's commands, without root
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
-      RUSTUP_TOOLCHAIN: "1.89"
+      RUSTUP_TOOLCHAIN: "1.100"
     steps:
       - uses: actions/checkout@v5
         with:
@@ -41,7 +41,7 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 90
     env:
-      RUSTUP_TOOLCHAIN: "1.95"
+      RUSTUP_TOOLCHAIN: "1.100"
     steps:
       - uses: actions/checkout@v5
         with:
@@ -73,7 +73,7 @@ jobs:
     # As root on Debian, the scripts install the servers that they need.
     container:
       # A fixed version, because each new Clippy adds warnings.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The tests of the container image create namespaces and mounts.
       options: --init --privileged --shm-size=1g
     steps:
@@ -83,13 +83,18 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: |
+          micromamba create --yes --prefix /opt/java --override-channels --channel conda-forge openjdk=25 maven=3.10
+          echo /opt/java/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update && apt-get install -y python3-venv
       - run: rustup component add clippy rustfmt
       - uses: actions/cache@v4
         with:

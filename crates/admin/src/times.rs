@@ -135,7 +135,7 @@ pub fn in_zone(time: Time, zone: &TimeZone) -> String {
     let Ok(at) = Timestamp::from_microsecond(time.micros()) else {
         return time.to_string();
     };
-    let at = at.to_zoned(zone.clone());
+    let at = at.to_zoned_datetime(zone.clone());
     let offset = if at.offset().is_zero() { "Z" } else { "%:::z" };
     at.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}"))
         .to_string()

@@ -221,8 +221,7 @@ impl ReadContext {
         Ok(self
             .store
             .get(Column::Audit, &key)?
-            .map(|it| audit_entry(&key, &it))
-            .unwrap_or_default())
+            .map_or_default(|it| audit_entry(&key, &it)))
     }
 
     fn request(

@@ -146,10 +146,7 @@ impl Imports for ImportsService {
                 0 => ImportRow::list(&this.store, last, limit + 1)?,
                 id => Vec::from_iter(ImportRow::find(&this.store, id)?),
             };
-            let next_page = rows
-                .get(limit)
-                .map(|it| it.id.to_string())
-                .unwrap_or_default();
+            let next_page = rows.get(limit).map_or_default(|it| it.id.to_string());
             rows.truncate(limit);
 
             let matches =

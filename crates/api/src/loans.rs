@@ -433,10 +433,8 @@ impl ReadContext {
         Ok(Some(v1::Loan {
             standing: standing::convert(&self.loan_standing(&loan, &row)?),
             loan,
-            subject: identifier
-                .map(|it| it.current.0.to_vec())
-                .unwrap_or_default(),
-            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            subject: identifier.map_or_default(|it| it.current.0.to_vec()),
+            id_type: id_type.map_or_default(v1::IdType::from).into(),
             running: is_running,
             flag: self.flags_by_id(flag.as_slice())?.pop(),
             ..self.loan_of_row(&row)
@@ -465,7 +463,7 @@ impl ReadContext {
 }
 
 pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
-    let amount = |amount: Option<u64>| amount.map(|it| Amount(it).to_string()).unwrap_or_default();
+    let amount = |amount: Option<u64>| amount.map_or_default(|it| Amount(it).to_string());
     v1::LoanState {
         as_of: Time::from_micros(state.as_of).map(timestamp),
         status: state.status,

@@ -126,8 +126,7 @@ impl Operator for OperatorService {
             missing_head_shown_by: report
                 .missing_head
                 .and_then(|missing| missing.shown_by)
-                .map(|member| member.to_string())
-                .unwrap_or_default(),
+                .map_or_default(|member| member.to_string()),
             clock: Some(responses::clock_status(&report.clock)),
             quota: report.quota.map(responses::quota_use),
             api_is_open: false,
@@ -335,7 +334,7 @@ fn head((feed, head): &(FeedId, FeedHead)) -> v1::FeedHead {
         member: feed.member.to_string(),
         feed: feed.number.0,
         sequence: head.sequence,
-        head: head.id.map(|RecordId(id)| id.to_vec()).unwrap_or_default(),
+        head: head.id.map_or_default(|RecordId(id)| id.to_vec()),
         time: head.time.map(timestamp),
     }
 }
@@ -465,9 +464,7 @@ impl OperatorService {
                 sentence_and_code(self.links.error(peer.member).as_ref());
             let mut line = v1::Peer {
                 member: peer.member.to_string(),
-                address: member
-                    .map(|member| member.address.clone())
-                    .unwrap_or_default(),
+                address: member.map_or_default(|member| member.address.clone()),
                 dialled: peer.dialled,
                 heard: peer.heard,
                 heard_at: peer.heard_at.map(timestamp),
@@ -534,10 +531,7 @@ fn set_withholding(line: &mut v1::Peer, view: &Withholding, now: Time) {
     line.lag_records = view.lag_records;
     line.lag_since = view.lag_since.map(timestamp);
     line.lag_seconds = lag_seconds(view, now);
-    line.lag_feed = view
-        .lag_feed
-        .map(|feed| feed.to_string())
-        .unwrap_or_default();
+    line.lag_feed = view.lag_feed.map_or_default(|feed| feed.to_string());
     line.undelivered_pulls = view.undelivered;
     line.hidden_feeds = view.hidden.iter().map(ToString::to_string).collect();
     line.withholds = view

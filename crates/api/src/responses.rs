@@ -221,7 +221,7 @@ pub(crate) fn nobody(
         (None, None),
         at,
     );
-    let subject = tag.map(|tag| tag.0.to_vec()).unwrap_or_default();
+    let subject = tag.map_or_default(|tag| tag.0.to_vec());
     let (problem, problem_diagnostic) = sentence_and_code(problem);
     v1::SubjectDecision {
         subject,
@@ -260,7 +260,7 @@ pub(crate) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
 pub(crate) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
     v1::Ending {
         because: ended_because(cause).into(),
-        flag: flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
+        flag: flag.map_or_default(|flag| flag.0.to_vec()),
         since: since.map(timestamp),
         ..Default::default()
     }
@@ -304,7 +304,7 @@ fn decision(scope: &ScopeRow, at: Time) -> v1::Decision {
             .map(timestamp),
         until: scope.until(at).map(timestamp),
         effective_until: scope.effective_until(at).map(timestamp),
-        because: latest.map(|step| step.because.clone()).unwrap_or_default(),
+        because: latest.map_or_default(|step| step.because.clone()),
         activities: latest.map_or(0, count_of_activities),
     }
 }

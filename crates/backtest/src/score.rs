@@ -149,7 +149,7 @@ impl<'a> Backtest<'a> {
 
     /// Scores a subject's loans. Its evidence may go on after their applications.
     pub fn add(&mut self, subject: &str, evidence: &Evidence) {
-        let own = self.member.map(|it| evidence.alone(it)).unwrap_or_default();
+        let own = self.member.map_or_default(|it| evidence.alone(it));
         self.score(subject, (evidence, &[]), evidence, &own);
     }
 
@@ -220,8 +220,7 @@ impl<'a> Backtest<'a> {
         let second = self
             .compared
             .as_ref()
-            .map(|it| timeline(it, for_compared))
-            .unwrap_or_default();
+            .map_or_default(|it| timeline(it, for_compared));
         let of_member = self.member.map(|member| {
             let context = EvaluationContext {
                 view: Perspective::Member(member),

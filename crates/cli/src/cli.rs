@@ -276,10 +276,7 @@ mod tests {
             let subcommands: Vec<_> = command.get_subcommands().cloned().collect();
             // Some, such as `interlock audit`, do something themselves too.
             if !command.is_subcommand_required_set() {
-                let help = command
-                    .get_after_help()
-                    .map(ToString::to_string)
-                    .unwrap_or_default();
+                let help = command.get_after_help().map_or_default(ToString::to_string);
                 assert!(
                     help.contains("Example:"),
                     "{} has no example",

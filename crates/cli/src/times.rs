@@ -92,7 +92,7 @@ impl TypedTime {
         let (text, at) = match self {
             Self::Anywhere(moment) => return Ok(moment),
             Self::Day(day) => {
-                let begins = day.to_zoned(zone.clone());
+                let begins = day.to_zoned_datetime(zone.clone());
                 (day.to_string(), begins.map(|it| it.timestamp()))
             }
             Self::Clock(clock) => (

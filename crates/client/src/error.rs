@@ -80,7 +80,7 @@ pub enum Error {
         cause: Box<Self>,
     },
     /// A preview ended before its summary, with this status if any. Nothing changed.
-    #[error("the preview was interrupted{}", .0.as_ref().map(|status| format!(": {status}")).unwrap_or_default())]
+    #[error("the preview was interrupted{}", .0.as_ref().map_or_default(|status| format!(": {status}")))]
     IncompletePreview(Option<Box<Status>>),
     /// The response is malformed or exceeds a limit. Retrying does not help.
     #[error("{0}")]

@@ -222,8 +222,8 @@ impl Connection {
         let socket = dial(&server.address).await?;
         match (server.tls.clone(), &server.address) {
             (Some(mut tls), Address::Tcp(host, _)) => {
-                let tls = MakeTlsConnect::<Socket>::make_tls_connect(&mut tls, host);
-                Self::start(server, socket, tls.map_err(|error| error.to_string())?).await
+                let Ok(tls) = MakeTlsConnect::<Socket>::make_tls_connect(&mut tls, host);
+                Self::start(server, socket, tls).await
             }
             _ => Self::start(server, socket, NoTls).await,
         }

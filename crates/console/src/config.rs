@@ -50,7 +50,7 @@ impl Config {
             listen,
             public_url: None,
             transport: Transport::Plain,
-            idle_timeout: Duration::from_secs(15 * 60),
+            idle_timeout: Duration::from_mins(15),
             language: None,
             sso: None,
         }
@@ -91,7 +91,7 @@ impl Config {
         let cookie = format!(
             "{}interlock_session{}",
             if is_secure { "__Host-" } else { "" },
-            port.map(|port| format!("_{port}")).unwrap_or_default()
+            port.map_or_default(|port| format!("_{port}"))
         );
 
         Ok(Site {

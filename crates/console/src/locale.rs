@@ -8,7 +8,7 @@ use axum::http::header::ACCEPT_LANGUAGE;
 use interlock_client::Time;
 use interlock_i18n::{Language, Message, msg};
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 
 use crate::guard;
 use crate::server::App;
@@ -33,11 +33,11 @@ impl Locale {
     }
 
     /// `None` on the last day of the year 9999, which is out of the time library's range.
-    pub(crate) fn zoned(&self, at: Time) -> Option<Zoned> {
+    pub(crate) fn zoned(&self, at: Time) -> Option<ZonedDateTime> {
         Some(
             Timestamp::from_microsecond(at.micros())
                 .ok()?
-                .to_zoned(self.zone.clone()),
+                .to_zoned_datetime(self.zone.clone()),
         )
     }
 

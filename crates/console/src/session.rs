@@ -10,13 +10,13 @@ use interlock_client::{Client, random_key, v1};
 use tokio::sync::oneshot;
 
 /// A session ends after this time even if it is in use.
-const MAX_AGE: Duration = Duration::from_secs(12 * 60 * 60);
+const MAX_AGE: Duration = Duration::from_hours(12);
 /// A further sign-in ends the token's least recently used session.
 const MAX_SESSIONS_PER_TOKEN: usize = 32;
 /// For how long signing in again returns to the open cases.
-const RESUMABLE_FOR: Duration = Duration::from_secs(60 * 60);
+const RESUMABLE_FOR: Duration = Duration::from_hours(1);
 /// How long before a session's end its pages warn.
-const WARNING_PERIOD: Duration = Duration::from_secs(2 * 60);
+const WARNING_PERIOD: Duration = Duration::from_mins(2);
 const MAX_STATUS_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How a person signed in.
@@ -64,8 +64,7 @@ impl Session {
             token_id: caller
                 .token
                 .as_ref()
-                .map(|token| token.id.clone())
-                .unwrap_or_default(),
+                .map_or_default(|token| token.id.clone()),
             caller: Mutex::new(caller),
             credential,
             address,
@@ -279,7 +278,7 @@ mod tests {
             Client::connect_lazy(&node, Options::default()).expect("it does not connect yet");
         let caller = v1::GetCallerResponse::default();
         let mut session = Session::new(client, caller, Credential::Token, [127, 0, 0, 1].into());
-        let sessions = Sessions::new(Duration::from_secs(15 * 60));
+        let sessions = Sessions::new(Duration::from_mins(15));
         for (minutes, warning, is_live) in [
             (717, None, true),
             (718, Some("age"), true),

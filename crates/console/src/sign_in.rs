@@ -28,7 +28,7 @@ use crate::{assets, filters, guard, problem, sso};
 
 /// How many sign-ins from one address may fail within [`ATTEMPT_WINDOW`].
 const MAX_FAILURES: u32 = 10;
-const ATTEMPT_WINDOW: Duration = Duration::from_secs(5 * 60);
+const ATTEMPT_WINDOW: Duration = Duration::from_mins(5);
 /// Beyond this many addresses with failures, new ones share one allowance.
 const MAX_ADDRESSES: usize = 10_000;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);

@@ -156,7 +156,7 @@ impl Tables {
         if let Some(charters) = commit.charters {
             settings.charters = charters;
         }
-        Some(commit.changes.map(|it| self.append(it)).unwrap_or_default())
+        Some(commit.changes.map_or_default(|it| self.append(it)))
     }
 
     /// The logged questions about a pseudonym, the oldest first.

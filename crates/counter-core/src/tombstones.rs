@@ -55,9 +55,7 @@ impl Transaction {
             moved_to,
         } = tombstone;
         let version = loan.map(|it| it.encode_length_delimited_to_vec());
-        let loan = version
-            .map(|it| [&it[..], moved_to].concat())
-            .unwrap_or_default();
+        let loan = version.map_or_default(|it| [&it[..], moved_to].concat());
 
         let key = key(member, id);
         let time = at.to_be_bytes();

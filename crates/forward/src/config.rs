@@ -14,7 +14,7 @@ use crate::{kafka, webhook};
 
 const DEFAULT_RESYNC_INTERVAL: &str = "1h";
 const DEFAULT_FORGET_UNKNOWN_AFTER: &str = "1h";
-const MAX_DURATION: Duration = Duration::from_secs(365 * 24 * 3600);
+const MAX_DURATION: Duration = Duration::from_hours(365 * 24);
 
 /// The validated settings that all destinations share.
 pub(crate) struct Config {

@@ -73,7 +73,10 @@ fn time(text: &str, zone: &TimeZone) -> Option<Message> {
     if *zone == TimeZone::UTC {
         return Some(Message::verbatim(text));
     }
-    let local = text.parse::<Timestamp>().ok()?.to_zoned(zone.clone());
+    let local = text
+        .parse::<Timestamp>()
+        .ok()?
+        .to_zoned_datetime(zone.clone());
     let format = if local.offset().is_zero() {
         "%FT%TZ"
     } else {

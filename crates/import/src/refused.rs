@@ -95,7 +95,7 @@ impl Input {
                 }
                 let text = texts
                     .entry(self.rows.cause(id))
-                    .or_insert_with_key(|cause| cause.map(&word).unwrap_or_default());
+                    .or_insert_with_key(|cause| cause.map_or_default(&word));
                 cells.extend([line.as_str(), text.as_str()]);
                 for (index, cell) in row.cells().enumerate() {
                     match places.get(index) {

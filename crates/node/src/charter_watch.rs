@@ -26,9 +26,7 @@ impl CharterWatch {
     pub fn address_of(&self, member: MemberId) -> String {
         let charters = self.0.borrow();
         let member = charters.newest().members.get(&member);
-        member
-            .map(|member| member.address.clone())
-            .unwrap_or_default()
+        member.map_or_default(|member| member.address.clone())
     }
 
     /// Waits until a member's address is not `from`.

@@ -48,7 +48,7 @@ fn render(diagnostic: &Diagnostic) -> String {
 /// The values of a sentence field and of its `_diagnostic` field. Both are empty for `None`.
 pub fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
     let diagnostic = value.map(Diagnose::diagnostic);
-    let text = diagnostic.as_ref().map(sentence).unwrap_or_default();
+    let text = diagnostic.as_ref().map_or_default(sentence);
     (text, diagnostic)
 }
 

@@ -166,7 +166,7 @@ impl Identity {
 
     /// The values of a claim that is a string or a list of strings.
     pub fn texts(&self, claim: &str) -> Vec<&str> {
-        find(&self.claims, claim).map(texts).unwrap_or_default()
+        find(&self.claims, claim).map_or_default(texts)
     }
 
     /// Whether the provider says that it left this claim out, as Entra does with over 200 groups.

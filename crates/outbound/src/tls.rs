@@ -7,7 +7,7 @@ use std::sync::Arc;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
 use rustls::crypto::{
-    WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
+    CryptoProvider, WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
 };
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
@@ -99,7 +99,7 @@ impl Verifier {
     fn with_roots(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates);
-        let algorithms = ring::default_provider().signature_verification_algorithms;
+        let algorithms = crypto_provider().signature_verification_algorithms;
         Self {
             roots,
             listed: Vec::new(),
@@ -145,13 +145,22 @@ impl ServerCertVerifier for Verifier {
     }
 }
 
+/// The cryptography of every TLS connection, including those between members.
+#[expect(
+    deprecated,
+    reason = "the alternative, aws-lc, would be a second library beside ring: see the security model"
+)]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
+}
+
 /// TLS 1.2 and 1.3, without a client certificate.
 #[allow(
     clippy::missing_panics_doc,
     reason = "the provider and the versions are constants"
 )]
 pub fn client_config(verifier: Arc<dyn ServerCertVerifier>) -> ClientConfig {
-    ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    ClientConfig::builder_with_provider(crypto_provider())
         .with_safe_default_protocol_versions()
         .expect("ring supports the default TLS versions")
         .dangerous()
@@ -227,7 +236,9 @@ mod tests {
             let key = ring::sign::any_supported_type(&key).expect("a supported key");
             let identity =
                 SingleCertAndKey::from(CertifiedKey::new(vec![shown.der().clone()], key));
-            let server = ServerConfig::builder_with_protocol_versions(&[version])
+            let server = ServerConfig::builder_with_provider(crypto_provider())
+                .with_protocol_versions(&[version])
+                .expect("ring has this version")
                 .with_no_client_auth()
                 .with_cert_resolver(Arc::new(identity));
             let verifier = Verifier::new(Some(trusted.pem().as_bytes())).expect("valid PEM");
@@ -238,7 +249,7 @@ mod tests {
             let mut server = Connection::Server(server.expect("a server"));
             deliver(&mut client, &mut server).expect("a valid hello");
             let got = deliver(&mut server, &mut client).err();
-            let got = got.map(|it| format!("{it:?}")).unwrap_or_default();
+            let got = got.map_or_default(|it| format!("{it:?}"));
             assert!(
                 got.contains(error) && got.is_empty() == error.is_empty(),
                 "{error}: {got}"

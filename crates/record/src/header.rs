@@ -74,7 +74,7 @@ impl Header {
             member: self.feed.member.to_string(),
             feed: self.feed.number.0,
             sequence: self.sequence,
-            previous: self.previous.map(|id| id.0.to_vec()).unwrap_or_default(),
+            previous: self.previous.map_or_default(|id| id.0.to_vec()),
             feed_root: self.feed_root.0.to_vec(),
             time: self.time.micros(),
             charter_version: self.charter_version,

@@ -110,12 +110,11 @@ pub fn hex(bytes: &[u8]) -> String {
 
 /// The bytes of hexadecimal digits in either case, or nothing if `text` is something else.
 pub fn unhex(text: &str) -> Option<Vec<u8>> {
-    let digits = text.as_bytes();
-    if !digits.len().is_multiple_of(2) {
+    let (pairs, []) = text.as_bytes().as_chunks::<2>() else {
         return None;
-    }
-    digits
-        .chunks_exact(2)
+    };
+    pairs
+        .iter()
         .map(|pair| {
             let high = char::from(pair[0]).to_digit(16)?;
             let low = char::from(pair[1]).to_digit(16)?;

@@ -152,9 +152,7 @@ impl Cell {
     }
 
     pub(crate) fn time(source: &Source, at: Option<Time>) -> Self {
-        let text = at
-            .map(|at| source.local(at, "%Y-%m-%d %H:%M"))
-            .unwrap_or_default();
+        let text = at.map_or_default(|at| source.local(at, "%Y-%m-%d %H:%M"));
         Self {
             class: "time",
             ..Self::text(&text)

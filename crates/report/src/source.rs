@@ -108,7 +108,10 @@ impl Source {
     /// A time in the node's time zone, in a `strftime` format.
     pub(crate) fn local(&self, at: Time, format: &str) -> String {
         match jiff::Timestamp::from_microsecond(at.micros()) {
-            Ok(at) => at.to_zoned(self.zone.clone()).strftime(format).to_string(),
+            Ok(at) => at
+                .to_zoned_datetime(self.zone.clone())
+                .strftime(format)
+                .to_string(),
             // The last day of the year 9999 is out of jiff's range.
             Err(_) => at.to_string(),
         }

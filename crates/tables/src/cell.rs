@@ -128,10 +128,7 @@ pub(crate) fn identifier_type(text: &str) -> Option<IdType> {
 /// A column's letters in a spreadsheet, from its position from 0.
 pub(crate) fn column_letters(place: usize) -> String {
     let letter = ('A'..='Z').nth(place % 26).unwrap_or_default();
-    let before = (place / 26)
-        .checked_sub(1)
-        .map(column_letters)
-        .unwrap_or_default();
+    let before = (place / 26).checked_sub(1).map_or_default(column_letters);
     format!("{before}{letter}")
 }
 

@@ -99,8 +99,7 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
             .find(|row| failed.known > 0 && row.line == failed.line);
         named
             .or_else(|| widest(head))
-            .map(|row| draft(row, matcher))
-            .unwrap_or_default()
+            .map_or_default(|row| draft(row, matcher))
     });
     let read = header.read_as(matcher.columns);
     let column = |place| {

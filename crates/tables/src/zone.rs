@@ -28,7 +28,10 @@ impl Zone {
     /// The same time of day on the next day, which is 23 or 25 hours later if the clocks change.
     pub fn day_later(&self, at: Time) -> Time {
         let next = || {
-            let zoned = timestamp(at).to_zoned(self.0.clone()).tomorrow().ok()?;
+            let zoned = timestamp(at)
+                .to_zoned_datetime(self.0.clone())
+                .tomorrow()
+                .ok()?;
             Time::from_micros(zoned.timestamp().as_microsecond())
         };
         next().unwrap_or(at.plus(DAY))
@@ -102,7 +105,10 @@ impl fmt::Display for Zone {
         const YEAR_2026: Timestamp = Timestamp::constant(1_767_225_600, 0);
         match self.0.iana_name() {
             Some(name) => f.write_str(name),
-            None => YEAR_2026.to_zoned(self.0.clone()).strftime("%:z").fmt(f),
+            None => YEAR_2026
+                .to_zoned_datetime(self.0.clone())
+                .strftime("%:z")
+                .fmt(f),
         }
     }
 }

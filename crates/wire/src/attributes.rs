@@ -8,7 +8,7 @@ use interlock_rules::timeline::{
 use crate::{timestamp, v1};
 
 fn number(severity: Option<Severity>) -> i32 {
-    severity.map(v1::Severity::from).unwrap_or_default().into()
+    severity.map_or_default(v1::Severity::from).into()
 }
 
 impl From<Attributes> for v1::Attributes {

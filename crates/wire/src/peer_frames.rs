@@ -98,11 +98,8 @@ impl From<&RequestedRange> for peer::Range {
             feed: range.feed.number.0,
             first: range.first,
             last: range.last,
-            head: range.head.map(|head| head.0.to_vec()).unwrap_or_default(),
-            last_id: missing
-                .as_ref()
-                .map(|it| it.last_id.0.to_vec())
-                .unwrap_or_default(),
+            head: range.head.map_or_default(|head| head.0.to_vec()),
+            last_id: missing.as_ref().map_or_default(|it| it.last_id.0.to_vec()),
             missing: statements.map(place).collect(),
         }
     }

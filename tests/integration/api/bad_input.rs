@@ -454,15 +454,12 @@ fn bad_questions(cursor: &str) -> Vec<Case> {
 
 fn check(what: &str, status: &Status, expected: &Refused) -> Result<(), String> {
     let details = status.get_error_details();
-    let fields: Vec<&str> = details
-        .bad_request()
-        .map(|bad| {
-            bad.field_violations
-                .iter()
-                .map(|it| it.field.as_str())
-                .collect()
-        })
-        .unwrap_or_default();
+    let fields: Vec<&str> = details.bad_request().map_or_default(|bad| {
+        bad.field_violations
+            .iter()
+            .map(|it| it.field.as_str())
+            .collect()
+    });
     let (code, reason) = (status.code(), reason(status));
     let all = [status.message().as_bytes(), status.details()].concat();
     let has_identifier = all

@@ -29,7 +29,7 @@ fn monthly_disputes(node: &Node, dispute: &v1::OpenDispute) -> Vec<Value> {
     let since = jiff::Timestamp::from_second(dispute.since.expect("a time").seconds);
     let month = since
         .expect("a time")
-        .to_zoned(jiff::tz::TimeZone::system())
+        .to_zoned_datetime(jiff::tz::TimeZone::system())
         .strftime("%Y-%m");
     let report = node.ask(&format!("report month {month}")).success();
     report["disputes"].as_array().expect("a list").clone()

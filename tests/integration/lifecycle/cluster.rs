@@ -302,11 +302,7 @@ impl<'a> Cluster<'a> {
         let peppers =
             (oldest_epoch..=self.newest_epoch).map(|it| format!("{it} = '../pepper.{it}'"));
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
-        let counter = self
-            .counter
-            .as_ref()
-            .map(LocalCounter::setting)
-            .unwrap_or_default();
+        let counter = self.counter.as_ref().map_or_default(LocalCounter::setting);
         for lender in lenders {
             let (name, keys) = (lender.name(), self.key_settings(*lender));
             let has_siblings = self.siblings_of(*lender).is_some();

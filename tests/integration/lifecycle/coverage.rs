@@ -22,8 +22,7 @@ impl Step {
     fn account(&self) -> Account {
         self.op
             .loan()
-            .map(|loan| self.before.account(loan))
-            .unwrap_or_default()
+            .map_or_default(|loan| self.before.account(loan))
     }
 
     fn was(&self, status: Status) -> bool {

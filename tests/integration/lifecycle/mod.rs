@@ -117,9 +117,7 @@ async fn check(
     edit: impl Fn(u64, Vec<Op>) -> Vec<Op>,
 ) {
     let seeds = crate::seeds().unwrap_or_else(default);
-    let program = std::env::var(PROGRAM)
-        .map(|it| format!("{PROGRAM}={it} "))
-        .unwrap_or_default();
+    let program = std::env::var(PROGRAM).map_or_default(|it| format!("{PROGRAM}={it} "));
     let module = if target.has_counter {
         "with_counter::"
     } else {

@@ -187,8 +187,8 @@ async fn no_answer_names_a_lender() {
     let members = ["acme", "bolt", "coil", "dora"];
     let mut consortium = Consortium::found_with(&members, &policy());
     consortium.nodes[3].start_talkative();
-    for place in 0..3 {
-        consortium.nodes[place].start();
+    for node in &mut consortium.nodes[..3] {
+        node.start();
     }
     consortium.connected(4).await;
     let since = consortium.nodes[3]

@@ -233,7 +233,7 @@ fn lossy(node: &Node, loses: &Arc<AtomicU32>) {
                     let Some(answer) = answers.next() else { break };
                     let lost = question.contains(" sign interlock/record/v1 ")
                         && loses
-                            .fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1))
+                            .try_update(Relaxed, Relaxed, |left| left.checked_sub(1))
                             .is_ok();
                     if lost {
                         break;

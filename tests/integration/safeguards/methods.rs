@@ -66,7 +66,7 @@ impl Tour {
         );
         self.seen += new.len();
         self.visited.insert(method);
-        new.first().map(|it| hex(&it.statement)).unwrap_or_default()
+        new.first().map_or_default(|it| hex(&it.statement))
     }
 
     async fn at_once(&mut self, method: Method, command: &str, act: &str) {

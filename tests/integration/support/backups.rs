@@ -55,7 +55,7 @@ pub(crate) fn reports_admit_loss(node: &Node) -> [bool; 3] {
         serde_json::from_str(&run(&words)).expect("one line of JSON")
     };
     let person = report(&["person", "--id-number", "999999199001010016"]);
-    let month = jiff::Zoned::now().strftime("%Y-%m").to_string();
+    let month = jiff::ZonedDateTime::now().strftime("%Y-%m").to_string();
     [
         person,
         report(&["month", month.as_str()]),

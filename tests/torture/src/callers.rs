@@ -301,8 +301,7 @@ pub fn is_transient(status: &Status) -> bool {
 fn refused(status: &Status) -> Attempt {
     let reason = status
         .get_details_error_info()
-        .map(|info| info.reason)
-        .unwrap_or_default();
+        .map_or_default(|info| info.reason);
     match (status.code(), reason.as_str()) {
         // The node is too busy, or its disk is full.
         (_, "NOT_SIGNING") | (Code::ResourceExhausted, _) => Attempt::Refused {

@@ -84,7 +84,7 @@ pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
     let output = std::process::Command::new("timedatectl")
         .args(words)
         .output();
-    let answer = output.map(|it| it.stdout).unwrap_or_default();
+    let answer = output.map_or_default(|it| it.stdout);
     match answer.trim_ascii() {
         b"yes" => findings.push(Finding::good("CLOCK", msg!(doctor_clock_synchronised))),
         b"no" => findings.push(Finding::wrong(

@@ -218,9 +218,7 @@ async fn journal(node: &Client, since: Span) -> anyhow::Result<String> {
     let mut text = String::new();
     while let Some(entry) = entries.next().await? {
         // In UTC, wherever the file is made: like this it can be compared with other nodes' files.
-        let at = time(entry.recorded_at)
-            .map(|at| at.0.to_string())
-            .unwrap_or_default();
+        let at = time(entry.recorded_at).map_or_default(|at| at.0.to_string());
         let _ = write!(text, "{} {at} {}", entry.number, entry.kind);
         if let Ok(Value::Object(detail)) = serde_json::from_str(&entry.detail) {
             for (key, value) in detail

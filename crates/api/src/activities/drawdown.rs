@@ -52,7 +52,7 @@ pub(super) fn reported_borrower(
         .evidence_reader(&charters)
         .loan(number)?
         .filter(|it| it.is_running);
-    let identifiers = loan.map(|it| it.identifiers()).unwrap_or_default();
+    let identifiers = loan.map_or_default(|it| it.identifiers());
 
     let is_borrower = personal_tags(&identifiers)
         .iter()

@@ -145,7 +145,7 @@ pub(crate) fn add_pending_answers(
             // One answer closes the disputes under all of a loan's documents.
             let number = own_case_number(&context.store, id)?.unwrap_or_default();
             let loan = context.evidence_reader(&charters).loan(&number)?;
-            let documents = loan.map(|it| it.identifiers()).unwrap_or_default();
+            let documents = loan.map_or_default(|it| it.identifiers());
             let has_loan = |tag: &[u8]| {
                 documents
                     .iter()

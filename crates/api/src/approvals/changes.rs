@@ -63,7 +63,7 @@ pub(super) fn pending_change(
 
     let act = match &items[..] {
         [only] if count == 1 && only.term == REINSTATEMENT => "LOAN_REINSTATED".to_owned(),
-        _ => write.map(|it| it.name()).unwrap_or_default(),
+        _ => write.map_or_default(|it| it.name()),
     };
     let change = v1::PendingChange {
         act,
@@ -250,7 +250,7 @@ fn pending_statement(
             item.until = recall.to.map(timestamp);
             item.term = recall.cause.to_string();
             item.reference = recall.rule_version.unwrap_or_default();
-            item.set_reason(recall.reason.map(Into::into).unwrap_or_default());
+            item.set_reason(recall.reason.map_or_default(Into::into));
         }
         Statement::Cure(cure) => {
             item.term = cure.kind.to_string();
@@ -258,7 +258,7 @@ fn pending_statement(
         }
         Statement::Withdraw(it) => item.term = it.cause.to_string(),
         Statement::Dispute(dispute) => {
-            item.term = dispute.ground.map(|it| it.to_string()).unwrap_or_default();
+            item.term = dispute.ground.map_or_default(|it| it.to_string());
         }
         Statement::Resolve(it) => item.term = it.outcome.to_string(),
         Statement::Erase(it) => item.term = it.ground.to_string(),
@@ -284,7 +284,7 @@ fn pending_report(
     let stored = context
         .evidence_reader(&context.charters.now())
         .loan(&report.loan)?;
-    let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
+    let stored = stored.map_or_default(|it| it.identifiers());
     let term = if report.correction {
         CORRECTION
     } else if report.reinstated_at.is_some() {
@@ -412,15 +412,14 @@ fn of_flag(flag: &Flag) -> v1::PendingItem {
 fn omitted(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<u8> {
     old.iter()
         .find(|it| !is_among(it, new))
-        .map(|it| it.current.0.to_vec())
-        .unwrap_or_default()
+        .map_or_default(|it| it.current.0.to_vec())
 }
 
 /// The types of the new identifiers that are not among the old ones.
 fn added(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<i32> {
     let added = new.iter().filter(|it| !is_among(it, old));
     added
-        .map(|it| it.id_type.map(v1::IdType::from).unwrap_or_default().into())
+        .map(|it| it.id_type.map_or_default(v1::IdType::from).into())
         .collect()
 }
 

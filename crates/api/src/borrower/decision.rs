@@ -214,7 +214,7 @@ impl<'a> PersonDecision<'a> {
         let row = self.profile.customers.get(reference);
         v1::CustomerDecision {
             reference: reference.to_owned(),
-            group: row.map(|row| row.group.clone()).unwrap_or_default(),
+            group: row.map_or_default(|row| row.group.clone()),
             apply: self.apply(),
             removed: row.is_none(),
             outdated: row.is_some_and(|row| peppers.is_outdated(row)),

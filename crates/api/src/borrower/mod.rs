@@ -203,7 +203,7 @@ pub(super) fn name_borrower(
         .chain(others)
         .take(MAX_IDENTIFIERS)
         .map(|(id_type, tag)| v1::Identifier {
-            id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
+            id_type: id_type.map_or_default(v1::IdType::from).into(),
             by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
         });
     let borrower = v1::Borrower {

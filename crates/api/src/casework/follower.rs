@@ -162,7 +162,7 @@ impl CaseworkService {
     /// The start of a day in the node's time zone.
     pub(super) fn start_of(&self, day: Date) -> Option<Time> {
         Time::from_micros(
-            day.to_zoned(self.time_zone.clone())
+            day.to_zoned_datetime(self.time_zone.clone())
                 .ok()?
                 .timestamp()
                 .as_microsecond(),

@@ -37,7 +37,7 @@ impl CaseworkService {
     /// Blocks.
     fn tags_of_loan(&self, number: &str) -> Result<Vec<SubjectTag>, LedgerError> {
         let loan = self.evidence_reader(&self.charters.now()).loan(number)?;
-        let identifiers = loan.map(|it| it.identifiers()).unwrap_or_default();
+        let identifiers = loan.map_or_default(|it| it.identifiers());
         Ok(identifiers.into_iter().flat_map(|it| it.all).collect())
     }
 

@@ -282,8 +282,7 @@ impl CaseworkService {
 
         let identifiers = borrower
             .as_ref()
-            .map(|it| it.identifiers.clone())
-            .unwrap_or_default();
+            .map_or_default(|it| it.identifiers.clone());
         let borrower = match borrower {
             None => self
                 .subject_of_target(&statement)

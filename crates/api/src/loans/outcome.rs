@@ -53,10 +53,7 @@ pub(super) fn of(
         former_before: measure_number(outcome.former.0),
         former_after: measure_number(outcome.former.1),
         imports: outcome.imports,
-        standing_flag: outcome
-            .standing_flag
-            .map(|id| id.0.to_vec())
-            .unwrap_or_default(),
+        standing_flag: outcome.standing_flag.map_or_default(|id| id.0.to_vec()),
         ends_refusal: outcome.ends_refusal,
         already_signed: outcome.is_already_signed,
         room_at: match outcome.caveat {

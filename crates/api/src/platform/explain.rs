@@ -166,6 +166,6 @@ fn flags_page(
     } else {
         None
     };
-    let next = last.copied().map(token).unwrap_or_default();
+    let next = last.copied().map_or_default(token);
     Ok((merged.into_values().take(size).collect(), next))
 }

@@ -317,10 +317,7 @@ fn again(
         applied_measure: Some(responses::measure_number(flag.applied_measure)),
         observed_at: Some(timestamp(flag.observed_at)),
         expires_at: flag.expires_at.map(timestamp),
-        evidence_digest: flag
-            .evidence_digest
-            .map(|it| it.0.to_vec())
-            .unwrap_or_default(),
+        evidence_digest: flag.evidence_digest.map_or_default(|it| it.0.to_vec()),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: case.unwrap_or(signed),
         derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),

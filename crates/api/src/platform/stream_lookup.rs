@@ -181,8 +181,7 @@ fn refused(status: &Status) -> v1::Refused {
         code: status.code().into(),
         reason: status
             .get_details_error_info()
-            .map(|info| info.reason)
-            .unwrap_or_default(),
+            .map_or_default(|info| info.reason),
         message: status.message().to_owned(),
         retry_after_micros: u64::try_from(retry_after.as_micros()).unwrap_or(u64::MAX),
     }

@@ -201,9 +201,7 @@ impl MergedLookups {
                 let since = self.coverage.since.into_iter().chain(coverage.since);
                 self.coverage.since = since.min_by_key(|at| (at.seconds, at.nanos));
                 self.coverage.incomplete |= coverage.incomplete;
-                let place = sibling
-                    .map(|name| format!(" (node {name})"))
-                    .unwrap_or_default();
+                let place = sibling.map_or_default(|name| format!(" (node {name})"));
                 self.damaged = self.damaged.take().or(damaged.map(|part| part + &place));
             }
             Err(status) => {

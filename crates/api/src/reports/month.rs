@@ -50,7 +50,7 @@ impl Month {
     pub(super) fn read(text: &str, zone: &TimeZone, now: Time) -> Result<Self, &'static str> {
         let start = |day: Date| {
             Time::from_micros(
-                day.to_zoned(zone.clone())
+                day.to_zoned_datetime(zone.clone())
                     .ok()?
                     .timestamp()
                     .as_microsecond(),

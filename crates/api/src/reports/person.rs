@@ -214,7 +214,7 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
                 from: measure_number(from),
                 to: measure_number(to),
                 at: Some(timestamp(at)),
-                applied_because: why.map(because).unwrap_or_default().into(),
+                applied_because: why.map_or_default(because).into(),
                 simulated: entry.simulated,
                 ..Default::default()
             });
@@ -313,7 +313,7 @@ impl Search {
             Some(number) => context.loan(number.clone())?,
             None => Some(context.loan_of_row(&row)),
         };
-        let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
+        let id_type = id_type.map_or_default(v1::IdType::from).into();
         let running = |loan: &v1::Loan| {
             self.running
                 .as_ref()
@@ -506,9 +506,7 @@ fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> 
             let issuer = named.get(&position.member);
             v1::FollowUp {
                 subject: subject.0.to_vec(),
-                issuer_name: issuer
-                    .map(|it| member_name(context, *it))
-                    .unwrap_or_default(),
+                issuer_name: issuer.map_or_default(|it| member_name(context, *it)),
                 at: Some(timestamp(position.time)),
                 kind: Some(kind),
                 withdrawn_at: withdrawn_at.map(timestamp),
@@ -576,7 +574,7 @@ fn searched(
             .iter()
             .enumerate()
             .map(|(index, it)| v1::SearchedIdentifier {
-                id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
+                id_type: it.id_type.map_or_default(v1::IdType::from).into(),
                 tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
                 pseudonyms: it
                     .all

@@ -215,6 +215,10 @@ pub(super) fn source_after_loss(context: &ReadContext) -> v1::ReportSource {
 /// A zone's name, or its current offset: a copied `/etc/localtime` has no name.
 fn zone_name(zone: &TimeZone, now: Time) -> String {
     let now = Timestamp::from_microsecond(now.micros()).unwrap_or(Timestamp::MAX);
-    let offset = || now.to_zoned(zone.clone()).strftime("UTC%:z").to_string();
+    let offset = || {
+        now.to_zoned_datetime(zone.clone())
+            .strftime("UTC%:z")
+            .to_string()
+    };
     zone.iana_name().map_or_else(offset, str::to_owned)
 }

@@ -115,7 +115,7 @@ impl<'a> ListUse<'a> {
         };
         let options = ListOptions {
             country,
-            ..self.args().map(ListArgs::options).unwrap_or_default()
+            ..self.args().map_or_default(ListArgs::options)
         };
         let list = read_list(
             FILE,
@@ -134,8 +134,7 @@ impl<'a> ListUse<'a> {
         for ListRow { sheet, line, value } in list.rows {
             let on_sheet = sheet
                 .as_ref()
-                .map(|name| format!("sheet {name:?}: "))
-                .unwrap_or_default();
+                .map_or_default(|name| format!("sheet {name:?}: "));
             listed.has_gaps |= !matches!(
                 value,
                 ListValue::Identifier(_)

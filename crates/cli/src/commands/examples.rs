@@ -154,12 +154,8 @@ mod tests {
             let below = shown.get_subcommands().cloned().map(|it| it.term_width(80));
             left.extend(below.zip(written.get_subcommands().cloned()));
             let name = shown.get_name().to_owned();
-            let help = |command: &Command| {
-                command
-                    .get_after_help()
-                    .map(ToString::to_string)
-                    .unwrap_or_default()
-            };
+            let help =
+                |command: &Command| command.get_after_help().map_or_default(ToString::to_string);
             let (help, written) = (help(&shown), help(&written));
             for line in help.lines() {
                 assert!(line.chars().count() <= WIDTH, "{name}: {line}");

@@ -108,10 +108,7 @@ pub(crate) fn template() -> String {
     for (heading, commands) in &groups {
         let _ = write!(page, "\n{header}{heading}{header:#}\n");
         for command in commands {
-            let about = command
-                .get_about()
-                .map(ToString::to_string)
-                .unwrap_or_default();
+            let about = command.get_about().map_or_default(ToString::to_string);
             let name = command.get_name();
             let _ = writeln!(page, "  {literal}{name:<width$}{literal:#}  {about}");
         }

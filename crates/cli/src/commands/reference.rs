@@ -65,7 +65,7 @@ fn describe(option: &Arg) -> Description {
         .into_iter()
         .chain(value)
         .collect();
-    let mut meaning = option.get_help().map(escaped).unwrap_or_default();
+    let mut meaning = option.get_help().map_or_default(escaped);
     meaning = format!("{}.", meaning.trim_end_matches('.'));
     let values = option.get_possible_values();
     let values: Vec<_> = values
@@ -166,7 +166,7 @@ fn page() -> String {
     for (heading, commands) in &groups {
         let _ = writeln!(page, "\n## {heading}");
         for (name, command) in commands {
-            let about = command.get_about().map(escaped).unwrap_or_default();
+            let about = command.get_about().map_or_default(escaped);
             let _ = writeln!(page, "\n### {name}\n\n{}.", about.trim_end_matches('.'));
             let list = option_list(name, command, &common, &mut described);
             if !list.is_empty() {

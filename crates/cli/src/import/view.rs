@@ -142,10 +142,8 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             sheets,
             ..
         } = FileView::of(input);
-        let encoding = encoding.map(|it| format!(", {it}")).unwrap_or_default();
-        let separator = separator
-            .map(|it| format!(", separated by {it:?}"))
-            .unwrap_or_default();
+        let encoding = encoding.map_or_default(|it| format!(", {it}"));
+        let separator = separator.map_or_default(|it| format!(", separated by {it:?}"));
         let name = printable(input.name());
         write!(
             f,

@@ -100,12 +100,10 @@ pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
         } = outcome;
         let stands = stands
             .as_ref()
-            .map(|id| format!("; {id} stands"))
-            .unwrap_or_default();
+            .map_or_default(|id| format!("; {id} stands"));
         let room = room_at
             .map(LocalTime)
-            .map(|at| format!("; there is room at {at}"))
-            .unwrap_or_default();
+            .map_or_default(|at| format!("; there is room at {at}"));
         let which = if statement.is_empty() {
             &format!("flag {number}")
         } else {

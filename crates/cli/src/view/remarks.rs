@@ -14,8 +14,7 @@ pub(crate) fn remarks(remarks: &Remarks<'_>) -> String {
     let parts = remarks.diagnostics().iter().zip(messages);
     let parts = parts.map(|(remark, message)| invalid_field(*remark).unwrap_or(message));
     Message::list(parts, msg!(separator_remarks))
-        .map(|line| line.text_with_advice(language::of_reader()))
-        .unwrap_or_default()
+        .map_or_default(|line| line.text_with_advice(language::of_reader()))
 }
 
 /// The same for a sentence that has at most one diagnostic.

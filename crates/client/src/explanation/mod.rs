@@ -185,7 +185,10 @@ impl Writer<'_> {
     /// Formats with `strftime`. A time beyond the range of time zones stays in UTC.
     fn local(&self, at: Time, format: &str) -> String {
         match Timestamp::from_microsecond(at.micros()) {
-            Ok(at) => at.to_zoned(self.zone.clone()).strftime(format).to_string(),
+            Ok(at) => at
+                .to_zoned_datetime(self.zone.clone())
+                .strftime(format)
+                .to_string(),
             Err(_) => at.to_string(),
         }
     }

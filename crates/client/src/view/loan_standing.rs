@@ -62,7 +62,7 @@ impl LoanStandingView {
 
     /// The name of each state, and a sentence that explains it. `date` formats a time.
     pub fn explanations(&self, date: impl Fn(Time) -> String) -> Vec<(&'static str, Message)> {
-        let date = |at: Option<Time>| at.map(&date).unwrap_or_default();
+        let date = |at: Option<Time>| at.map_or_default(&date);
         let block = self.block.map(|it| {
             let ending = if it.lapsed { "LAPSED" } else { "UPHELD" };
             let state = it.state();

@@ -130,7 +130,7 @@ async fn audit_page(
     query: AuditQuery,
 ) -> Page {
     let notice = conditions.as_ref().err().cloned();
-    let request = conditions.map(Conditions::audit).unwrap_or_default();
+    let request = conditions.map_or_default(Conditions::audit);
     let request = v1::SearchAuditRequest {
         start: query.to.unwrap_or(0),
         limit: ENTRIES_PER_PAGE,
@@ -331,9 +331,7 @@ impl Lookup {
     fn new(staff: &Staff, logged: v1::LoggedLookup) -> Self {
         let at = time(logged.at).and_then(|at| staff.locale.zoned(at));
         Self {
-            at: at
-                .map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string())
-                .unwrap_or_default(),
+            at: at.map_or_default(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string()),
             caller: logged.caller,
             purpose: translated_purpose(logged.purpose, staff.locale.language),
             consent: logged.consent,

@@ -93,10 +93,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
     let list = if is_work_unavailable { None } else { work? };
 
-    let tiles = list
-        .as_ref()
-        .map(|it| tiles(&staff, it))
-        .unwrap_or_default();
+    let tiles = list.as_ref().map_or_default(|it| tiles(&staff, it));
     let declined = list.as_ref().map_or(0, |it| it.declined);
     let (table, overview) = match list {
         Some(WorkList {
@@ -259,9 +256,7 @@ fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {
     let height = |count: u64| (count * BAR_HEIGHT).div_ceil(most);
     let day = |counts: &v1::LockDay| Day {
         counts: *counts,
-        date: time(counts.start)
-            .map(|at| staff.locale.date(at))
-            .unwrap_or_default(),
+        date: time(counts.start).map_or_default(|at| staff.locale.date(at)),
         begun_height: height(counts.begun),
         lifted_height: height(counts.lifted),
     };

@@ -98,8 +98,7 @@ impl Call {
                 .collect();
             response.next = rows
                 .cut_at(&page)
-                .map(|it| after(TOMBSTONES, it))
-                .unwrap_or_default();
+                .map_or_default(|it| after(TOMBSTONES, it));
             return;
         }
 

@@ -111,9 +111,7 @@ impl Call {
         response: &mut CallResponse,
     ) -> Vec<Found<'a>> {
         let last = rows.cut_at(page);
-        response.next = last
-            .map(|key| [&key[page.prefix.len()..], &[0]].concat())
-            .unwrap_or_default();
+        response.next = last.map_or_default(|key| [&key[page.prefix.len()..], &[0]].concat());
         let keys = rows
             .range(page)
             .into_iter()

@@ -188,9 +188,7 @@ impl Call {
             Operation::Sync(sync) => response.synced = Some(self.sync(sync, rows)),
             Operation::Fetch(fetch) => {
                 let unserved = self.fetch(&fetch.subjects, rows, &mut response);
-                response.next = unserved
-                    .map(|it| fetch.subjects[it].clone())
-                    .unwrap_or_default();
+                response.next = unserved.map_or_default(|it| fetch.subjects[it].clone());
             }
             Operation::Resend(_) => self.apply_updates(&[], rows)?,
             Operation::CopyFrom(token) => self.copy_page(token, rows, &mut response),

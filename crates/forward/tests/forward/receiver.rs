@@ -71,7 +71,11 @@ impl Receiver {
         let address = reserve_address();
         let certificate = CertificateDer::from_pem_slice(certificate.as_bytes()).expect("PEM");
         let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).expect("PEM");
-        let config = rustls::ServerConfig::builder().with_no_client_auth();
+        let config =
+            rustls::ServerConfig::builder_with_provider(interlock_outbound::tls::crypto_provider())
+                .with_safe_default_protocol_versions()
+                .expect("ring has them")
+                .with_no_client_auth();
         let config = config
             .with_single_cert(vec![certificate], key)
             .expect("the key matches");

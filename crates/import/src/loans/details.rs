@@ -263,8 +263,7 @@ pub(super) fn buyer(row: &Fields<'_>, status: LoanStatus) -> String {
     }
     only(row, Field::Buyer)
         .filter(|it| it.reading.mark.is_none())
-        .map(|it| it.text.to_owned())
-        .unwrap_or_default()
+        .map_or_default(|it| it.text.to_owned())
 }
 
 /// The number of the loan's application: empty if the row has none, and `None` if it is unusable.
@@ -283,9 +282,7 @@ pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
 
 /// An amount as the API takes it; empty if there is none.
 pub(super) fn decimal(hundredths: Option<u64>) -> String {
-    hundredths
-        .map(|it| format!("{}.{:02}", it / 100, it % 100))
-        .unwrap_or_default()
+    hundredths.map_or_default(|it| format!("{}.{:02}", it / 100, it % 100))
 }
 
 /// The field's cell, if the row has exactly one.

@@ -503,8 +503,7 @@ pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
     outcome
         .why_diagnostic
         .as_ref()
-        .map(v1::Diagnostic::code)
-        .unwrap_or_default()
+        .map_or_default(v1::Diagnostic::code)
 }
 
 /// Whether the report is stored, but its history flag has to wait for the quota or the daily

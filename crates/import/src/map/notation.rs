@@ -105,7 +105,7 @@ impl Notation {
             let Some(month) = self.month(&date) else {
                 continue;
             };
-            let day = date.day.map(|it| format!("-{it:02}")).unwrap_or_default();
+            let day = date.day.map_or_default(|it| format!("-{it:02}"));
             rewritten.replace_range(date.range, &format!("{}-{month:02}{day}", date.year));
         }
         rewritten

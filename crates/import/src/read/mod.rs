@@ -269,9 +269,7 @@ impl Mapping {
 
         for text in self.headings.iter().map(String::as_str) {
             let wording = self.map.wording(text);
-            let remark = stated(&wording)
-                .map(CellReading::of_remark)
-                .unwrap_or_default();
+            let remark = stated(&wording).map_or_default(CellReading::of_remark);
             let others = subject(&wording).filter(|it| *it == Field::OthersList);
             names.extend(
                 [Field::Remark]

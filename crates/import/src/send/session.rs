@@ -184,7 +184,7 @@ impl Input {
             digest: self.source.digest()?,
             items: items.items(),
             refused: self.rows.counts().refused,
-            measures: measures.map(Measures::to_wire).unwrap_or_default(),
+            measures: measures.map_or_default(Measures::to_wire),
             ..plan
         };
         let request = v1::StartImportRequest {

@@ -19,11 +19,7 @@ fn read(header: &str, row: &str) -> String {
         Ok(list) => list,
         Err(error) => return error.to_string(),
     };
-    let borrower = list
-        .states()
-        .next()
-        .map(|it| it.borrower)
-        .unwrap_or_default();
+    let borrower = list.states().next().map_or_default(|it| it.borrower);
     let mut parts: Vec<_> = borrower
         .iter()
         .map(|(id_type, value)| format!("{id_type}={value}"))

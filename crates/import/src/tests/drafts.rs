@@ -15,11 +15,7 @@ pub(super) fn reports(file: Source, map: &Map) -> String {
         Err(error) => return error.to_string(),
     };
     let loans = list.states().map(|it| {
-        let amount = it
-            .amounts
-            .overdue
-            .map(|it| format!(" {it}"))
-            .unwrap_or_default();
+        let amount = it.amounts.overdue.map_or_default(|it| format!(" {it}"));
         format!("{} {:?} {}{amount}", it.loan, it.status, it.days_overdue)
     });
     let refused = super::refused_lines(&list.input)

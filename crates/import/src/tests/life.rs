@@ -36,11 +36,7 @@ fn judged(entries: &str, cells: &str) -> String {
         }
         None => format!(
             "refused: {}",
-            list.input
-                .rows
-                .cause(0)
-                .map(ToString::to_string)
-                .unwrap_or_default()
+            list.input.rows.cause(0).map_or_default(ToString::to_string)
         ),
     }
 }

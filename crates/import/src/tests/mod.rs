@@ -122,11 +122,7 @@ fn a_loan_row_is_refused_unless_its_cells_agree() {
             "借据号,身份证号,放款日期,贷款状态,逾期天数,结清日期\nL-1,ID,2026-01-05,{cells}\n"
         );
         let input = loans(&text, &Map::default()).expect(cells);
-        let got = input
-            .rows
-            .cause(0)
-            .map(ToString::to_string)
-            .unwrap_or_default();
+        let got = input.rows.cause(0).map_or_default(ToString::to_string);
         assert!(
             got.contains(cause) && got.is_empty() == cause.is_empty(),
             "{cells}: {got}"

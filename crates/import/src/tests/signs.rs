@@ -237,8 +237,7 @@ fn an_amount_or_loan_date_that_is_left_out_gets_a_warning_and_refuses_nothing() 
         let got = rows
             .remarks()
             .first()
-            .map(|it| it.cause.to_string())
-            .unwrap_or_default();
+            .map_or_default(|it| it.cause.to_string());
         assert!(
             got.contains(expected) && got.is_empty() == expected.is_empty(),
             "{text}{got}"

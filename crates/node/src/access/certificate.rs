@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, ensure};
 use interlock_node_transport::connection::ALPN;
+use interlock_outbound::tls::crypto_provider;
 use interlock_record::Time;
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
@@ -36,7 +37,7 @@ pub struct ApiTlsFiles {
 /// # Errors
 /// When a file cannot be read, or they do not fit together.
 pub fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<ApiCertificate>)> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = crypto_provider();
     let builder = ServerConfig::builder_with_provider(provider.clone());
     let builder = builder.with_safe_default_protocol_versions()?;
     let builder = match &files.clients {

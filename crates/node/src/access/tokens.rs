@@ -146,7 +146,7 @@ impl Token {
         let one_more = |open: u32| (open < most).then(|| open + 1);
         self.usage
             .streams
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more)
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, one_more)
             .ok()?;
         Some(OpenStream(self.clone()))
     }

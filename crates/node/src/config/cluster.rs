@@ -15,7 +15,7 @@ use crate::custody::SecretAccess;
 /// The default of [`ClusterConfig::read_timeout`].
 const READ_TIMEOUT: Duration = Duration::from_millis(50);
 /// The default of [`ClusterConfig::log_retention`].
-const LOG_RETENTION: Duration = Duration::from_secs(24 * 3_600);
+const LOG_RETENTION: Duration = Duration::from_hours(24);
 /// The shortest retention. It is useful only in tests.
 const MIN_LOG_RETENTION: Duration = Duration::from_secs(2);
 /// The longest name of a node, in bytes.

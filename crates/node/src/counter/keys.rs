@@ -65,7 +65,7 @@ impl CounterKey {
             .iter()
             .take(MAX_IDENTIFIERS)
             .map(|it| Identifier {
-                id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
+                id_type: it.id_type.map_or_default(v1::IdType::from).into(),
                 pseudonyms: tags(std::slice::from_ref(it))
                     .map(|tag| self.pseudonym(tag))
                     .collect(),
@@ -133,8 +133,7 @@ impl CounterKey {
             observed_at: observed_at.micros().max(0),
             journey: journey
                 .as_ref()
-                .map(|it| self.mac.hash("journey", &[it.as_bytes()])[..16].to_vec())
-                .unwrap_or_default(),
+                .map_or_default(|it| self.mac.hash("journey", &[it.as_bytes()])[..16].to_vec()),
             sealed: self.seal(member, *subject, case_ref.as_deref().unwrap_or_default()),
             documents: documents
                 .take(MAX_IDENTIFIERS)

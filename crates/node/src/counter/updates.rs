@@ -326,11 +326,7 @@ pub(super) const fn update(id: Vec<u8>, action: Action) -> Update {
 pub(super) fn state_of(counted: &CountedLoan) -> Loan {
     Loan {
         as_of: counted.as_of,
-        end: counted
-            .end
-            .map(v1::WithdrawCause::from)
-            .unwrap_or_default()
-            .into(),
+        end: counted.end.map_or_default(v1::WithdrawCause::from).into(),
         has_run: counted.has_run,
         last_run: counted.last_run,
         ended_until: counted.ended_until,

@@ -57,9 +57,7 @@ impl PeppersService for PepperService {
                 .filter_map(|version| version.counter)
                 .any(|counter| counter.key_check == key.check())
         });
-        let counter_key = counter_key
-            .map(|it| it.reveal().to_vec())
-            .unwrap_or_default();
+        let counter_key = counter_key.map_or_default(|it| it.reveal().to_vec());
 
         let peppers = self.peppers.all().filter(|(epoch, pepper)| {
             versions.iter().any(|version| {

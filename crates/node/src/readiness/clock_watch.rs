@@ -40,8 +40,7 @@ fn log_once(clock: &ClockStatus, logged: &mut Alarm) {
     };
     let problem = clock
         .problem()
-        .map(|problem| sentence(&problem.diagnostic()))
-        .unwrap_or_default();
+        .map_or_default(|problem| sentence(&problem.diagnostic()));
     match alarm {
         Alarm::None if *logged > alarm => tracing::info!("this node's clock is good again"),
         Alarm::Doubt if *logged < alarm => {

@@ -174,8 +174,7 @@ fn flag_to_proto(flag: &Flag) -> proto::Flag {
         expires_at: flag.expires_at.map(Time::micros),
         evidence_digest: flag
             .evidence_digest
-            .map(|digest| digest.0.to_vec())
-            .unwrap_or_default(),
+            .map_or_default(|digest| digest.0.to_vec()),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),
         derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),

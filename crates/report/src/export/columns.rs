@@ -147,7 +147,7 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
     ("decays_at", |it| time(view::time(it.decays_at))),
     ("expires_at", |it| time(view::time(it.expires_at))),
     ("dispute_state", |it| {
-        let states = standing(it).map(|it| it.states()).unwrap_or_default();
+        let states = standing(it).map_or_default(|it| it.states());
         Value::List(states.into_iter().map(str::to_owned).collect())
     }),
     ("dispute_ended_at", |it| {

@@ -110,10 +110,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
     let file: ChainFile = serde_json::from_str(text).map_err(|error| json_error(name, &error))?;
     let mut entries = file.charters.into_iter();
     // Reading made sure that there is one.
-    let document = entries
-        .next()
-        .map(|entry| entry.document)
-        .unwrap_or_default();
+    let document = entries.next().map_or_default(|entry| entry.document);
 
     let at_first = |message| {
         // In JSON a document is on one line, so the message gives the line within it.

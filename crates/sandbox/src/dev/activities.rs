@@ -12,7 +12,7 @@ use super::identifiers::Cause;
 use super::lenders::Lenders;
 
 /// How often somebody applies again. The policy `fast` has rules that count only one day.
-const REPEAT_EVERY: Duration = Duration::from_secs(12 * 3_600);
+const REPEAT_EVERY: Duration = Duration::from_hours(12);
 
 impl Lenders {
     /// Records them, with a new case number when they are repeated.

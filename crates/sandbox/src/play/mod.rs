@@ -71,7 +71,7 @@ impl Performance<'_> {
         listener(Event::Started)?;
         let play = self.play;
         let mut stage = Stage::new(self.scenario, nodes);
-        let mut watch = self.watched.map(Watch::new).unwrap_or_default();
+        let mut watch = self.watched.map_or_default(Watch::new);
 
         let mut answers = play.answers.iter().peekable();
         for line in play.lines.iter().map(Some).chain([None]) {

@@ -59,8 +59,7 @@ impl Published {
     pub(super) fn id(&self, planned: &StatementId) -> Vec<u8> {
         self.ids
             .get(planned)
-            .map(|spoken| spoken.id.clone())
-            .unwrap_or_default()
+            .map_or_default(|spoken| spoken.id.clone())
     }
 
     fn all(&self, planned: &[StatementId]) -> Vec<Vec<u8>> {

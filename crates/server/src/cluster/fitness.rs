@@ -89,7 +89,7 @@ pub(super) fn utc_offsets_of(labels: &BTreeSet<String>) -> Option<&str> {
 fn zone_label(zone: &TimeZone) -> String {
     let [january, july] = [1, 7].map(|month| {
         date(2100, month, 15)
-            .to_zoned(zone.clone())
+            .to_zoned_datetime(zone.clone())
             .expect("the date is in range")
             .offset()
     });

@@ -46,8 +46,7 @@ impl Parting {
     pub(super) fn reason(self, node: &str) -> String {
         let time = self
             .time()
-            .map(|at| format!("{PARTED_AFTER}{at}"))
-            .unwrap_or_default();
+            .map_or_default(|at| format!("{PARTED_AFTER}{at}"));
         format!("{LOST_COMMITS} that node {node} has applied{time}")
     }
 

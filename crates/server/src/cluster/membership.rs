@@ -68,8 +68,7 @@ pub(super) async fn require_unique_name(
     let nodes = database
         .roster()
         .await
-        .map(|roster| roster.nodes)
-        .unwrap_or_default();
+        .map_or_default(|roster| roster.nodes);
     let Some(other) = nodes.iter().find(|node| node.name == config.name) else {
         return Ok(());
     };

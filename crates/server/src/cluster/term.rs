@@ -179,8 +179,7 @@ impl<N: Network> Candidate<N> {
         }
         let inherited = previous
             .as_ref()
-            .map(|state| state.degraded.clone())
-            .unwrap_or_default();
+            .map_or_default(|state| state.degraded.clone());
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (mut writing, side) = Writing::new(replica, &self.node.clock);

@@ -29,7 +29,7 @@ use tonic::transport::Server;
 
 /// How long this node still listens at the address that it had before the charter moved it, for
 /// members that do not know that version yet.
-const EARLIER_ADDRESS_KEPT: Duration = Duration::from_secs(24 * 3_600);
+const EARLIER_ADDRESS_KEPT: Duration = Duration::from_hours(24);
 /// How often this node tries to listen where the charter says it is, while it cannot.
 const TRY_AGAIN_EVERY: Duration = Duration::from_secs(10);
 /// How many refused connections wait to be logged.

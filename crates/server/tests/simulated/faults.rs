@@ -15,7 +15,7 @@ const WRONG_MS: u64 = 24_000;
 /// From then on nothing goes wrong any more.
 pub(crate) const OVER: Duration = Duration::from_millis(1_000 + WRONG_MS);
 /// Longer than an application is kept.
-pub(crate) const AGEING: Duration = Duration::from_secs(100 * 86_400);
+pub(crate) const AGEING: Duration = Duration::from_hours(100 * 24);
 /// How long something stays wrong at most.
 const LONGEST_MS: u64 = 12_000;
 

@@ -136,9 +136,7 @@ impl Log {
 /// Which lock brought about the one that begins here.
 fn begun_as(world: &World<'_>, begun: &LockOrigin) -> String {
     let after = begun.after.map(|whose| world.members[whose as usize]);
-    let after = after
-        .map(|whose| format!(r#","after":"{whose}""#))
-        .unwrap_or_default();
+    let after = after.map_or_default(|whose| format!(r#","after":"{whose}""#));
     format!(r#","generation":{}{after}"#, begun.generation)
 }
 

@@ -48,7 +48,9 @@ fn paired(degrees: &[u32], dice: &mut Dice) -> Vec<(u32, u32)> {
         stubs.swap(left, other);
     }
     stubs
-        .chunks_exact(2)
+        .as_chunks::<2>()
+        .0
+        .iter()
         .map(|pair| ordered(pair[0], pair[1]))
         .collect()
 }

@@ -20,16 +20,13 @@ const DARK: f64 = 0.6;
 /// # Errors
 /// [`PlotError`], also where not one or two settings take more than one value.
 pub fn phase(points: &[Point], column: &str) -> Result<String, PlotError> {
-    let keys: Vec<&str> = points
-        .first()
-        .map(|point| {
-            point
-                .settings
-                .iter()
-                .map(|setting| setting.key.as_str())
-                .collect()
-        })
-        .unwrap_or_default();
+    let keys: Vec<&str> = points.first().map_or_default(|point| {
+        point
+            .settings
+            .iter()
+            .map(|setting| setting.key.as_str())
+            .collect()
+    });
     let axes: Vec<(&str, Vec<&str>)> = keys
         .iter()
         .map(|key| (*key, values(points, key)))

@@ -277,7 +277,7 @@ fn one_thread_and_many_lend_the_same() {
         for run in runs(&scenario, 3, 2, jobs) {
             write_rows(&[Row::of(&scenario, &[], &run)], &mut bytes).expect("written");
             write_lent(&run, &mut bytes).expect("written");
-            bytes.extend(run.log.map(|log| log.text.into_bytes()).unwrap_or_default());
+            bytes.extend(run.log.map_or_default(|log| log.text.into_bytes()));
         }
         bytes
     };

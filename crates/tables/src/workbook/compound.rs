@@ -85,8 +85,11 @@ impl<'a> Compound<'a> {
             .chain([0])
             .flat_map(u16::to_le_bytes)
             .collect();
-        let mut entries = self.directory.chunks_exact(ENTRY_BYTES);
-        entries.find(|entry| entry[..name.len()].eq_ignore_ascii_case(&name))
+        let (entries, _) = self.directory.as_chunks::<ENTRY_BYTES>();
+        entries
+            .iter()
+            .map(|it| &it[..])
+            .find(|entry| entry[..name.len()].eq_ignore_ascii_case(&name))
     }
 }
 

@@ -210,7 +210,7 @@ impl View {
                 }
                 MUL_RK => {
                     let (row, first): Position = position()?;
-                    for (column, cell) in (first..).zip(data[4..].chunks_exact(6)) {
+                    for (column, cell) in (first..).zip(data[4..].as_chunks::<6>().0) {
                         view.styles.insert((row, column), self::word(cell, 0)?);
                     }
                 }

@@ -128,7 +128,9 @@ fn unicode_text_is_read_from_a_container_whose_directory_is_not_sorted() {
     let mut bytes = file.into_inner().into_inner();
     // A longer name belongs after "Workbook" in the directory's tree.
     let entry = bytes
-        .chunks_exact_mut(128)
+        .as_chunks_mut::<128>()
+        .0
+        .iter_mut()
         .find(|it| it.starts_with(b"A\0\0\0"))
         .expect("an entry");
     entry[..20].copy_from_slice(&b"Z\0".repeat(10));

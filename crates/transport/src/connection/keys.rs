@@ -14,7 +14,7 @@ use crate::system::threads::run_blocking;
 /// The validity of a transport key.
 const TRANSPORT_KEY_LIFE: Span = Span::from_days(90);
 /// How often a running node makes a new one.
-const TRANSPORT_KEY_RENEWAL: Duration = Duration::from_secs(30 * 86_400);
+const TRANSPORT_KEY_RENEWAL: Duration = Duration::from_hours(30 * 24);
 /// Back-off when the signer did not sign.
 const TRANSPORT_KEY_RETRY: Duration = Duration::from_secs(3_600);
 /// How long before now a transport key is valid already: if the two clocks differ, the peers must

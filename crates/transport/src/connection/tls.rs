@@ -5,12 +5,11 @@ use std::error::Error as StdError;
 use std::sync::Arc;
 use std::{fmt, io};
 
+use interlock_outbound::tls::crypto_provider;
 use interlock_record::MemberId;
 use rustls::client::Resumption;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{
-    CryptoProvider, WebPkiSupportedAlgorithms, ring, verify_tls13_signature_with_raw_key,
-};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls13_signature_with_raw_key};
 use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::server::NoServerSessionStorage;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
@@ -40,7 +39,7 @@ pub(super) struct PeerVerifier {
 
 impl PeerVerifier {
     pub(super) fn new(roster: Arc<dyn Roster>, clock: Clock) -> Self {
-        let algorithms = ring::default_provider().signature_verification_algorithms;
+        let algorithms = crypto_provider().signature_verification_algorithms;
         Self {
             roster,
             clock,
@@ -194,13 +193,9 @@ impl ServerCertVerifier for OneMember {
     }
 }
 
-fn provider() -> Arc<CryptoProvider> {
-    Arc::new(ring::default_provider())
-}
-
 /// A server that asks every client for a certificate, without resumption.
 pub(super) fn server_config(credentials: Arc<Credentials>, verifier: PeerVerifier) -> ServerConfig {
-    let mut config = ServerConfig::builder_with_provider(provider())
+    let mut config = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .expect("ring has cipher suites for TLS 1.3")
         .with_client_cert_verifier(Arc::new(AnyMember(verifier)))
@@ -217,7 +212,7 @@ pub(super) fn client_config(
     verifier: PeerVerifier,
     member: MemberId,
 ) -> ClientConfig {
-    let mut config = ClientConfig::builder_with_provider(provider())
+    let mut config = ClientConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .expect("ring has cipher suites for TLS 1.3")
         .dangerous()

@@ -298,8 +298,7 @@ impl Host {
     pub(super) fn committed(&mut self) -> Vec<Effect> {
         self.committing
             .take()
-            .map(|committing| self.commit(committing))
-            .unwrap_or_default()
+            .map_or_default(|committing| self.commit(committing))
     }
 
     fn commit(&mut self, committing: Committing) -> Vec<Effect> {

@@ -204,12 +204,10 @@ impl Row {
     }
 
     fn cells(&self) -> [String; HEADINGS.len()] {
-        let number = |value: Option<f64>| value.map(shown).unwrap_or_default();
+        let number = |value: Option<f64>| value.map_or_default(shown);
         let range = |spread| {
             let range = self.range(spread);
-            range
-                .map(|[min, max]| format!("{}..{}", shown(min), shown(max)))
-                .unwrap_or_default()
+            range.map_or_default(|[min, max]| format!("{}..{}", shown(min), shown(max)))
         };
         [
             self.name.clone(),

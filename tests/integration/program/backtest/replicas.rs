@@ -153,7 +153,7 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
         state.buyer = buyer.map(str::to_owned);
     }
     let [overdue, balance] = [state.overdue_amount, state.balance]
-        .map(|it| it.map(|it| (it / UNIT).to_string()).unwrap_or_default());
+        .map(|it| it.map_or_default(|it| (it / UNIT).to_string()));
     let (days, buyer) = (
         state.days_overdue,
         state.buyer.as_deref().unwrap_or_default(),
@@ -256,10 +256,7 @@ impl Replicas {
                 .to_string(),
             found.risk_points.to_string(),
             found.overdue_lenders.to_string(),
-            found
-                .days_since_overdue
-                .map(|it| it.to_string())
-                .unwrap_or_default(),
+            found.days_since_overdue.map_or_default(|it| it.to_string()),
             longest.lenders.to_string(),
             longest.overdue_months.to_string(),
         ]

@@ -224,7 +224,7 @@ pub(crate) fn describe_entry(node: &ReadContext, encoded: &[u8], listed: &mut v1
         .configured
         .as_ref()
         .and_then(|it| it.key.open(node.me, &entry));
-    listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
+    listed.case_ref = owned.map_or_default(|it| it.case_ref);
     listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
     listed.activity_kind = entry.kind;
     listed.activity_at = Some(timestamp(time(entry.observed_at)));
@@ -233,8 +233,7 @@ pub(crate) fn describe_entry(node: &ReadContext, encoded: &[u8], listed: &mut v1
     let forwarder = dispute
         .member
         .parse()
-        .map(|it| node.reporter(it))
-        .unwrap_or_default();
+        .map_or_default(|it| node.reporter(it));
     listed.forwarder_name = forwarder.name;
     listed.forwarder_contact = forwarder.contact;
     listed.disputed = entry.id;

@@ -245,11 +245,7 @@ impl Sharing for CounterSharing<'_> {
 
         let operation = Operation::Dispute(counter::Dispute {
             person: Some(counter.key.person(&dispute.borrower.identifiers)),
-            kind: dispute
-                .kind
-                .map(v1::ActivityKind::from)
-                .unwrap_or_default()
-                .into(),
+            kind: dispute.kind.map_or_default(v1::ActivityKind::from).into(),
             ground: dispute.ground.map_or(0, |it| it.number().into()),
             shared: dispute.shared.clone(),
             token: token.to_vec(),

@@ -112,8 +112,7 @@ pub(crate) async fn opened_disputes(
         let subject = total
             .dispute
             .as_ref()
-            .map(|it| it.subject.clone())
-            .unwrap_or_default();
+            .map_or_default(|it| it.subject.clone());
         opened
             .entry(subject)
             .or_default()
@@ -266,8 +265,7 @@ impl CountedPerson {
             part.problem = self
                 .error
                 .as_ref()
-                .map(|it| it.message().to_owned())
-                .unwrap_or_default();
+                .map_or_default(|it| it.message().to_owned());
             part.last_check.clone_from(&explanation.last_check);
         }
         match &mut explanation.borrower {

@@ -33,7 +33,7 @@ impl Notice<'_> {
         match &dispute.reporter {
             Some(reporter) if dispute.case_ref.is_empty() => {
                 let id = StatementId::from_slice(&dispute.flag);
-                let mut reference = id.map(|id| id.to_string()).unwrap_or_default();
+                let mut reference = id.map_or_default(|id| id.to_string());
                 reference.truncate(REFERENCE_DIGITS);
                 msg!(
                     notice_disputed_unnumbered,

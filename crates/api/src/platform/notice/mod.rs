@@ -34,9 +34,9 @@ impl Notice<'_> {
         self.local(at).date().to_string()
     }
 
-    fn local(&self, at: &Timestamp) -> jiff::Zoned {
+    fn local(&self, at: &Timestamp) -> jiff::ZonedDateTime {
         let at = jiff::Timestamp::new(at.seconds, at.nanos).unwrap_or_default();
-        at.to_zoned(self.time_zone.clone())
+        at.to_zoned_datetime(self.time_zone.clone())
     }
 
     fn is_restricted(&self) -> bool {

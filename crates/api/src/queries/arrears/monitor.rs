@@ -26,7 +26,7 @@ const SHORT_SCAN: Duration = Duration::from_secs(1);
 /// Its result is kept at least this long.
 const MIN_KEEP: Duration = Duration::from_secs(3_600);
 /// It is kept at most this long, so that a warning still comes before the decay.
-const MAX_KEEP: Duration = Duration::from_secs(12 * 3_600);
+const MAX_KEEP: Duration = Duration::from_hours(12);
 
 /// The state that all scans of a node share.
 pub struct ArrearsMonitor {

@@ -419,9 +419,7 @@ impl fmt::Display for Joined {
             return write!(f, "next     start this node");
         };
 
-        let since = since
-            .map(|at| format!(" since {}", LocalTime(at)))
-            .unwrap_or_default();
+        let since = since.map_or_default(|at| format!(" since {}", LocalTime(at)));
         let journal = counted(*journal_entries, "journal entry");
         let audited = counted(audit.len(), "audit entry");
         writeln!(

@@ -142,8 +142,7 @@ impl fmt::Display for Answer {
         let by = self
             .decided_by
             .as_ref()
-            .map(|by| format!(", by {by}"))
-            .unwrap_or_default();
+            .map_or_default(|by| format!(", by {by}"));
         let readiness = self.freshness.readiness.as_ref();
         let is_degraded = readiness.is_some_and(|it| !it.ready);
         if is_degraded && self.decided_by.is_none() && self.apply != Measure::None {

@@ -245,8 +245,7 @@ fn event_line(view: &EventView, colour: Colour) -> String {
     };
     let corrects = view
         .corrects
-        .map(|number| format!(", corrects {number}"))
-        .unwrap_or_default();
+        .map_or_default(|number| format!(", corrects {number}"));
     let ended = view.ended.as_ref().map(|ended| {
         let flag = ended
             .flag

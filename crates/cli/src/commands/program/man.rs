@@ -104,10 +104,7 @@ fn groups() -> Roff {
                 roman("(1)"),
             ]);
             page.text([roman(
-                command
-                    .get_about()
-                    .map(ToString::to_string)
-                    .unwrap_or_default(),
+                command.get_about().map_or_default(ToString::to_string),
             )]);
         }
     }

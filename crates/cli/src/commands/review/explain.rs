@@ -159,11 +159,8 @@ impl Render for ExplanationView {
         {
             let flag = flag
                 .as_ref()
-                .map(|flag| format!(", flag {flag}"))
-                .unwrap_or_default();
-            let since = since
-                .map(|since| format!("in force since {since}, "))
-                .unwrap_or_default();
+                .map_or_default(|flag| format!(", flag {flag}"));
+            let since = since.map_or_default(|since| format!("in force since {since}, "));
             writeln!(f, "ended: {measure}, {since}until {at}: {because}{flag}")?;
         }
         for act in &self.local {
@@ -214,8 +211,7 @@ fn sentence(decision: &DecisionView) -> String {
     } = decision;
     let since = decision
         .since
-        .map(|since| format!(", since {since}"))
-        .unwrap_or_default();
+        .map_or_default(|since| format!(", since {since}"));
     let until = decision.until.map_or_else(
         || ", no change to come".to_owned(),
         |until| format!(", until {until}"),

@@ -224,7 +224,7 @@ impl ExposureArgs {
         let since = times::at(self.since, node).await?;
         let since = since.map(|since| since.come("--since")).transpose()?;
         Ok(v1::ExportExposureRequest {
-            min_measure: self.min_measure.map(wire).unwrap_or_default(),
+            min_measure: self.min_measure.map_or_default(wire),
             news_since: since.map(timestamp),
             purpose: self.purpose.clone().unwrap_or_default(),
             by,

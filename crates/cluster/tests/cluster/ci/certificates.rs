@@ -119,8 +119,7 @@ async fn the_manuals_certificates_are_accepted_and_wrong_ones_are_not() -> Outco
             .exists()
             .await
             .err()
-            .map(|it| it.to_string())
-            .unwrap_or_default();
+            .map_or_default(|it| it.to_string());
         let is_expected = got.contains(error) && got.is_empty() == error.is_empty();
         assert!(
             is_expected,

@@ -122,7 +122,7 @@ async fn fetches_are_bounded_and_verified() -> Outcome {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL"]
 async fn a_backup_is_unreadable_once_its_keys_are_forgotten() -> Outcome {
-    const DAY: Duration = Duration::from_secs(86_400);
+    const DAY: Duration = Duration::from_hours(24);
     let it = Fixture::new().await?;
     let pass = |hours: u32| {
         it.sql(&format!(

@@ -50,9 +50,7 @@ pub(super) async fn facts(
                     .collect(),
             )
         }
-        Task::DisputeActivity(kind) => {
-            Some(case.map(|it| activities(it, *kind)).unwrap_or_default())
-        }
+        Task::DisputeActivity(kind) => Some(case.map_or_default(|it| activities(it, *kind))),
         Task::Answer(id) => {
             let Some(open) = own_dispute(staff, unhex(id).unwrap_or_default()).await? else {
                 return Ok(None);
@@ -143,9 +141,7 @@ pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
         return msg!(ui_task, task = task.code());
     }
     let measure = Term::<Measure>::from_wire(approval.measure);
-    let until = time(approval.until)
-        .map(|at| staff.locale.date(at))
-        .unwrap_or_default();
+    let until = time(approval.until).map_or_default(|at| staff.locale.date(at));
     msg!(
         ui_approval_request,
         action = words::manual_action(kind, measure),
@@ -163,7 +159,7 @@ pub(crate) fn awaiting(staff: &Staff, approval: &v1::Approval) -> Message {
 }
 
 fn at(staff: &Staff, at: Option<interlock_client::Time>) -> Message {
-    Message::verbatim(at.map(|at| staff.locale.time(at)).unwrap_or_default())
+    Message::verbatim(at.map_or_default(|at| staff.locale.time(at)))
 }
 
 fn review(staff: &Staff, item: &v1::QueueItem) -> Facts {

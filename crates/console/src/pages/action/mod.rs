@@ -491,7 +491,7 @@ impl Work {
             .staff
             .locale
             .zoned(self.staff.source.as_of.plus(period));
-        at.map(|at| at.date().to_string()).unwrap_or_default()
+        at.map_or_default(|at| at.date().to_string())
     }
 
     /// The start of the chosen day in the member's time zone, if the task has an end.

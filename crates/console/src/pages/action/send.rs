@@ -74,7 +74,7 @@ impl Request {
             }
             Self::Told(id) => {
                 let group = ResultGroup::find(client, id).await?;
-                for earlier in group.map(|it| it.earlier).unwrap_or_default() {
+                for earlier in group.map_or_default(|it| it.earlier) {
                     let mark = v1::MarkToldRequest {
                         id: earlier.id,
                         by: by.clone(),

@@ -59,7 +59,7 @@ impl<'a> Answer<'a> {
             && let Some(check) = case.last_check()
             && check.measure_at(now) > measure
         {
-            let date = check.at.map(|at| staff.locale.date(at)).unwrap_or_default();
+            let date = check.at.map_or_default(|at| staff.locale.date(at));
             if is_restricted || !case.account.local.is_empty() {
                 let measure = msg!(ui_measure, measure = check.measure_at(now));
                 let warning = if check.drawdown {
@@ -170,10 +170,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
 
     let own = part.reported_measure.as_ref();
     if let Some(own) = own {
-        let date = own
-            .reported_at
-            .map(|at| staff.locale.date(at))
-            .unwrap_or_default();
+        let date = own.reported_at.map_or_default(|at| staff.locale.date(at));
         notes.push(msg!(ui_answer_own, date, measure = name(decision.apply)));
     } else if let Some(measure) = part.own_measure
         && part.next_measure.is_some_and(|next| next < measure)

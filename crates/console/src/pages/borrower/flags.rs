@@ -63,9 +63,7 @@ impl<'a> Flags<'a> {
                 .changes_of(&history.flag.statement)
                 .map(|it| msg!(ui_waiting_flag, action = msg!(ui_change_act, act = it.act)))
                 .collect(),
-            actions: page
-                .map(|page| actions(staff, case, history, page))
-                .unwrap_or_default(),
+            actions: page.map_or_default(|page| actions(staff, case, history, page)),
         };
         let groups = group_copies(flags, |it| &it.flag);
         let rows: Vec<_> = groups

@@ -141,7 +141,7 @@ impl Members {
                 is_own: record.member == staff.source.member,
                 affiliates: others.map(|members| msg!(ui_members_affiliates, members)),
                 link: peer.map(Link::of),
-                lag: peer.map(|peer| lag(staff, peer)).unwrap_or_default(),
+                lag: peer.map_or_default(|peer| lag(staff, peer)),
                 record: record.clone(),
             }
         };

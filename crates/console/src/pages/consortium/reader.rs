@@ -62,8 +62,7 @@ impl Reader {
         let cursor = self
             .last
             .as_ref()
-            .map(|(cursor, _)| cursor.clone())
-            .unwrap_or_default();
+            .map_or_default(|(cursor, _)| cursor.clone());
         let request = v1::WatchJournalRequest {
             cursor,
             latest,

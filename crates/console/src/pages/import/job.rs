@@ -22,7 +22,7 @@ use crate::session::{lock, secret};
 use crate::staff::Staff;
 
 /// An older plan is made again instead of being applied, since the node's state has moved on.
-const MAX_PLAN_AGE: Duration = Duration::from_secs(15 * 60);
+const MAX_PLAN_AGE: Duration = Duration::from_mins(15);
 
 /// A file that a person has uploaded.
 pub(super) struct Upload {

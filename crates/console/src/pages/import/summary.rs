@@ -358,7 +358,7 @@ impl Remark {
     fn of(group: &Group<'_>, sheet: Option<&str>) -> Self {
         let lines = &group.lines;
         let first: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
-        let sheet = sheet.map(|name| shown(name) + ": ").unwrap_or_default();
+        let sheet = sheet.map_or_default(|name| shown(name) + ": ");
         let more = if lines.len() > MAX_LINES { ", …" } else { "" };
         Self {
             fate: group.fate,

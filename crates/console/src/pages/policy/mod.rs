@@ -98,8 +98,7 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
 fn pending_title(staff: &Staff, charter: &Charter) -> Message {
     let date = charter
         .effective_from
-        .map(|at| staff.locale.time(at))
-        .unwrap_or_default();
+        .map_or_default(|at| staff.locale.time(at));
     msg!(ui_policy_pending, version = charter.version, date)
 }
 

@@ -98,7 +98,7 @@ pub(super) fn changes(before: &[Table], after: &[Table]) -> Vec<Change> {
     let mut changes = Vec::new();
     for (topic, after) in after.iter().flat_map(Table::cells) {
         let place = old.iter().position(|(other, _)| *other == topic);
-        let before = place.map(|place| old.remove(place).1).unwrap_or_default();
+        let before = place.map_or_default(|place| old.remove(place).1);
         changes.push(Change {
             topic,
             before: before.to_vec(),

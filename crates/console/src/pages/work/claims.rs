@@ -11,7 +11,7 @@ use crate::session::lock;
 use crate::staff::Staff;
 
 /// How long an item counts as open after its form was shown.
-const CLAIM_PERIOD: Duration = Duration::from_secs(5 * 60);
+const CLAIM_PERIOD: Duration = Duration::from_mins(5);
 
 /// The item that each token's holder opened last, by the token's name.
 #[derive(Clone, Default)]

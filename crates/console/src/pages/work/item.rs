@@ -269,10 +269,7 @@ impl WorkItem {
         let customers = &measure.customers;
         let subject = Subject::listed(staff, borrower, customers, &msg!(ui_purpose_remedy));
         let ending = EndingView::from(measure.ending.clone().unwrap_or_default());
-        let date = ending
-            .at
-            .map(|at| staff.locale.date(at))
-            .unwrap_or_default();
+        let date = ending.at.map_or_default(|at| staff.locale.date(at));
         let cause = msg!(explain_end_cause, cause = ending.because);
         Self {
             measure: Some(ending.measure),

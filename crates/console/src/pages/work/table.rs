@@ -68,7 +68,7 @@ impl WorkTable {
 
 impl Row {
     fn field(&self) -> String {
-        self.item.task.as_ref().map(Task::key).unwrap_or_default()
+        self.item.task.as_ref().map_or_default(Task::key)
     }
 
     /// The kind, with a request's number unless that is the row's label.

@@ -54,10 +54,7 @@ impl DecisionDiff {
                 .last()
                 .map_or(Measure::None, |step| measure(step.to));
             let now_is = new.announced(now);
-            let because = new
-                .latest(now)
-                .map(|step| ids(&step.because))
-                .unwrap_or_default();
+            let because = new.latest(now).map_or_default(|step| ids(&step.because));
             // An entry that was journaled while the clock was ahead may be dated in the future.
             let at = wrong.at.min(now.micros());
             let decided = self.decided(own, last, now_is, at, because);
@@ -160,7 +157,7 @@ impl DecisionDiff {
         events: &mut Vec<JournalEvent>,
     ) {
         let because = Time::from_micros(at).and_then(|at| new.latest(at));
-        let because = because.map(|step| ids(&step.because)).unwrap_or_default();
+        let because = because.map_or_default(|step| ids(&step.because));
         events.push(JournalEvent::Effective(
             self.decided(own, from, to, at, because),
         ));

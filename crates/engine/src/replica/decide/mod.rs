@@ -102,8 +102,7 @@ impl Evaluated {
             consortium: decided
                 .consortium
                 .as_ref()
-                .map(without_entry_numbers)
-                .unwrap_or_default(),
+                .map_or_default(without_entry_numbers),
             own: decided.own.as_ref().map(without_entry_numbers),
             local: LocalEvidence::default(),
             protection: decided.protection.clone(),

@@ -164,15 +164,9 @@ fn detail(statement: &Statement) -> String {
             format!("of {}, cause {}", withdraw.statement, withdraw.cause)
         }
         Statement::Recall(recall) => {
-            let from = recall
-                .from
-                .map(|at| format!(" from {at}"))
-                .unwrap_or_default();
-            let to = recall.to.map(|at| format!(" to {at}")).unwrap_or_default();
-            let reason = recall
-                .reason
-                .map(|reason| format!(" {reason}"))
-                .unwrap_or_default();
+            let from = recall.from.map_or_default(|at| format!(" from {at}"));
+            let to = recall.to.map_or_default(|at| format!(" to {at}"));
+            let reason = recall.reason.map_or_default(|reason| format!(" {reason}"));
             format!("of flags{from}{to}{reason}, cause {}", recall.cause)
         }
         Statement::Dispute(dispute) => format!("of {}", dispute.flag),

@@ -163,9 +163,7 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> (CellReading, Option<Field
         (title.ends_with("单位") || title.eq_ignore_ascii_case("unit")) && unit_note(text).is_some()
     };
     let field = recognise_value(title, text).or_else(|| is_unit().then_some(Field::Currency));
-    let mut reading = field
-        .map(|it| of_recognised(it, title, text))
-        .unwrap_or_default();
+    let mut reading = field.map_or_default(|it| of_recognised(it, title, text));
 
     if is_currency(title) {
         reading.mark = Some(!is_yuan(text));

@@ -83,7 +83,7 @@ impl Column {
         };
         let is_interest = field == Some(Field::Remaining) && qualifiers.has(Qualifier::Interest);
 
-        let choices = field.map(Field::codes).unwrap_or_default();
+        let choices = field.map_or_default(Field::codes);
         let (codes, misfits) = map
             .codes_of(field, codes)
             .into_iter()

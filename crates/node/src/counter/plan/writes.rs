@@ -29,9 +29,7 @@ impl Planner<'_> {
         self.follow_move(&mut draft.ids);
         let found = self.found(&draft.ids);
         let known = found.iter().find(|it| it.stands_for(draft.id_type()));
-        draft.lost_senders = known
-            .map(|it| self.replay.lost_senders(it))
-            .unwrap_or_default();
+        draft.lost_senders = known.map_or_default(|it| self.replay.lost_senders(it));
 
         let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
         let is_news =

@@ -1,6 +1,6 @@
 //! A signer outside: good ones sign, and whatever a bad one does, the node gets an error in time.
 
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::io::{BufRead as _, BufReader};
 use std::os::unix::net::{UnixListener, UnixStream};
 
 use interlock_record::{SigningKey, sign_checked};

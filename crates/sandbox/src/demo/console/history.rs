@@ -183,10 +183,7 @@ impl History {
                 days_overdue,
                 record_activity: true,
                 granted_at: Some(timestamp(self.midnight.minus(person.loan_age(lender)))),
-                balance: person
-                    .balance(status)
-                    .map(|it| it.to_string())
-                    .unwrap_or_default(),
+                balance: person.balance(status).map_or_default(|it| it.to_string()),
                 applied_measure: (days_overdue > 0).then_some(applied.into()),
                 notice_ref: REFERENCE.to_owned(),
                 ..Default::default()

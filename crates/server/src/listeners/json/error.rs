@@ -134,8 +134,7 @@ impl<'a> ErrorBody<'a> {
             code: code_name(status.code()),
             reason: status
                 .get_details_error_info()
-                .map(|info| info.reason)
-                .unwrap_or_default(),
+                .map_or_default(|info| info.reason),
             message: status.message(),
             details: details.into_iter().map(detail).collect(),
         }

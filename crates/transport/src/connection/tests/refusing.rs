@@ -158,8 +158,7 @@ async fn a_server_refuses_clients_of_other_kinds() {
     http1.alpn_protocols = vec![b"http/1.1".to_vec()];
     let mut no_alpn = config();
     no_alpn.alpn_protocols.clear();
-    let ring = Arc::new(rustls::crypto::ring::default_provider());
-    let old = ClientConfig::builder_with_provider(ring)
+    let old = ClientConfig::builder_with_provider(interlock_outbound::tls::crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS12])
         .expect("ring has TLS 1.2")
         .with_root_certificates(rustls::RootCertStore::empty())

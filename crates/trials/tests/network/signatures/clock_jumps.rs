@@ -69,9 +69,7 @@ fn row<R: StoredRow + Default>(lone: &Lone) -> R {
         .ledger
         .get(R::COLUMN, &subject(1).0)
         .expect("memory does not fail");
-    bytes
-        .map(|bytes| R::decode(&bytes).expect("a valid row"))
-        .unwrap_or_default()
+    bytes.map_or_default(|bytes| R::decode(&bytes).expect("a valid row"))
 }
 
 /// Whether the override and the application are still stored.

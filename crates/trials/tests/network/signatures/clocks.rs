@@ -65,9 +65,7 @@ fn decided(network: &Network, by: MemberId, number: u8) -> [Measure; 3] {
         .ledger(by)
         .get(Column::Decisions, &subject(number).0)
         .expect("memory");
-    let row = row
-        .map(|row| DecisionRow::decode(&row).expect("a row"))
-        .unwrap_or_default();
+    let row = row.map_or_default(|row| DecisionRow::decode(&row).expect("a row"));
     let scope = row.consortium.unwrap_or_default();
     let now = network.now();
     [

@@ -109,9 +109,7 @@ pub(crate) fn marked(ledger: &MemoryLedger, feed: FeedId) -> (u64, Vec<u64>) {
     let row = ledger
         .get(Column::Retention, &feed_key(feed))
         .expect("memory");
-    let row = row
-        .map(|row| RetentionRow::decode(&row).expect("a row"))
-        .unwrap_or_default();
+    let row = row.map_or_default(|row| RetentionRow::decode(&row).expect("a row"));
     let index = ledger.prefix(Column::Retention, &[&[0xff, 4], &*feed_key(feed)].concat());
     let sequence =
         |(key, _): Row| u64::from_be_bytes(*key[key.len() - 12..].first_chunk().expect("8"));

@@ -70,9 +70,7 @@ fn settings() -> LocalSettings {
 
 fn row<R: StoredRow + Default>(lone: &Lone, column: Column, key: &[u8]) -> R {
     let bytes = lone.ledger.get(column, key).expect("memory");
-    bytes
-        .map(|bytes| R::decode(&bytes).expect("a row"))
-        .unwrap_or_default()
+    bytes.map_or_default(|bytes| R::decode(&bytes).expect("a row"))
 }
 
 fn local(lone: &Lone, subject: SubjectTag) -> LocalRow {

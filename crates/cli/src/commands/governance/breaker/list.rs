@@ -37,10 +37,7 @@ pub(crate) struct List {
 
 impl List {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let member = self
-            .member
-            .map(|member| member.to_string())
-            .unwrap_or_default();
+        let member = self.member.map_or_default(|member| member.to_string());
         let request = v1::ListHeldRequest {
             describe_sequence: 0,
             member,

@@ -54,7 +54,7 @@ impl List {
         let request = v1::ListDisputesRequest {
             own_only: self.own,
             others_only: self.others,
-            reason: self.reason.map(v1::Reason::from).unwrap_or_default().into(),
+            reason: self.reason.map_or_default(v1::Reason::from).into(),
             flag,
             limit,
             page,

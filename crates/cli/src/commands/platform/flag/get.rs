@@ -45,9 +45,7 @@ impl Get {
             let expected = "expected flags, --case-ref, or a subject such as --id-number";
             return Err(Failure::usage(expected).into());
         }
-        let (subject, borrower) = named
-            .map(|it| Borrower::from(it).into_fields())
-            .unwrap_or_default();
+        let (subject, borrower) = named.map_or_default(|it| Borrower::from(it).into_fields());
         let request = v1::GetFlagsRequest {
             statements: id_bytes(&self.statements, &self.node).await?,
             case_ref: self.case_ref.unwrap_or_default(),

@@ -140,8 +140,7 @@ impl Raise {
             applied_measure: Some(wire(self.applied_measure)),
             evidence_digest: self
                 .evidence_digest
-                .map(|digest| digest.as_bytes().to_vec())
-                .unwrap_or_default(),
+                .map_or_default(|digest| digest.as_bytes().to_vec()),
             rule_version: self.rule_version.clone(),
             case_ref: self.case_ref.clone(),
             is_new: self.again,

@@ -83,9 +83,7 @@ impl Withdraw {
             return Err(Failure::usage("expected one borrower, or a --case-ref").into());
         }
 
-        let (subject, borrower) = named
-            .map(|it| Borrower::from(it).into_fields())
-            .unwrap_or_default();
+        let (subject, borrower) = named.map_or_default(|it| Borrower::from(it).into_fields());
         let mut request = v1::GetFlagsRequest {
             subject,
             borrower,

@@ -55,9 +55,8 @@ impl LookupLog {
             .await?
             .map(|to| timestamp(to.time()));
 
-        let (subject, borrower) = borrower
-            .map(|it| Borrower::from(it).into_tag_fields())
-            .unwrap_or_default();
+        let (subject, borrower) =
+            borrower.map_or_default(|it| Borrower::from(it).into_tag_fields());
         let request = v1::ListLookupsRequest {
             from,
             to,

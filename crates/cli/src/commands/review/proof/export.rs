@@ -77,10 +77,7 @@ impl Export {
 
         let tag = verdict.subject.to_string();
         let out = self.out.unwrap_or_else(|| {
-            let entry = self
-                .event
-                .map(|entry| format!("-{entry}"))
-                .unwrap_or_default();
+            let entry = self.event.map_or_default(|entry| format!("-{entry}"));
             PathBuf::from(format!("decision-{}{entry}.proof", short(&tag)))
         });
         if out.as_os_str() == "-" {

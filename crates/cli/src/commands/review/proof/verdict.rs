@@ -211,10 +211,7 @@ fn says(statement: &Statement) -> String {
             or_dash(said.to.map(LocalTime).as_ref())
         ),
         Statement::Dispute(said) => {
-            let ground = said
-                .ground
-                .map(|ground| format!(", {ground}"))
-                .unwrap_or_default();
+            let ground = said.ground.map_or_default(|ground| format!(", {ground}"));
             format!("of {}{ground}", short(&said.flag.to_string()))
         }
         Statement::Resolve(said) => {

@@ -451,7 +451,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView)
 /// The fields that an item has, each after its label.
 fn describe(it: &PendingItemView) -> String {
     fn text(value: Option<impl ToString>) -> String {
-        value.map(|it| it.to_string()).unwrap_or_default()
+        value.map_or_default(|it| it.to_string())
     }
 
     let loan = it.loan.as_ref();

@@ -31,9 +31,8 @@ impl Local {
         let PageArgs { limit, page } = self.part;
         let borrower = self.borrower.optional()?;
         let node = self.node.connect().await?;
-        let (subject, borrower) = borrower
-            .map(|it| Borrower::from(it).into_tag_fields())
-            .unwrap_or_default();
+        let (subject, borrower) =
+            borrower.map_or_default(|it| Borrower::from(it).into_tag_fields());
         let request = v1::ListLocalRequest {
             subject,
             limit,

@@ -135,7 +135,7 @@ impl Chaos {
             .map(|out| Rows::open(out, shape, self.from))
             .transpose()?;
         let done = rows.as_ref().map_or(0, |rows| rows.done).min(self.seeds);
-        let mut tally = rows.as_ref().map(|rows| rows.tally).unwrap_or_default();
+        let mut tally = rows.as_ref().map_or_default(|rows| rows.tally);
         let jobs = self.jobs.unwrap_or_else(cores);
         let trials = Trials {
             shape,

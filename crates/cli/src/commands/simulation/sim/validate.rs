@@ -177,7 +177,7 @@ fn cells(row: &Row) -> [String; 7] {
         row.runs.to_string(),
         row.expected.to_string(),
         tolerance,
-        row.found.map(figure).unwrap_or_default(),
+        row.found.map_or_default(figure),
         pass.to_owned(),
     ]
 }

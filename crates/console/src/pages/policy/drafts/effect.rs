@@ -43,8 +43,7 @@ impl DraftEffect {
         let time = review
             .after_notice
             .at
-            .map(|at| staff.locale.time(at))
-            .unwrap_or_default();
+            .map_or_default(|at| staff.locale.time(at));
 
         let mut groups = Vec::new();
         let mut add = |titles: [Message; 2],

@@ -52,7 +52,7 @@ fn facts(member: &Member, locale: &Locale) -> Vec<(Message, Vec<Message>)> {
         Status::Suspended => msg!(ui_charter_suspended),
         Status::Removed => msg!(ui_charter_removed),
     };
-    let key = |key: Option<&PublicKey>| text(&key.map(ToString::to_string).unwrap_or_default());
+    let key = |key: Option<&PublicKey>| text(&key.map_or_default(ToString::to_string));
     let mut facts = vec![
         (msg!(ui_charter_status), vec![status]),
         (msg!(ui_charter_member_name), text(name)),

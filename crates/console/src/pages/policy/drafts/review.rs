@@ -73,7 +73,7 @@ pub(crate) async fn show(
     };
 
     let [from, until] = [next.effective_from, time(draft.expires_at)]
-        .map(|at| at.map(|at| staff.locale.time(at)).unwrap_or_default());
+        .map(|at| at.map_or_default(|at| staff.locale.time(at)));
     let mut cautions = cautions(base, &next, staff.source.as_of, &staff.locale);
     cautions.extend((!draft.signed_rivals.is_empty()).then(|| msg!(ui_draft_signed_rival)));
     let signature_notes = [

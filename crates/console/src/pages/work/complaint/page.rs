@@ -141,7 +141,7 @@ pub(super) async fn show(
 fn facts(staff: &Staff, complaint: &Complaint) -> Vec<(Message, Message)> {
     let first = complaint.first();
     let [since, deadline] = [complaint.since(), complaint.deadline()]
-        .map(|at| Message::verbatim(at.map(|at| staff.locale.time(at)).unwrap_or_default()));
+        .map(|at| Message::verbatim(at.map_or_default(|at| staff.locale.time(at))));
     vec![
         (
             msg!(ui_dispute_forwarder),

@@ -433,12 +433,8 @@ fn detail(act: &ManualAction, terms: ActTerms) -> AuditDetail {
         until: until.map(Time::micros),
         ..AuditFacts::default()
     };
-    let until = until
-        .map(|until| format!(" until {until}"))
-        .unwrap_or_default();
-    let since = announced_since
-        .map(|at| format!(", announced since {at}"))
-        .unwrap_or_default();
+    let until = until.map_or_default(|until| format!(" until {until}"));
+    let since = announced_since.map_or_default(|at| format!(", announced since {at}"));
     let text = match act {
         ManualAction::Exempt { .. } => format!("at most {measure}{until}"),
         ManualAction::Override { .. } => format!("{measure}{until}"),

@@ -40,11 +40,7 @@ pub(super) fn audit(
             _ => continue,
         };
 
-        let statement = outcome
-            .ids
-            .first()
-            .map(|id| id.0.to_vec())
-            .unwrap_or_default();
+        let statement = outcome.ids.first().map_or_default(|id| id.0.to_vec());
         let detail = AuditDetail {
             text: format!("as of {}", time(report.state.as_of)),
             facts: AuditFacts {

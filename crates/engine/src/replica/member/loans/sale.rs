@@ -29,9 +29,7 @@ impl Derivation<'_> {
         let payment = row
             .payment()
             .filter(|it| !is_member || self.severity(it).is_none());
-        let mut current = payment
-            .map(|state| self.follow_state(state))
-            .unwrap_or_default();
+        let mut current = payment.map_or_default(|state| self.follow_state(state));
         // A sale requires no flag, so it succeeds even if the earlier one no longer counts.
         let caveat = current.caveat.filter(|it| {
             use LoanCaveat::{Blocked, FlagEnded, RepaidLater, TooOld, UpheldLater};

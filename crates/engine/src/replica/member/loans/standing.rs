@@ -96,7 +96,7 @@ pub(super) fn standing(row: &LoanRow, disputes: &LoanDisputes, policy: &Policy) 
         uncounted: disputes.uncounted,
         is_suppressed: block.is_some() && has_unflagged_arrears,
         cleared_until,
-        unresolved: unresolved.map(|it| it.disputes).unwrap_or_default(),
+        unresolved: unresolved.map_or_default(|it| it.disputes),
     }
 }
 

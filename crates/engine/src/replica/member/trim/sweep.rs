@@ -85,12 +85,8 @@ impl Sweep {
 
         let last = page.rows.get(self.rows_per_step - 1);
         let next = self.scanned.get(index + usize::from(last.is_none()));
-        progress.next = last
-            .map(|(key, _)| [key, &[0][..]].concat())
-            .unwrap_or_default();
-        progress.column = next
-            .map(|column| column.name().to_owned())
-            .unwrap_or_default();
+        progress.next = last.map_or_default(|(key, _)| [key, &[0][..]].concat());
+        progress.column = next.map_or_default(|column| column.name().to_owned());
         work.draft.put(key, &progress);
         if next.is_none() {
             purge(self.purged.iter().map(|column| (*column, Vec::new())), work);

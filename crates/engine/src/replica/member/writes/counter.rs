@@ -55,10 +55,7 @@ impl WriteExecutor<'_, '_> {
             .iter()
             .map(|item| item_outcome(write, item))
             .unzip();
-        let unknown = request
-            .as_ref()
-            .map(|it| it.unknown.clone())
-            .unwrap_or_default();
+        let unknown = request.as_ref().map_or_default(|it| it.unknown.clone());
         let published = Published {
             statements,
             outcomes,

@@ -35,8 +35,7 @@ impl Write {
             Self::Statements { drafts, .. } => {
                 return drafts
                     .first()
-                    .map(|it| audit_name(&it.statement))
-                    .unwrap_or_default();
+                    .map_or_default(|it| audit_name(&it.statement));
             }
             Self::Counter(write) => &write.act,
             Self::Loans(_) => "LOAN_REPORTED",

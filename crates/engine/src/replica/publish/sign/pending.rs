@@ -169,10 +169,7 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
                 why: it.person.why().to_owned(),
                 uid: it.person.uid(),
                 act: it.act.clone(),
-                subject: it
-                    .subject
-                    .map(|subject| subject.0.to_vec())
-                    .unwrap_or_default(),
+                subject: it.subject.map_or_default(|subject| subject.0.to_vec()),
                 detail: it.detail.clone(),
                 index: it.index,
                 person: it.person.person.clone(),

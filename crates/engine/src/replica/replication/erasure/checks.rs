@@ -97,7 +97,7 @@ impl StoredChecks {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
-        let borrower = loan.map(|it| it.0.borrower()).unwrap_or_default();
+        let borrower = loan.map_or_default(|it| it.0.borrower());
         let reported: Vec<_> = borrower.into_iter().flat_map(|it| it.all).collect();
         let tags = if reported.contains(&subject) {
             reported

@@ -118,7 +118,7 @@ impl StatementOutcome {
         Some(OutcomeRow {
             index: u32::try_from(index).ok()?,
             code,
-            stands: stands.map(|id| id.0.to_vec()).unwrap_or_default(),
+            stands: stands.map_or_default(|id| id.0.to_vec()),
             room_at: room_at.map(Time::micros),
             refusal: self.flag_refusal().map_or(0, |why| why as u32),
         })

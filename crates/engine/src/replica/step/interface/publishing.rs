@@ -164,9 +164,7 @@ impl IdempotencyKey {
     }
 
     pub(crate) fn unknown(request: Option<&Self>) -> Vec<u32> {
-        request
-            .map(|request| request.unknown.clone())
-            .unwrap_or_default()
+        request.map_or_default(|request| request.unknown.clone())
     }
 }
 

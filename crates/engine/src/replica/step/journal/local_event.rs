@@ -274,7 +274,7 @@ impl LocalEvent {
                 row.subject = subject.0.to_vec();
                 row.member = issuer.to_string();
                 row.reason = u32::from(reason.number());
-                row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
+                row.statement = flag.map_or_default(|id| id.0.to_vec());
                 row.at = at.micros();
                 row.until = Some(deadline.micros());
             }
@@ -290,7 +290,7 @@ impl LocalEvent {
                 row.subject = subject.0.to_vec();
                 row.member = issuer.to_string();
                 row.reason = u32::from(reason.number());
-                row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
+                row.statement = flag.map_or_default(|id| id.0.to_vec());
                 row.at = at.micros();
                 end.name().clone_into(&mut row.code);
             }

@@ -149,7 +149,7 @@ impl ListReader {
             .maps
             .range((lender, None)..=(lender, Some(at)))
             .next_back();
-        let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
+        let (mut map, origin) = latest.map_or_default(|(_, it)| it.clone());
 
         let mut result = self.read_with(list, &source, &map);
         let is_outdated = matches!(result, Err(Error::MapOutdated(_)));

@@ -87,9 +87,7 @@ fn finding<'a>(case: &'a Case, expected: &'a Expectation, policies: &Schedule) -
         Stage::Effective => timeline.effective(policies, at),
     };
     let last = timeline.transitions.iter().rev().find(|step| step.at <= at);
-    let because = last
-        .map(|step| step.named(&known.evidence, &known.ids))
-        .unwrap_or_default();
+    let because = last.map_or_default(|step| step.named(&known.evidence, &known.ids));
     let passed = (least..=most).contains(&measure);
     let mut explanation = Vec::new();
     if !passed {

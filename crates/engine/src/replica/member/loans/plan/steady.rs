@@ -88,8 +88,7 @@ impl Planner<'_> {
             standing_flag: derived
                 .current
                 .standing_flag
-                .map(|id| id.0.to_vec())
-                .unwrap_or_default(),
+                .map_or_default(|id| id.0.to_vec()),
         }))
     }
 

@@ -134,9 +134,7 @@ impl JournalEvent {
                     row.because = vec![head.id.0.to_vec()];
                     row.sequence = head.sequence;
                     row.count = *ledger_ends;
-                    row.member = shown_by
-                        .map(|member| member.to_string())
-                        .unwrap_or_default();
+                    row.member = shown_by.map_or_default(|member| member.to_string());
                 }
             }
             Self::BackupMade { backup, records } => {
@@ -232,11 +230,7 @@ impl WrongfulMeasure {
             lifted_at: self.lifted_at.micros(),
             corrected_at: self.corrected_at.micros(),
             since: self.ending.since.map(Time::micros),
-            flag: self
-                .ending
-                .flag
-                .map(|flag| flag.0.to_vec())
-                .unwrap_or_default(),
+            flag: self.ending.flag.map_or_default(|flag| flag.0.to_vec()),
             upheld: self.ending.cause == EndCause::Upheld,
         }
     }

@@ -46,8 +46,9 @@ pub fn check_toml_limits(file: &str, text: &str) -> Result<(), FileError> {
         result = Err(FileError::new(file, line, message));
     };
 
-    // The parser is recursive, and only the guard makes it skip what is nested further.
-    let mut guarded = RecursionGuard::new(&mut check, MAX_DEPTH);
+    // The parser is recursive, and only the guard makes it skip what is nested further. The guard
+    // also hides the further parts of a dotted key, so it must let the first that is too deep through.
+    let mut guarded = RecursionGuard::new(&mut check, MAX_DEPTH + 1);
     parse_document(&source.lex().into_vec(), &mut guarded, &mut ());
     result
 }

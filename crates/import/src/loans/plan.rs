@@ -352,8 +352,12 @@ impl Plan {
             .unwrap_or(u8::MAX)
             .max(expected);
 
-        // A sale withdraws the loan's activity even if its flag stays.
-        let keeps_flag = code(outcome) == DiagnosticCode::LoanFlagContinues;
+        // A sale, or a correction that makes a loan private, withdraws its activity even if its flag stays.
+        let keeps_flag = match code(outcome) {
+            DiagnosticCode::LoanFlagContinues => true,
+            DiagnosticCode::LoanSimulated => false,
+            _ => is_in_arrears && outcome.result() == LoanResult::Applied,
+        };
         let ends = |it: &v1::DerivedStatement| {
             !keeps_flag && matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
         };
@@ -379,8 +383,8 @@ impl Plan {
             }
             // `order` turns this into a change if the flag differs from the loan's present one.
             _ if count > 0 && !has_relief => Class::Renewal,
-            _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
+            _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
             _ if outcome.already_signed => {
                 if is_in_arrears {
                     Class::Renewal

@@ -3,6 +3,7 @@
 use interlock_i18n::msg;
 use interlock_record::{Span, Time};
 use interlock_tables::{Cause, Detail, Place, cause};
+use unicode_normalization::char::is_combining_mark;
 
 use crate::Status;
 use crate::map::field::Field;
@@ -92,5 +93,13 @@ pub(crate) fn quoted(text: &str) -> String {
 
 /// A text in quotation marks. `{:?}` would escape the vowel signs of Indian scripts.
 pub(crate) fn in_quotes(text: &str) -> String {
-    format!("\"{}\"", text.escape_debug()).replace("\\'", "'")
+    let mut quoted = String::from('"');
+    for letter in text.chars() {
+        if letter == '\'' || is_combining_mark(letter) {
+            quoted.push(letter);
+        } else {
+            quoted.extend(letter.escape_debug());
+        }
+    }
+    quoted + "\""
 }

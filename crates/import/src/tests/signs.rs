@@ -88,7 +88,7 @@ fn a_remark_that_a_wrong_guess_of_the_encoding_has_garbled_refuses_its_row() {
     let list = loan_list(workbook_source(bytes), &Map::default()).expect("a table");
     assert_eq!(refused_lines(&list.input), [2, 4]);
     let cause = list.input.rows.cause(0).expect("a cause").to_string();
-    assert!(cause.contains("the file was read as gb18030"), "{cause}");
+    assert!(cause.contains("save it again as UTF-8"), "{cause}");
 }
 
 #[test]

@@ -67,6 +67,10 @@ END
 Install a newer compiler and set CC and CXX to it, or run scripts/package, which downloads its own."
 }
 
+# Debian's own libraries. A compiler from elsewhere may have put its libgcc_s and libstdc++ before them.
+# shellcheck disable=SC2034 # The packaging scripts read it.
+DEBIAN_LIBRARIES=/lib/$HOSTTYPE-linux-gnu
+
 # The oldest version of Rust that builds the workspace.
 oldest_rust() { sed -n 's/^rust-version = "\(.*\)"/\1/p' "$ROOT/Cargo.toml"; }
 

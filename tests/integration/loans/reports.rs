@@ -165,10 +165,10 @@ async fn a_report_with_several_warnings_returns_the_code_of_each() {
 async fn the_cause_of_a_result_hides_no_warning() {
     let consortium = Consortium::found_with(&["acme"], POLICY).run(1).await;
     let acme = &consortium.nodes[0];
-    let overdue = "--status OVERDUE --days-overdue 95 --applied-measure NONE";
+    let overdue = "--as-of 2d --status OVERDUE --days-overdue 95 --applied-measure NONE";
     for (rest, expected) in [
         (
-            "L-1 --id-number 532926198802297150",
+            "L-1 --id-number 99999919900101501X",
             ["NO_APPLIED_MEASURE", "LOAN_SEVERAL_ID_NUMBERS"],
         ),
         (

@@ -201,7 +201,10 @@ fn of_loans() -> Vec<Diagnostic> {
         NotARepayment, UnmatchedRepayment, NotShared, StaysShared, Disowned, FlagsStay, Erased,
         FlagLeft(AT), RepaymentLeft(AT), ReturnedFlagsLeft(AT), RepeatLeft(1), RecallIncomplete,
     );
-    caveats.map(|it| loans::diagnostic(it, 2)).to_vec()
+    let mut samples = caveats.map(|it| loans::diagnostic(it, 2)).to_vec();
+    // Only stored warnings, and nodes of 0.6.0, have this code.
+    samples.push(Code::LoanFlaggedAfterDispute.with("at", AT));
+    samples
 }
 
 fn of_other_calls() -> Vec<Diagnostic> {

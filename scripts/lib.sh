@@ -345,8 +345,10 @@ run_cargo() (
     use_jobs_option "$@"
     use_rocksdb
     own_target
-    # librdkafka's Makefile ignores cargo's profile. CFLAGS would also reach the C code that must stay optimised.
-    [ $profile != dev ] || export GNUMAKEFLAGS='--eval=%.o:CFLAGS+=-O0 --eval=%.o:CFLAGS+=-g0'
+    if [ $profile = dev ]; then
+        # LZ4 and librdkafka ignore cargo's profile. Tests need some optimisation of C code, but none of librdkafka.
+        export CFLAGS="-O1 ${CFLAGS:-}" GNUMAKEFLAGS='--eval=%.o:CFLAGS+=-O0 --eval=%.o:CFLAGS+=-g0'
+    fi
     cargo "$@"
 )
 

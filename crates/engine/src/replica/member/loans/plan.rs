@@ -438,9 +438,7 @@ impl<'a> Planner<'a> {
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
 
-            let is_current =
-                !matches!(outcome.result, LoanResult::Superseded | LoanResult::Refused);
-            if planned.is_counted && is_current {
+            if planned.is_counted && outcome.result != LoanResult::Superseded {
                 outcome.running = loan.running(self.reader.now);
             }
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);

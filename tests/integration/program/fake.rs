@@ -439,7 +439,7 @@ async fn journal(
                 number: event.number,
                 recorded_at: event.recorded_at,
                 kind: "DECISION_EFFECTIVE".to_owned(),
-                detail: "{}".to_owned(),
+                detail: r#"{"why":"wrong since 2026-12-24T10:30:00Z"}"#.to_owned(),
             };
             if sender.send(Ok(entry)).await.is_err() {
                 return;

@@ -304,6 +304,18 @@ async fn a_time_zone_that_there_is_not_is_told_once() {
 }
 
 #[tokio::test]
+async fn a_time_within_the_text_of_a_journal_entry_is_local() {
+    let shared = Shared::default();
+    let node = FakeNode::start(&shared, "acme").await;
+    for lender in [&node, &FakeNode::start(&shared, "bolt").await] {
+        ask(lender, &crate::program::online::RAISE).await.ended(0);
+    }
+    let seen = at_terminal(&node, &["node", "journal", "--all", "--details"], "").await;
+    let expected = "wrong since 2026-12-24T18:30:00+08";
+    assert!(seen.stdout.contains(expected), "{seen:?}");
+}
+
+#[tokio::test]
 async fn a_journal_without_entries_says_so_to_people_and_wrong_questions_are_refused() {
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "acme").await;

@@ -102,6 +102,8 @@ mod tests {
         let second = msg!(diagnostic_loan_not_shared).sentence(Language::Chinese);
         assert!(text.contains("2026-12-24T18:30:00+08"), "{text}");
         assert!(text.ends_with(&second), "{text}");
+        let repeat = msg!(ui_loan_superseded).text(Language::Chinese);
+        assert!(!text.contains(&repeat), "{text}");
         assert!(!text.contains(|it: char| it.is_ascii_lowercase()), "{text}");
     }
 

@@ -1,14 +1,15 @@
 //! A loan is shared only through a counter, and only if its lender has chosen that.
 
-use interlock_engine::ledger::rows::PendingChangeRow;
+use interlock_engine::ledger::rows::{CopyChanges, ErasedLoan, PendingChangeRow};
 use interlock_engine::local::{ActionError, CounterUse, LocalSettings};
 use interlock_engine::replica::LoanResult::{Refused, Stored, Superseded, Unchanged};
 use interlock_engine::replica::{
     Action, CounterEntry, Input, LoanCaveat, LoanReport, Oversight, Write, WriteRequest,
 };
-use interlock_record::IdType;
 use interlock_record::Severity::{Critical, High};
+use interlock_record::{IdType, Measure};
 use interlock_trials::checks::records;
+use interlock_trials::random_statements::subject;
 use interlock_types::loans::LoanStatus::{Current, ReportedInError, Settled, Sold, WrittenOff};
 
 use crate::network::loans::history::{backfill, corrected, of_other, sold_to};
@@ -203,6 +204,27 @@ fn the_end_of_a_loan_that_another_call_has_recorded_is_listed_once() {
         let repeat = lender.report(end);
         assert_eq!((repeat.result, kinds(&repeat).as_str()), (Unchanged, ""));
     }
+}
+
+#[test]
+fn other_remarks_do_not_hide_an_erasure() {
+    let mut lender = with_counter(Lender::new(3));
+    lender.report(with_activity(report(Current, 5)));
+    lender.step(vec![Input::CounterCopies(CopyChanges {
+        erased_loans: vec![ErasedLoan {
+            number: "L-1".to_owned(),
+            tag: subject(1),
+            at: lender.now.micros(),
+            updates: Vec::new(),
+        }],
+        ..CopyChanges::default()
+    })]);
+
+    let mut unsupported = with_activity(overdue(95, 6));
+    unsupported.state.applied_measure = Measure::None.number().into();
+    let outcome = lender.report(unsupported);
+    assert_eq!(outcome.caveat, Some(LoanCaveat::NoAppliedMeasure));
+    assert_eq!(outcome.warnings, [LoanCaveat::Erased]);
 }
 
 #[test]

@@ -105,7 +105,7 @@ impl WriteContext {
     }
 
     /// The counter's action for an erasure, a dispute or its resolution, and the text of its audit entry.
-    /// For a resolution, it also notes the dispute's ground and deadline in `write`.
+    /// For a resolution, it also notes the dispute's ground and deadline in `write`, and for an erasure its ground.
     async fn choose_action(
         &self,
         counter: &Counter,
@@ -120,6 +120,7 @@ impl WriteContext {
 
         match statement {
             Statement::Erase(erase) => {
+                write.erase_ground = Some(erase.ground.number().into());
                 Ok((Action::Erase(!is_loan), format!("ground {}", erase.ground)))
             }
             Statement::Resolve(resolve) => {

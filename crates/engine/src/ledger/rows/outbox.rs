@@ -162,6 +162,9 @@ pub struct CounterWrite {
     /// The number of the upheld dispute's ground; 0 if it has none. A stored request may lack it.
     #[prost(uint32, optional, tag = "6")]
     pub upheld_ground: Option<u32>,
+    /// The number of an erasure's ground. A stored request may lack it.
+    #[prost(uint32, optional, tag = "7")]
+    pub erase_ground: Option<u32>,
 }
 
 /// The change of one entry.

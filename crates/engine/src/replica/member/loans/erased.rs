@@ -5,6 +5,7 @@ use interlock_record::{SubjectTag, Time};
 
 use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
 use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
+use crate::replica::member::loans::consent::{WITHDRAWN, forget_erasures};
 use crate::replica::member::loans::counter::{keep_marker, latest_marker, marker_key};
 use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::step::interface::LoanCaveat;
@@ -87,17 +88,27 @@ impl MergedLoan {
         Ok((is_unshared && self.row.latest.granted_at.is_some()).then_some(LoanCaveat::Erased))
     }
 
-    /// Removes the bar if the latest report in `row` shares the loan again.
+    /// Removes the bar and a withdrawal of consent, if the latest report in `row` shares the loan again.
     pub(super) fn lift_bar(
         &self,
         number: &str,
         row: &LoanRow,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        if self.changes.is_correction
-            && let Some(erased_at) = ErasedLoan::barred_since(&work.draft, number, self.tags())?
-            && self.shares_again(row, erased_at)
-        {
+        if !self.changes.is_correction {
+            return Ok(());
+        }
+
+        let erased_at = ErasedLoan::barred_since(&work.draft, number, self.tags())?;
+        let withdrawn_at = latest_marker(&work.draft, WITHDRAWN, number, self.tags())?;
+        let latest = erased_at.max(withdrawn_at.map(Time::micros));
+        if latest.is_some_and(|at| self.shares_again(row, at)) {
+            for tag in self.tags() {
+                forget_erasures(number, tag, work);
+            }
+        }
+
+        if erased_at.is_some_and(|at| self.shares_again(row, at)) {
             for tag in self.tags() {
                 work.draft
                     .remove(Column::Requests, marker_key(BARRED, number, tag));

@@ -1,6 +1,8 @@
 //! Lists the disputes that a loan has lost, from the evidence, the counter and the loan's row.
 //! `standing` decides what they mean.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{
     ActivityKind, DisputeGround, Outcome, Reason, Statement, StatementId, SubjectTag, Time,
     Withdraw, WithdrawCause,
@@ -10,10 +12,10 @@ use interlock_rules::timeline::{FlagDispute, dispute_of};
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::ledger::{Feature, LedgerError};
 use crate::local::IdentifierTags;
-use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
+use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::member::loans::activity::{disproved_at, grants, is_disproved, own_activities};
 use crate::replica::member::loans::merge::time;
-use crate::replica::publish::denies_loan;
+use crate::replica::publish::{denies_loan, own_case_number};
 
 /// Everything that a loan's standing depends on, apart from its reports.
 #[derive(Debug, Clone, Default)]
@@ -38,8 +40,7 @@ impl History<'_> {
         entry: Option<LostActivity>,
     ) -> Result<LoanDisputes, LedgerError> {
         let mut marker = self.upheld_entry(number)?;
-        let is_remembered = row.upheld_at.is_some() || !row.lost_disputes.is_empty();
-        if marker.is_none() && entry.is_none() && !is_remembered && !self.has_disputes() {
+        if marker.is_none() && entry.is_none() && !row.remembers_dispute() && !self.has_disputes() {
             return Ok(LoanDisputes::default());
         }
 
@@ -206,7 +207,39 @@ impl History<'_> {
     }
 }
 
+impl EvidenceReader<'_> {
+    /// The numbers of this member's cases under these tags that were ever disputed or conceded in
+    /// the feeds. `None` if one of the numbers is unknown.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn disputed_cases(
+        self,
+        tags: &[SubjectTag],
+    ) -> Result<Option<BTreeSet<String>>, LedgerError> {
+        let history = self.history(tags.iter().copied())?;
+        let statements = history.tags.iter().flat_map(|on| &on.known.statements);
+        let disputed: BTreeSet<_> = statements
+            .filter_map(|placed| match &placed.statement {
+                Statement::Dispute(it) => Some(it.flag),
+                other => conceded(other),
+            })
+            .collect();
+
+        history
+            .own_statements()
+            .filter(|it| disputed.contains(&it.id))
+            .map(|it| own_case_number(self.ledger, it.id))
+            .collect()
+    }
+}
+
 impl LoanRow {
+    /// Whether the row keeps a dispute that the loan has lost.
+    pub const fn remembers_dispute(&self) -> bool {
+        self.upheld_at.is_some() || !self.lost_disputes.is_empty()
+    }
+
     /// The disputes that the row keeps, because retention erases them from the evidence.
     fn remembered_disputes(&self) -> Vec<LostDispute> {
         let mut disputes = self.lost_disputes.clone();

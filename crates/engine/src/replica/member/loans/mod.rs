@@ -64,6 +64,7 @@
 
 mod activity;
 mod audit;
+mod consent;
 mod copies;
 mod counter;
 mod defaults;
@@ -95,6 +96,7 @@ mod switch;
 mod undo;
 mod waiting;
 
+pub(crate) use consent::{note_entry_erasure, note_flag_erasure};
 pub(crate) use copies::store_copies;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use drawdowns::forget_mistaken_drawdowns;

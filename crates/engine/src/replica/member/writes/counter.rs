@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{DisputeGround, StatementId, SubjectTag, WithdrawCause};
+use interlock_record::{DisputeGround, EraseGround, StatementId, SubjectTag, WithdrawCause};
 use prost::Message as _;
 
 use super::{Outcome, WriteExecutor};
 use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, QueuedUpdate, QueuedWrite};
 use crate::ledger::{Column, LedgerError, loan_key};
 use crate::local::{Actor, AuditEntry, append_audit};
-use crate::replica::member::loans::{bar_loan, keep_upheld};
+use crate::replica::member::loans::{bar_loan, keep_upheld, note_entry_erasure};
 use crate::replica::member::outbox::deferred::defer;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{reader, withdrawal};
@@ -174,6 +174,9 @@ impl WriteExecutor<'_, '_> {
                 .put_bytes(Column::Retention, key, now.encode_to_vec());
             if let Some((number, tag)) = item.loan.as_deref().zip(tag) {
                 bar_loan(number, tag, now, self.work)?;
+                if let Some(ground) = write.erase_ground.and_then(EraseGround::from_number) {
+                    note_entry_erasure(number, tag, ground, self.work);
+                }
             }
         }
         Ok(())

@@ -18,6 +18,7 @@ use crate::ledger::{
 use crate::replica::evidence::index::{
     TargetKind, add_evidence, put_target, subjects_flagged_in, target, touch_later_disputes,
 };
+use crate::replica::member::loans::note_flag_erasure;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::{note_expiry, update_erased};
 use crate::replica::replication::forks::Urgency;
@@ -132,6 +133,9 @@ impl Feeds {
                     None
                 }
                 Statement::Erase(erase) => {
+                    if feed.member == self.own.member {
+                        note_flag_erasure(erase, feed.member, position.time, work)?;
+                    }
                     self.erasures
                         .apply_erase(erase.statement, &row, &charters, work)?
                 }

@@ -84,8 +84,22 @@ pub enum Callers {
     AnyToken,
     /// A token with one of these roles.
     Roles(&'static [Role]),
+    /// A token with all roles of one of these sets.
+    RoleSets(&'static [&'static [Role]]),
     /// The node's own system user.
     Owner,
+}
+
+impl Callers {
+    /// The sets of roles, of which a token needs one in full. There are none if roles do not matter.
+    pub fn role_sets(self) -> impl Iterator<Item = &'static [Role]> {
+        let (roles, sets): (&[Role], &[&[Role]]) = match self {
+            Self::Roles(roles) => (roles, &[]),
+            Self::RoleSets(sets) => (&[], sets),
+            Self::Anybody | Self::AnyToken | Self::Owner => (&[], &[]),
+        };
+        roles.chunks(1).chain(sets.iter().copied())
+    }
 }
 
 impl Method {
@@ -94,7 +108,7 @@ impl Method {
     #[expect(clippy::match_same_arms, reason = "one row for each method")]
     pub const fn spec(self) -> MethodSpec {
         use Audit::{Audited, ByPeople, Unaudited};
-        use Callers::{AnyToken, Owner, Roles};
+        use Callers::{AnyToken, Owner, RoleSets, Roles};
         use Effect::{Control, Read, Write};
         use Placement::{Current, CurrentOrWarned, Leader, LeaderOrLocal, LeaderOrWarned, Local, OnlyCurrent};
         use Retry::{Hedged, Keyed, Never, Safe};
@@ -218,7 +232,8 @@ impl Method {
             Self::ExportFlags        => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportStaleLoans   => (Read,    Leader,        Safe,   Audited,   Roles(&[Flag])),
             Self::ExportChecks       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
-            Self::ExportExposure     => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),
+            // `Flag` can read the loans, and `Lookup` their borrowers.
+            Self::ExportExposure     => (Read,    Leader,        Safe,   Audited,   RoleSets(&[&[Review], &[Lookup, Flag]])),
             Self::ExportAudit        => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ExportLookups      => (Read,    Leader,        Safe,   Audited,   Roles(&[Review, Role::Audit])),
             Self::ReportPerson       => (Read,    Leader,        Safe,   Audited,   Roles(&[Review])),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::hex;
-use interlock_wire::methods::{Callers, Effect, Method};
+use interlock_wire::methods::{Effect, Method};
 use interlock_wire::v1::{self, Measure, Severity};
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};
@@ -248,9 +248,8 @@ async fn each_role_may_call_its_own_methods_only() {
 fn an_auditor_only_reads_and_the_narrow_roles_are_subsets() {
     use v1::Role::{Audit, Flag, Protect, Review};
     for method in Method::ALL {
-        let Callers::Roles(roles) = method.spec().callers else {
-            continue;
-        };
+        let sets = method.spec().callers.role_sets();
+        let roles: Vec<_> = sets.flatten().copied().collect();
         if roles.contains(&Audit) {
             assert!(
                 method.spec().effect == Effect::Read && roles.contains(&Review),

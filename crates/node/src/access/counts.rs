@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use interlock_record::Time;
-use interlock_wire::methods::{Callers, Method};
+use interlock_wire::methods::Method;
 use interlock_wire::v1::Role;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
@@ -94,7 +94,8 @@ impl CallCounts {
 
 /// Calls for operators and probes are left out, so that looking at a node does not change the result.
 fn is_for_lending(method: Method) -> bool {
-    matches!(method.spec().callers, Callers::Roles(roles) if !roles.contains(&Role::Operate))
+    let mut roles = method.spec().callers.role_sets().flatten().peekable();
+    roles.peek().is_some() && roles.all(|role| *role != Role::Operate)
 }
 
 /// A call; it is counted when it is dropped.

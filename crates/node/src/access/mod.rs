@@ -151,7 +151,7 @@ impl Access {
         (at_socket, now): (bool, Time),
         call: &mut CountedCall,
     ) -> Result<(Caller, Option<OpenStream>), Status> {
-        let roles = match callers {
+        match callers {
             Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
             Callers::Anybody => return Ok((Caller::Guest, None)),
             Callers::Owner if at_socket && !headers.contains_key(AUTHORIZATION) => {
@@ -161,9 +161,8 @@ impl Access {
                 let why = "only the node's own system user may call it, at the Unix socket and without a token: see --node and INTERLOCK_TOKEN";
                 return Err(refusal(ErrorReason::OwnerOnly, why));
             }
-            Callers::AnyToken => None,
-            Callers::Roles(roles) => Some(roles),
-        };
+            Callers::AnyToken | Callers::Roles(_) | Callers::RoleSets(_) => {}
+        }
 
         let Some(given) = headers.get(AUTHORIZATION) else {
             if at_socket {
@@ -197,8 +196,8 @@ impl Access {
             token
         };
 
-        if let Some(roles) = roles.filter(|roles| !token.has_any(roles)) {
-            return Err(lacks_role(path, roles, &token));
+        if callers != Callers::AnyToken {
+            check_roles(path, callers, &token)?;
         }
 
         let is_optional_stream = method == Some(Method::StreamLookup)
@@ -275,11 +274,13 @@ pub fn callers(path: &str) -> Option<Callers> {
 /// # Errors
 /// The status that the call itself would get.
 pub fn require_role_of(method: Method, caller: &Caller) -> Result<(), Status> {
-    let Callers::Roles(roles) = method.spec().callers else {
+    let callers = method.spec().callers;
+    if callers.role_sets().next().is_none() {
         return Err(Status::unimplemented(""));
-    };
-    let denied = caller.token().filter(|token| !token.has_any(roles));
-    denied.map_or(Ok(()), |token| Err(lacks_role(method.path(), roles, token)))
+    }
+    caller
+        .token()
+        .map_or(Ok(()), |token| check_roles(method.path(), callers, token))
 }
 
 /// A role as people write it.
@@ -289,13 +290,34 @@ pub fn role_name(role: Role) -> String {
         .to_lowercase()
 }
 
-fn lacks_role(path: &str, roles: &[Role], token: &Token) -> Status {
+/// The roles that a method needs, in words: "the role review, or the roles lookup and flag".
+pub fn needed_roles(callers: Callers) -> String {
+    let mut text = String::new();
+    for set in callers.role_sets() {
+        text += match (text.is_empty(), set.len()) {
+            (true, 1) => "the role ",
+            (true, _) => "the roles ",
+            (false, 1) => " or ",
+            (false, _) => ", or the roles ",
+        };
+        let names: Vec<String> = set.iter().copied().map(role_name).collect();
+        text += &names.join(" and ");
+    }
+    text
+}
+
+/// Refuses a token that has none of the sets of roles in full.
+fn check_roles(path: &str, callers: Callers, token: &Token) -> Result<(), Status> {
+    let has_all = |set: &[Role]| set.iter().all(|role| token.has_any(&[*role]));
+    if callers.role_sets().any(has_all) {
+        return Ok(());
+    }
+
     let method = path.rsplit('/').next().unwrap_or(path);
-    let needed: Vec<String> = roles.iter().copied().map(role_name).collect();
     let name = &token.shown.name;
-    let needed = needed.join(" or ");
-    let why = format!("the token {name:?} may not call {method}: it needs the role {needed}");
-    refusal(ErrorReason::MissingRole, why)
+    let needed = needed_roles(callers);
+    let why = format!("the token {name:?} may not call {method}: it needs {needed}");
+    Err(refusal(ErrorReason::MissingRole, why))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ mod schemas;
 use std::sync::LazyLock;
 
 use hyper::body::Bytes;
-use interlock_node::access::{callers, role_name};
+use interlock_node::access::{callers, needed_roles, role_name};
 use interlock_wire::methods::Callers;
 use prost_reflect::MethodDescriptor;
 use serde_json::{Map, Value, json};
@@ -88,7 +88,7 @@ fn operation(method: &MethodDescriptor, callers: Callers, schemas: &mut Schemas)
     })
 }
 
-/// Who may call a method, in words and as the document has it: a token with one of these roles.
+/// Who may call a method, in words and as the document has it: a token with all roles of one requirement.
 fn security(callers: Callers) -> (String, Vec<Value>) {
     match callers {
         Callers::Anybody => ("Needs no token.".to_owned(), Vec::new()),
@@ -101,16 +101,13 @@ fn security(callers: Callers) -> (String, Vec<Value>) {
             "Needs a token with any role.".to_owned(),
             vec![json!({ "token": [] })],
         ),
-        Callers::Roles(roles) => {
-            let names: Vec<String> = roles.iter().copied().map(role_name).collect();
-            let who = format!("Needs a token with the role {}.", names.join(" or "));
-            (
-                who,
-                names
-                    .into_iter()
-                    .map(|name| json!({ "token": [name] }))
-                    .collect(),
-            )
+        Callers::Roles(_) | Callers::RoleSets(_) => {
+            let who = format!("Needs a token with {}.", needed_roles(callers));
+            let requirements = callers.role_sets().map(|set| {
+                let names: Vec<String> = set.iter().copied().map(role_name).collect();
+                json!({ "token": names })
+            });
+            (who, requirements.collect())
         }
     }
 }

@@ -83,6 +83,11 @@ fn values_are_described_as_the_api_has_them() {
         about.contains("1,000 subjects") && about.contains("role lookup or review"),
         "{about}"
     );
+    let exposure = at("/paths/~1interlock.v1.Reports~1ExportExposure/post");
+    assert_eq!(
+        exposure["security"],
+        json!([{ "token": ["review"] }, { "token": ["lookup", "flag"] }])
+    );
     assert_eq!(
         at("/paths/~1grpc.health.v1.Health~1Check/post/security"),
         &json!([])

@@ -9,6 +9,7 @@ import { ONE_REVIEWER, checkAllWidths, follow, idNumber, signIn, startConsortium
 const [acme, bolt] = await startConsortium({ members: [{ id: "acme", config: ONE_REVIEWER }, { id: "bolt" }] });
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
+await bolt.flag(idNumber(3), { severity: "LOW" });
 await bolt.flag(idNumber(1));
 await acme.waitForMeasure(idNumber(1), "REVIEW");
 const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
@@ -28,6 +29,12 @@ async function show(page) {
   await press(page, "Show loans at risk");
 }
 
+async function download(page) {
+  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Download" }).click()]);
+  assert.match(file.suggestedFilename(), /^loans-at-risk-[\d-]+\.csv$/);
+  return readFileSync(await file.path(), "utf8");
+}
+
 test("one uploaded list is enough to find, open and download the loans at risk", async (t) => {
   const page = await signIn(t, site, token, { language: "en" });
   await follow(page.locator("#exposure"));
@@ -35,7 +42,7 @@ test("one uploaded list is enough to find, open and download the loans at risk",
   assert.match(await text(page), /No running loan has been reported yet/);
 
   await press(page, "Import a list of loans");
-  const list = `loan,id_number,days_overdue,balance,notice_ref\nL-1,${idNumber(1)},0,1200,\nL-2,${idNumber(2)},0,800,\nL-3,${idNumber(1)},5,9000,N-1\n`;
+  const list = `loan,id_number,days_overdue,balance,notice_ref\nL-1,${idNumber(1)},0,1200,\nL-2,${idNumber(2)},0,800,\nL-3,${idNumber(1)},5,9000,N-1\nL-4,${idNumber(3)},0,500,\n`;
   await page.locator("input[value=LOANS]").check();
   await page.locator("#file").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(list) });
   await press(page, "Upload");
@@ -46,22 +53,25 @@ test("one uploaded list is enough to find, open and download the loans at risk",
   await press(page, "Apply");
   await press(page, "Show loans at risk");
   await show(page);
-  assert.match(await text(page), /2 of our 3 running loans are at risk, with 1 borrower and a balance of 10,200 out of 11,000, and 1 of/);
-  assert.deepEqual(await page.locator(".rows a").allInnerTexts(), ["L-1", "L-3"]);
+  assert.match(await text(page), /2 of our 4 running loans are at risk, with 1 borrower and a balance of 10,200 out of 11,500, and 1 of/);
+  assert.deepEqual(await page.locator(".rows a").allInnerTexts(), ["L-1", "L-3", "L-4"]);
+  assert.deepEqual(await page.locator("#loans h2").allInnerTexts(), ["Paying on time here", "Overdue here too", "Mild arrears elsewhere, no measure"]);
   await checkAllWidths(page);
 
   await press(page, "L-1");
   assert.match(await text(page), /Borrower of loan L-1.*Ask for proof/s);
   assert.equal(await page.locator("#flags").getByRole("rowheader", { name: "L-1", exact: true }).count(), 1);
   await page.goBack();
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Download" }).click()]);
-  assert.match(download.suggestedFilename(), /^loans-at-risk-[\d-]+\.csv$/);
-  assert.match(readFileSync(await download.path(), "utf8"), /"L-1","CURRENT","true","0","","1200"/);
+  const usual = await download(page);
+  assert.match(usual, /"L-1","CURRENT","true","0","","1200"/);
+  assert.doesNotMatch(usual, /"L-4"/);
+  await page.getByLabel("Include mild arrears elsewhere").check();
+  assert.match(await download(page), /^"L-4",.*,"true"\r?$/m);
 
   const before = await logs();
   assert.match(before[1], /List of loans at risk/);
   await follow(page.locator("button[name=language]"));
-  assert.match(await text(page), /3 笔在贷贷款中有 2 笔存在风险/);
+  assert.match(await text(page), /4 笔在贷贷款中有 2 笔存在风险/);
   await checkAllWidths(page);
   for (const path of ["/reports", "/reports/exposure", "/"]) await page.goto(path);
   assert.match(await page.locator("#exposure").innerText(), /^2\s+风险贷款\s+统计于/);

@@ -49,6 +49,11 @@ exposure_written_off_note =
         [one] loan
        *[other] loans
     }.
+exposure_mild_note =
+    { $count ->
+        [one] One running loan is listed separately: its borrower is
+       *[other] { $number } running loans are listed separately: their borrowers are
+    } overdue elsewhere, but too mildly for a measure.
 exposure_to_list = Go to the list of loans
 
 exposure_chart = Balance at risk, by measure
@@ -76,7 +81,7 @@ exposure_written_off_listed = In trouble elsewhere
 exposure_about = About this list
 exposure_note_meaning = A loan is at risk if its borrower has a measure, and another lender has flagged one of their identity documents. Loans that pay on time here come first, because only sharing reveals them.
 exposure_note_measure = The chart, the totals and the filter use the most severe measure: the one applied here, the one decided by the policy, or an announced one. Balances are those of our latest reports.
-exposure_note_unseen = The list cannot see loan stacking, which appears only at an application or drawdown check, or arrears that are too mild for a measure.
+exposure_note_unseen = The list cannot see loan stacking, which appears only at an application or drawdown check. It leaves out loans that lost a “not mine” dispute, or whose borrowers have withdrawn consent.
 exposure_note_logged = Each listed borrower counts as a look-up, and is recorded if the node keeps a look-up log.
 
 exposure_cut =
@@ -87,6 +92,7 @@ exposure_cut =
 exposure_on_time = Paying on time here
 exposure_overdue = Overdue here too
 exposure_written_off = Written off
+exposure_mild = Mild arrears elsewhere, no measure
 exposure_loan = Loan
 exposure_apply = Measure here
 exposure_elsewhere = Flagged elsewhere
@@ -121,10 +127,11 @@ ui_purpose_exposure = List of loans at risk
 ui_exposure_lead = Which of our borrowers are in trouble elsewhere, and what they owe us.
 ui_exposure_min_measure = Mildest measure
 ui_exposure_since = Only news since
-ui_exposure_hint = News is a more severe measure, or a newly reported loan. The request is recorded in the audit log, and each listed borrower counts as a look-up.
+ui_exposure_hint = News is a more severe measure, new mild arrears, or a newly reported loan. The request is recorded in the audit log, and each listed borrower counts as a look-up.
 ui_exposure_show = Show loans at risk
 ui_exposure_settings = Filters
 ui_exposure_download = Download all rows
+ui_exposure_include_mild = Include mild arrears elsewhere
 ui_exposure_download_hint = The file has the same filters, the latest data and unmasked loan numbers. It is recorded like the list.
 ui_exposure_upload = Import a list of loans
 ui_exposure_counted =

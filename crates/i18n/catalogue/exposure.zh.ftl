@@ -42,6 +42,10 @@ exposure_written_off_note =
     名单中另有 { $count ->
        *[other] { $number }
     } 笔已核销贷款。
+exposure_mild_note =
+    另有 { $count ->
+       *[other] { $number }
+    } 笔在贷贷款单独列出：借款人在其他机构轻微逾期，尚不足以触发措施。
 exposure_to_list = 跳到贷款名单
 
 exposure_chart = 各项措施涉及的余额
@@ -68,7 +72,7 @@ exposure_written_off_listed = 在其他机构有风险
 exposure_about = 名单说明
 exposure_note_meaning = 借款人有措施，且其身份证件被其他机构标记的，其贷款列为风险贷款。在本机构正常还款的排在最前，因为这些风险只有通过共享才能发现。
 exposure_note_measure = 图表、汇总和筛选均按本机构执行、策略决定和已预告的措施中最重的一项计算。余额以本机构最近一次报送为准。
-exposure_note_unseen = 本名单看不到多头借贷（只在申请核查或提款核查时显示），也看不到尚不足以触发措施的轻微逾期。
+exposure_note_unseen = 本名单看不到多头借贷（只在申请核查或提款核查时显示）。因“非本人”异议而停止标记的贷款，以及借款人已撤回授权的贷款，不列入名单。
 exposure_note_logged = 列出的每位借款人都算作一次查询；节点开启查询日志的，会记入日志。
 
 exposure_cut =
@@ -79,6 +83,7 @@ exposure_cut =
 exposure_on_time = 在本机构正常还款
 exposure_overdue = 在本机构也已逾期
 exposure_written_off = 已核销
+exposure_mild = 在其他机构轻微逾期，尚无措施
 exposure_loan = 借据
 exposure_apply = 本机构执行
 exposure_elsewhere = 其他机构的标记
@@ -110,10 +115,11 @@ ui_purpose_exposure = 查看风险贷款名单
 ui_exposure_lead = 哪些借款人在其他机构出现了风险，他们还欠本机构多少。
 ui_exposure_min_measure = 最轻措施
 ui_exposure_since = 只看此日以来的新情况
-ui_exposure_hint = 新情况指措施加重，或贷款首次报送。本次操作会记入审计日志，列出的每位借款人都算作一次查询。
+ui_exposure_hint = 新情况指措施加重、新出现轻微逾期，或贷款首次报送。本次操作会记入审计日志，列出的每位借款人都算作一次查询。
 ui_exposure_show = 查看风险贷款
 ui_exposure_settings = 筛选条件
 ui_exposure_download = 下载完整名单
+ui_exposure_include_mild = 包含在其他机构轻微逾期的贷款
 ui_exposure_download_hint = 文件按相同的筛选条件取最新数据，借据号不脱敏。下载同样会记入日志。
 ui_exposure_upload = 导入贷款台账
 ui_exposure_counted =

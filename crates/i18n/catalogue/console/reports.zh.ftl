@@ -181,6 +181,7 @@ export_column =
         [ARREARS_OBSERVED_AT] 其他机构逾期的发生时间
         [ARREARS_REPAID] 其他机构逾期已还清
         [DISPUTED] 有异议尚未答复
+        [MILD] 仅在其他机构轻微逾期
         [TIME_ZONE] 时区
        *[other] { $column }
     }

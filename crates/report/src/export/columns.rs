@@ -240,12 +240,13 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
         arrears(it, |it| Value::Bool(it.repaid))
     }),
     ("disputed", |it| Value::Bool(it.disputed)),
+    ("mild", |it| Value::Bool(it.mild)),
 ];
 
 /// The number of columns in an audit export without a filter.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
 /// In CSV, the columns from one of these on follow `time_zone`, so that its position stays fixed.
-pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 2] = ["request", "dispute_state"];
+pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 3] = ["request", "dispute_state", "mild"];
 
 /// The node fills `customers` only for a request with a filter.
 pub(super) const AUDIT: &[Column<AuditRow>] = &[

@@ -49,6 +49,7 @@ enum Group {
     OnTime,
     Overdue,
     WrittenOff,
+    Mild,
 }
 
 #[derive(Template)]
@@ -94,7 +95,9 @@ impl FirstLoans {
 
 impl Group {
     fn of(loan: &v1::ExposedLoan) -> Self {
-        if loan.status() == v1::LoanStatus::WrittenOff {
+        if loan.mild {
+            Self::Mild
+        } else if loan.status() == v1::LoanStatus::WrittenOff {
             Self::WrittenOff
         } else if loan.on_time {
             Self::OnTime
@@ -108,6 +111,7 @@ impl Group {
             Self::OnTime => msg!(exposure_on_time),
             Self::Overdue => msg!(exposure_overdue),
             Self::WrittenOff => msg!(exposure_written_off),
+            Self::Mild => msg!(exposure_mild),
         }
     }
 }
@@ -120,9 +124,10 @@ impl List<'_> {
     /// Says what the list leaves out, if anything.
     fn cut(&self) -> Option<Message> {
         let report = self.report;
-        let all = report.listed.loans + report.written_off.loans;
+        let totals = [report.listed, report.written_off, report.mild];
+        let all: u64 = totals.iter().map(|it| it.loans).sum();
         let shown = report.loans.len() as u64;
-        let unknown = report.listed.without_balance + report.written_off.without_balance;
+        let unknown: u64 = totals.iter().map(|it| it.without_balance).sum();
         let unknown_shown = report
             .loans
             .iter()

@@ -44,8 +44,11 @@ pub struct ExposureReport {
     pub written_off_book: Total,
     /// The listed written-off loans.
     pub written_off: Total,
-    /// The first 1,000 listed loans: those that pay on time, the overdue ones, and the written-off
-    /// ones, each by balance.
+    /// The running loans whose borrowers' arrears elsewhere are too mild for a measure. They are in no
+    /// total of listed loans.
+    pub mild: Total,
+    /// The first 1,000 loans: those that pay on time, the overdue ones, the written-off ones and the
+    /// mild ones, each by balance.
     #[serde(serialize_with = "serialize_exposed")]
     pub loans: Vec<v1::ExposedLoan>,
 }
@@ -84,7 +87,8 @@ pub(crate) async fn open(
 }
 
 impl ExposureReport {
-    /// Asks the node, which audits the request and logs a look-up of each listed borrower.
+    /// Asks the node, which audits the request and logs a look-up of each listed borrower. The report
+    /// always asks for mild arrears too.
     ///
     /// # Errors
     /// When the node cannot be reached or refuses, or its response breaks off.
@@ -92,6 +96,10 @@ impl ExposureReport {
         client: &Client,
         request: &v1::ExportExposureRequest,
     ) -> Result<Self, Error> {
+        let request = &v1::ExportExposureRequest {
+            include_mild: true,
+            ..request.clone()
+        };
         let mut parts = open(client, request).await?;
         let mut first = FirstLoans::default();
         let mut totals = None;
@@ -130,6 +138,7 @@ impl ExposureReport {
             outdated: Total::read(totals.outdated),
             written_off_book: Total::read(totals.written_off_book),
             written_off: Total::read(totals.written_off),
+            mild: Total::read(totals.mild),
             loans: first.into_sorted(),
         }
     }

@@ -141,6 +141,9 @@ impl Summary<'_> {
                 number = grouped(count)
             ));
         }
+        if let count @ 1.. = self.report.mild.loans {
+            notes.push(msg!(exposure_mild_note, count, number = grouped(count)));
+        }
         notes
     }
 
@@ -168,6 +171,12 @@ impl Summary<'_> {
         rows.push(row(msg!(exposure_all), &report.listed));
         rows.push(row(msg!(exposure_on_time), &report.on_time));
         rows.extend(without_balance(&report.listed));
+
+        if report.mild.loans > 0 {
+            rows.push(heading(msg!(exposure_mild)));
+            rows.push(row(msg!(exposure_all), &report.mild));
+            rows.extend(without_balance(&report.mild));
+        }
 
         rows.push(heading(msg!(exposure_book)));
         rows.push(row(msg!(exposure_all), &report.book));

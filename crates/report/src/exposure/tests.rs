@@ -56,6 +56,10 @@ fn loans_that_pay_on_time_come_first_and_then_large_ones() {
         loan("", LoanStatus::Current, ""),
         loan("late", LoanStatus::Overdue, "5000"),
         loan("lost", LoanStatus::WrittenOff, "9000"),
+        v1::ExposedLoan {
+            mild: true,
+            ..loan("mild", LoanStatus::Current, "9999")
+        },
     ];
     let reversed = expected.iter().rev().cloned().collect();
     assert_eq!(report(reversed, "").loans, expected);

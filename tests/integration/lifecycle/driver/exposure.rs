@@ -17,12 +17,17 @@ impl Driver<'_> {
         let mut client = ReportsClient::new(self.channel(lender));
         let request = v1::ExportExposureRequest {
             purpose: "portfolio review".to_owned(),
+            include_mild: true,
             ..Default::default()
         };
         let parts = all(client.export_exposure(request).await?).await?;
         let rows: Vec<_> = parts.into_iter().flat_map(|it| it.exposed_loans).collect();
 
         for row in &rows {
+            let what = format!("whether {} is mild in the exposure of {lender:?}", row.loan);
+            let is_mild = row.worst_measure() == Measure::None;
+            self.compare(Check::Report, what, &row.mild, &is_mild);
+
             let request = v1::GetCaseRequest {
                 borrower: row.borrower.clone(),
                 ..case_request()
@@ -47,13 +52,15 @@ impl Driver<'_> {
                 || [Status::Settled, Status::InError].contains(&report.status);
             let has_current_tags = !report.by_phone && report.as_of > self.model.rotated_at;
             let has_measure = *self.model.decided(report.borrower).start() > Measure::None;
+            // Without a measure, the other lenders' flags are arrears: a victim's marker gives REVIEW.
+            let may_be_listed = has_measure || report.status != Status::WrittenOff;
 
             let row = rows.iter().find(|it| it.loan == loan.number());
             let expected = if self.model.split.contains(&report.borrower) {
                 continue;
-            } else if has_ended || others == 0 {
+            } else if has_ended || others == 0 || account.is_denied_by(report.borrower) {
                 None
-            } else if has_current_tags && has_measure {
+            } else if has_current_tags && may_be_listed {
                 Some(others)
             } else {
                 continue;

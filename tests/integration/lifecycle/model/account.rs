@@ -118,7 +118,12 @@ impl Account {
         stored.is_some() && stored == self.suppressed && self.flag.is_none()
     }
 
-    /// Whether a lost dispute has done so, and still blocks the loan.
+    /// Whether the loan has lost this person's dispute that it is not theirs.
+    pub(crate) fn is_denied_by(&self, person: Person) -> bool {
+        self.lost_at[person as usize].is_some() && self.repaid_flag_at.is_none()
+    }
+
+    /// Whether a lost dispute has kept the stored report from being flagged, and still blocks the loan.
     pub(crate) fn is_blocked_in_arrears(&self) -> bool {
         self.stored().is_some_and(|it| {
             self.suppresses_arrears_of(it.borrower) && self.lost_at[it.borrower as usize].is_some()

@@ -11,7 +11,7 @@ use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
-use crate::queries::exposure::{ExposureFilter, ExposureReader};
+use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader};
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
 
@@ -28,6 +28,7 @@ pub(super) struct BookCounts {
     open: u64,
     /// Those of them that `ExportExposure` would list.
     pub at_risk: u64,
+    borrowers: AssessedBorrowers,
     /// By the hour in which their reports fell due: how many are missing, and when the last fell due.
     unreported: BTreeMap<i64, (u64, Time)>,
 }
@@ -42,6 +43,7 @@ impl BookCounts {
             unshared: 0,
             open: 0,
             at_risk: 0,
+            borrowers: AssessedBorrowers::default(),
             unreported: BTreeMap::new(),
         }
     }
@@ -67,8 +69,9 @@ impl BookCounts {
         self.open += 1;
 
         let exposure = ExposureReader::new(&self.context, ExposureFilter::default());
-        if exposure.is_in_book(&loan) && exposure.assess(&loan, loan.borrower())?.is_some() {
-            self.at_risk += 1;
+        if exposure.is_in_book(&loan) {
+            let found = exposure.assess(&loan, loan.borrower(), &mut self.borrowers)?;
+            self.at_risk += u64::from(found.is_some());
         }
 
         if let Some(interval) = self.report_interval

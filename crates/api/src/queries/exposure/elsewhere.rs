@@ -71,6 +71,12 @@ impl Elsewhere {
         self.tags.is_empty()
     }
 
+    /// The severity of the worst arrears that are not repaid.
+    pub(super) fn unpaid_arrears(&self) -> Option<Severity> {
+        let unpaid = self.worst_arrears.filter(|it| it.is_unpaid);
+        unpaid.map(|it| it.severity)
+    }
+
     /// A row with only the fields about other lenders.
     pub(super) fn describe(&self, policy: &Policy) -> v1::ExposedLoan {
         let reasons = self.reasons.iter().map(|it| v1::Reason::from(*it).into());

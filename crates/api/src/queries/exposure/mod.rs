@@ -1,32 +1,37 @@
 //! Decides whether one of this member's loans is at risk: its borrower has a measure, and another
-//! member's flag on an identity document. `elsewhere.rs` reads those flags.
+//! member's flag on an identity document. Without a measure, unpaid arrears there make it *mild*.
+//! `borrower.rs` assesses the borrower, and `elsewhere.rs` reads those flags.
 //!
 //! Nothing here logs. A caller that discloses a loan must write its subjects to the look-up log.
 
+mod borrower;
+mod cache;
 mod elsewhere;
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{LoanRow, ScopeRow};
-use interlock_engine::local::{IdentifierTags, Mode, Profile, TagRows};
-use interlock_engine::replica::subject_evidence;
+use interlock_engine::ledger::rows::LoanRow;
+use interlock_engine::local::IdentifierTags;
 use interlock_node::config::Amount;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::charter::Charters;
-use interlock_rules::timeline::EvaluationContext;
+use interlock_types::loans::LoanStatus;
 use interlock_wire::{timestamp, v1};
 
-use self::elsewhere::Elsewhere;
+use self::borrower::BorrowerAtRisk;
+use self::cache::BorrowerCache;
 use crate::ReadContext;
-use crate::borrower::{Borrower, PersonEvidence, TagDecision, Timing, name_borrower};
-use crate::responses::{OwnView, measure_number};
+use crate::borrower::Borrower;
+use crate::responses::OwnView;
 
 /// Selects among the loans at risk.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct ExposureFilter {
     pub min_measure: Option<Measure>,
     pub news_since: Option<Time>,
+    pub include_mild: bool,
 }
 
 /// A loan at risk.
@@ -37,6 +42,9 @@ pub(crate) struct LoanAtRisk {
     pub subjects: Vec<SubjectTag>,
 }
 
+/// The borrowers that one scan has assessed, with one filter.
+pub(crate) type AssessedBorrowers = BorrowerCache<Option<BorrowerAtRisk>>;
+
 /// Reads loans as of one time. It is cheap to make, so a long scan keeps none.
 pub(crate) struct ExposureReader<'a> {
     context: &'a ReadContext,
@@ -44,26 +52,6 @@ pub(crate) struct ExposureReader<'a> {
     view: Arc<OwnView>,
     filter: ExposureFilter,
     now: Time,
-}
-
-/// A person's measures at one instant.
-#[derive(Clone, Copy)]
-struct Measures {
-    applied: Measure,
-    decided: Measure,
-    announced: Measure,
-}
-
-impl Measures {
-    fn worst(self) -> Measure {
-        self.applied.max(self.decided).max(self.announced)
-    }
-
-    fn has_risen_from(self, earlier: Self) -> bool {
-        self.applied > earlier.applied
-            || self.decided > earlier.decided
-            || self.announced > earlier.announced
-    }
 }
 
 impl<'a> ExposureReader<'a> {
@@ -97,51 +85,56 @@ impl<'a> ExposureReader<'a> {
         &self,
         loan: &LoanRow,
         identifiers: Vec<IdentifierTags>,
+        assessed: &mut AssessedBorrowers,
     ) -> Result<Option<LoanAtRisk>, LedgerError> {
-        let context = self.context;
-        let has_document = identifiers.iter().any(IdentifierTags::is_document);
+        if !identifiers.iter().any(IdentifierTags::is_document) {
+            return Ok(None);
+        }
         let borrower = Borrower {
             identifiers,
             ..Borrower::default()
         };
-        if !has_document || borrower.tags().all(|tag| context.store.lacks_tag(tag)) {
+        let tags: Vec<_> = borrower.tags().collect();
+        if let Some(at_risk) = assessed.get(&tags) {
+            return self.assess_loan(loan, &tags, at_risk.as_ref());
+        }
+        if !self.may_be_at_risk(&borrower)? {
             return Ok(None);
         }
 
-        let profile = context.profile(&borrower)?;
-        let person = context.decide(&borrower, &profile, Timing::InForce, self.now);
-        let applied = person.tags.iter().map(TagDecision::applied).max();
-        let measures = self.measures(
-            &profile.tags.iter(),
-            applied.unwrap_or(Measure::None),
-            self.now,
-        );
-        let worst_measure = measures.worst();
-        if worst_measure == Measure::None || Some(worst_measure) < self.filter.min_measure {
+        let started = Instant::now();
+        let at_risk = self.assess_borrower(&borrower)?;
+        let cost = started.elapsed();
+
+        let found = self.assess_loan(loan, &tags, at_risk.as_ref());
+        assessed.insert(&tags, at_risk, cost);
+        found
+    }
+
+    /// Completes the assessment of the borrower with these tags for one loan.
+    fn assess_loan(
+        &self,
+        loan: &LoanRow,
+        tags: &[SubjectTag],
+        borrower: Option<&BorrowerAtRisk>,
+    ) -> Result<Option<LoanAtRisk>, LedgerError> {
+        let Some(borrower) = borrower else {
             return Ok(None);
-        }
-
-        let evidence = self.document_evidence(&profile)?;
-        let elsewhere = self.elsewhere(&evidence, self.now);
-        if elsewhere.is_empty() || !self.is_news(loan, &profile, evidence, measures) {
-            return Ok(None);
-        }
-
-        let revealing = person.tags.iter().filter(|it| {
-            it.rows.identifier == 0
-                || it.applied() > Measure::None
-                || self.scope(it.rows).announced(self.now) > Measure::None
-                || elsewhere.tags.contains(&it.rows.tag)
-                || elsewhere.disputed.contains(&it.rows.tag)
-        });
-        let subjects = revealing.map(|it| profile.identifiers[it.rows.identifier].current);
-
+        };
         let state = &loan.latest;
+        // Mild arrears are an early warning, for which a write-off is too late.
+        if borrower.row.mild && state.status() == LoanStatus::WrittenOff {
+            return Ok(None);
+        }
+
+        let since = self.filter.news_since;
+        let is_new_loan = since.is_some_and(|it| loan.latest_start() >= it.micros());
+        let is_news = is_new_loan || borrower.is_news;
+        if !is_news || !self.may_monitor(loan, tags, borrower)? {
+            return Ok(None);
+        }
+
         let amount = |units: Option<u64>| units.map(|it| Amount(it).to_string());
-        let (_, decision) = person.overall(&PersonEvidence::new());
-        let is_applied = measures.applied > Measure::None;
-        let since = is_applied.then(|| person.since(&context.settings));
-        let pending = Some(measures.announced).filter(|it| *it > measures.decided);
         let row = v1::ExposedLoan {
             loan: loan.number.clone().unwrap_or_default(),
             status: state.status,
@@ -150,87 +143,32 @@ impl<'a> ExposureReader<'a> {
             balance: amount(state.balance).unwrap_or_default(),
             as_of: Time::from_micros(state.as_of).map(timestamp),
             on_time: state.is_caught_up(),
-            borrower: name_borrower(&borrower.identifiers, &profile),
-            apply: decision.apply,
-            applied_because: decision.applied_because,
-            apply_since: since.flatten().map(timestamp),
-            apply_until: decision.apply_until,
-            decided: measure_number(measures.decided),
-            announced: measure_number(pending.unwrap_or(Measure::None)),
-            worst_measure: measure_number(worst_measure),
-            ..elsewhere.describe(self.view.policies.at(self.now))
+            ..borrower.row.clone()
         };
         Ok(Some(LoanAtRisk {
             row,
-            worst_measure,
-            subjects: subjects.collect(),
+            worst_measure: borrower.worst_measure,
+            subjects: borrower.subjects.clone(),
         }))
     }
 
-    /// Whether the loan passes the filter for news. Where the rows do not reach back far enough,
-    /// the earlier measure reads as NONE, so the loan passes.
-    fn is_news(
+    /// Whether the loan entitles this member to watch its borrower. It does not while it is denied,
+    /// or after consent was withdrawn.
+    fn may_monitor(
         &self,
         loan: &LoanRow,
-        profile: &Profile,
-        mut evidence: PersonEvidence,
-        measures: Measures,
-    ) -> bool {
-        let Some(then) = self.filter.news_since else {
-            return true;
-        };
-        let settings = &self.context.settings;
-        let applied = profile.applied_at(settings, &self.view.policies, then, self.now);
-
-        // A customer's other identifiers may have been registered since.
-        let reported = profile
-            .tags
-            .iter()
-            .filter(|it| it.identifier < profile.given);
-        evidence.retain(|tag, _| reported.clone().any(|it| it.tag == *tag));
-
-        loan.latest_start() >= then.micros()
-            || measures.has_risen_from(self.measures(&reported, applied, then))
-            || self.elsewhere(&evidence, then).is_empty()
-    }
-
-    fn measures<'b>(
-        &self,
-        tags: &(impl Iterator<Item = &'b TagRows> + Clone),
-        applied: Measure,
-        at: Time,
-    ) -> Measures {
-        let most_severe = |measure: fn(&ScopeRow, Time) -> Measure| {
-            let scopes = tags.clone().map(|rows| self.scope(rows));
-            scopes.fold(Measure::None, |most, scope| most.max(measure(scope, at)))
-        };
-        Measures {
-            applied,
-            decided: most_severe(ScopeRow::in_force),
-            announced: most_severe(ScopeRow::announced),
+        tags: &[SubjectTag],
+        borrower: &BorrowerAtRisk,
+    ) -> Result<bool, LedgerError> {
+        let number = loan.number.as_deref().unwrap_or_default();
+        if borrower.may_have_disputed(number, loan) {
+            let standing = self.context.loan_standing(number, loan)?;
+            if standing.block.is_some_and(|it| it.is_denial) {
+                return Ok(false);
+            }
         }
-    }
 
-    /// This member's decision on a tag, with the flags that it only simulates.
-    fn scope<'b>(&self, rows: &'b TagRows) -> &'b ScopeRow {
-        match (self.view.mode, &rows.stored_local().simulated) {
-            (Mode::Simulated, Some(scope)) => scope,
-            _ => rows.scope(),
-        }
-    }
-
-    fn document_evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerError> {
-        let documents = profile.identifiers.iter().filter(|it| it.is_document());
-        let read = |tag: &SubjectTag| {
-            let known = subject_evidence(&self.context.store, &self.charters, *tag)?;
-            Ok((*tag, known))
-        };
-        documents.flat_map(|it| &it.all).map(read).collect()
-    }
-
-    fn elsewhere(&self, evidence: &PersonEvidence, at: Time) -> Elsewhere {
-        let me = self.context.me;
-        let setting = EvaluationContext::member(me, &self.view.policies, &self.charters);
-        Elsewhere::read(&setting, me, evidence, at)
+        let reader = self.context.evidence_reader(&self.charters);
+        Ok(!reader.is_consent_withdrawn(number, tags)?)
     }
 }

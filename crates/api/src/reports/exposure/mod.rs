@@ -13,9 +13,9 @@ use interlock_types::loans::LoanStatus;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use self::totals::{DistinctTags, Totals};
+use self::totals::{DistinctTags, Total, Totals};
 use super::scan::{ROWS_PER_STEP, Scanner};
-use crate::queries::exposure::{ExposureFilter, ExposureReader, LoanAtRisk};
+use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader, LoanAtRisk};
 use crate::requests;
 use crate::{ArrearsMonitor, ReadContext, SubjectScan, decode_row, read_for_stream};
 
@@ -36,6 +36,7 @@ pub(super) struct ExposureExport {
 /// The state of a scan between its steps.
 struct BookScan {
     loans: SubjectScan,
+    borrowers: AssessedBorrowers,
     totals: Totals,
 }
 
@@ -51,9 +52,11 @@ pub(super) fn read_filter(
         violations.add("news_since", "expected a time that is not in the future");
     }
     let (min_measure, news_since) = violations.finish(min_measure.zip(since))?;
+    let min_measure = Some(min_measure).filter(|it| *it > Measure::None);
     Ok(ExposureFilter {
-        min_measure: Some(min_measure).filter(|it| *it > Measure::None),
+        min_measure,
         news_since,
+        include_mild: request.include_mild && min_measure.is_none(),
     })
 }
 
@@ -65,8 +68,13 @@ impl ExposureExport {
             .min_measure
             .map(|it| format!(" of {it} or more"));
         let since = self.filter.news_since.map(|it| format!(" since {it}"));
+        let mild = if self.filter.include_mild {
+            " with mild arrears"
+        } else {
+            ""
+        };
         format!(
-            "exposure{}{}",
+            "exposure{mild}{}{}",
             least.unwrap_or_default(),
             since.unwrap_or_default()
         )
@@ -78,7 +86,11 @@ impl ExposureExport {
         let mut logged = DistinctTags::default();
         let mut scan = BookScan {
             loans: SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP),
-            totals: Totals::default(),
+            borrowers: AssessedBorrowers::default(),
+            totals: Totals {
+                mild: self.filter.include_mild.then(Total::default),
+                ..Totals::default()
+            },
         };
 
         loop {
@@ -177,7 +189,7 @@ impl BookScan {
 
         if loan.latest.status() == LoanStatus::WrittenOff {
             totals.written_off_book.add(borrower, balance);
-            let found = reader.assess(&loan, identifiers)?;
+            let found = reader.assess(&loan, identifiers, &mut self.borrowers)?;
             if found.is_some() {
                 totals.written_off.add(borrower, balance);
             }
@@ -191,8 +203,12 @@ impl BookScan {
             totals.outdated.add(borrower, balance);
         }
 
-        let found = reader.assess(&loan, identifiers)?;
-        if let Some(found) = &found {
+        let Some(found) = reader.assess(&loan, identifiers, &mut self.borrowers)? else {
+            return Ok(None);
+        };
+        if found.row.mild {
+            totals.mild.get_or_insert_default().add(borrower, balance);
+        } else {
             totals.listed.add(borrower, balance);
             let of_measure = totals.measures.entry(found.worst_measure).or_default();
             of_measure.add(borrower, balance);
@@ -200,6 +216,6 @@ impl BookScan {
                 totals.on_time.add(borrower, balance);
             }
         }
-        Ok(found)
+        Ok(Some(found))
     }
 }

@@ -22,6 +22,8 @@ pub(super) struct Totals {
     pub written_off: Total,
     pub without_document: Total,
     pub outdated: Total,
+    /// `None` unless the request includes them.
+    pub mild: Option<Total>,
 }
 
 /// One set of loans.
@@ -57,6 +59,7 @@ impl Totals {
             written_off: Some(self.written_off.finish()),
             without_document: Some(self.without_document.finish()),
             outdated: Some(self.outdated.finish()),
+            mild: self.mild.as_ref().map(Total::finish),
         }
     }
 }

@@ -79,6 +79,9 @@ Example:
     Exposure {
         #[command(flatten)]
         selection: ExposureArgs,
+        /// Add the loans whose borrowers' arrears elsewhere are too mild for a measure. The column `mild` marks them.
+        #[arg(long, conflicts_with = "min_measure")]
+        include_mild: bool,
         #[command(flatten)]
         common: ExportArgs,
     },
@@ -112,7 +115,7 @@ pub(crate) struct ExposureArgs {
     /// Only loans whose applied, decided or announced measure is at least this severe.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     min_measure: Option<Measure>,
-    /// Only news since this time: a more severe measure, or a newly reported loan.
+    /// Only news since this time: a more severe measure, new mild arrears, or a newly reported loan.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
     since: Option<TypedTime>,
     /// The purpose, such as "monitoring". Required, unless the node has opted out.
@@ -179,9 +182,14 @@ impl ExportCommand {
                 let (from, to) = period.bounds(&common.node).await?;
                 Request::Checks(v1::ExportChecksRequest { from, to, by, why })
             }
-            Self::Exposure { selection, .. } => {
-                Request::Exposure(selection.request(by, why, &common.node).await?)
-            }
+            Self::Exposure {
+                selection,
+                include_mild,
+                ..
+            } => Request::Exposure(v1::ExportExposureRequest {
+                include_mild: *include_mild,
+                ..selection.request(by, why, &common.node).await?
+            }),
             Self::Audit {
                 period,
                 all_columns,
@@ -227,6 +235,7 @@ impl ExposureArgs {
             min_measure: self.min_measure.map_or_default(wire),
             news_since: since.map(timestamp),
             purpose: self.purpose.clone().unwrap_or_default(),
+            include_mild: false,
             by,
             why,
         })

@@ -49,7 +49,8 @@ Example:
     },
     /// Report this member's loans at risk: totals by measure, and the first 1,000 loans.
     ///
-    /// Each listed borrower is a look-up. `interlock export exposure` writes all loans.
+    /// Borrowers whose arrears elsewhere are too mild for a measure are a separate group. Each listed
+    /// borrower is a look-up. `interlock export exposure` writes all loans.
     #[command(after_help = "\
 Example:
   interlock report exposure --purpose monitoring --out at-risk.html")]

@@ -47,6 +47,8 @@ pub(super) struct ExposureForm {
     since: String,
     why: String,
     format: String,
+    /// The checkbox of the download.
+    include_mild: Option<String>,
 }
 
 /// The session's latest report, with the form that asked for it.
@@ -149,6 +151,7 @@ impl ExposureForm {
             min_measure: wire(min_measure),
             news_since: since.map(timestamp),
             purpose: msg!(ui_purpose_exposure).text(staff.locale.language),
+            include_mild: self.include_mild.is_some(),
             by: String::new(),
             why: reason(&self.why)?,
         })

@@ -1,5 +1,10 @@
 //! The loans at risk, at lenders that only report loans and have registered no customer.
 
+#[cfg(target_os = "linux")]
+mod cost;
+mod left_out;
+mod mild;
+
 use std::collections::BTreeMap;
 
 use interlock_client::view::ErrorReason;
@@ -47,6 +52,16 @@ pub(crate) async fn export(
             return (rows, part.exposure.expect("the totals"));
         }
     }
+}
+
+async fn logged(client: &Client) -> Vec<v1::LoggedLookup> {
+    let request = v1::ExportLookupsRequest::default();
+    let mut parts = client.stream(&request).await.expect("there is a log");
+    let mut lookups = Vec::new();
+    while let Some(part) = parts.next().await.expect("it is readable") {
+        lookups.extend(part.lookups);
+    }
+    lookups
 }
 
 /// The loans, the borrowers, the balance, and the loans without one.
@@ -119,6 +134,20 @@ impl Lenders {
     async fn numbers(&self, request: ExportExposureRequest) -> Vec<String> {
         let (rows, _) = export(&owner(&self.0.nodes[ACME]), request).await;
         rows.into_keys().collect()
+    }
+
+    /// The count that Today shows.
+    async fn count(&self) -> u64 {
+        let acme = owner(&self.0.nodes[ACME]);
+        let answer = acme.call(&v1::GetProtectionRequest {}).await;
+        let count = answer.expect("it is answered").exposure;
+        count.expect("the loans were counted").loans
+    }
+
+    /// The same after a background scan.
+    async fn recount(&self) -> u64 {
+        fresh_conditions(&self.0.nodes[ACME]).await;
+        self.count().await
     }
 
     async fn news(&self, since: Time) -> Vec<String> {
@@ -432,16 +461,7 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
         owner(acme).with_token(&token).expect("the token is valid")
     };
     let reviewer = with_roles("wang", "review");
-    let clerk = with_roles("li", "lookup,flag,audit");
-    let logged = async || {
-        let request = v1::ExportLookupsRequest::default();
-        let mut parts = reviewer.stream(&request).await.expect("there is a log");
-        let mut lookups = Vec::new();
-        while let Some(part) = parts.next().await.expect("it is readable") {
-            lookups.extend(part.lookups);
-        }
-        lookups
-    };
+    let clerk = with_roles("li", "lookup,dispute,audit");
     let count = async |client: &Client| {
         let answer = client.call(&v1::GetProtectionRequest {}).await;
         answer.expect("it is answered").exposure.map(|it| it.loans)
@@ -460,13 +480,13 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
     };
     let refused = reviewer.call(&blank).await;
     assert!(format!("{refused:?}").contains("purpose"), "{refused:?}");
-    let earlier = logged().await;
+    let earlier = logged(&reviewer).await;
     assert!(earlier.iter().all(|it| it.caller != "wang"), "{earlier:?}");
 
     assert_eq!(export(&reviewer, request()).await.0.len(), 3);
     let entry = audit_log(acme).await.pop().expect("an entry");
     assert_eq!((&*entry.act, &*entry.detail), ("EXPORT", "exposure"));
-    let lookups = logged().await.split_off(earlier.len());
+    let lookups = logged(&reviewer).await.split_off(earlier.len());
     let mut measures: Vec<_> = lookups.iter().map(v1::LoggedLookup::apply).collect();
     measures.sort();
     assert_eq!(
@@ -483,6 +503,32 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
             .iter()
             .all(|it| it.caller == "wang" && it.purpose == "monitoring")
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backend_needs_both_lookup_and_flag_and_is_logged() {
+    let it = Lenders::start(|_| {}).await;
+    it.report(ACME, [it.current("L-1", 1)]).await;
+    it.report(BOLT, [it.overdue("B-1", 1, 65)]).await;
+    it.0.settle().await;
+
+    let acme = &it.0.nodes[ACME];
+    let backend = |name, roles| {
+        let token = create(acme, name, &["--role", roles]);
+        owner(acme).with_token(&token).expect("the token is valid")
+    };
+    let both = backend("loans", "lookup,flag");
+    assert_eq!(export(&both, request()).await.0.len(), 1);
+    let lookup = logged(&owner(acme)).await.pop().expect("a look-up");
+    assert_eq!((&*lookup.caller, &*lookup.purpose), ("loans", "monitoring"));
+
+    let refused = both.call(&ExportExposureRequest::default()).await;
+    assert!(format!("{refused:?}").contains("purpose"), "{refused:?}");
+    for role in ["lookup", "flag"] {
+        let refused = backend(role, role).call(&request()).await;
+        let needed = "it needs the role review, or the roles lookup and flag";
+        assert!(format!("{refused:?}").contains(needed), "{refused:?}");
+    }
 }
 
 #[tokio::test]

@@ -75,9 +75,9 @@ def test_a_node_that_lost_its_customers_opens_nobody(client: Client, decisions: 
         until(lambda: len(accounts.told()) == 2, "both are told")
         decisions.measures.clear()
         decisions.forget_journal()
-        until(lambda: "does not know 2 customers" in str(follower.problem), "it says what is wrong")
+        until(lambda: follower.unknown_customers == {"K-1", "K-2"}, "it says what is wrong")
         decisions.decide("K-1", Measure.LOCK)
-        until(lambda: "does not know 1 customers" in str(follower.problem), "it waits for the other")
+        until(lambda: follower.unknown_customers == {"K-2"}, "it waits for the other")
         decisions.decide("K-2", Measure.NONE)
         until(lambda: len(accounts.told()) == 3, "it goes on")
     decisions.measures.clear()
@@ -85,6 +85,48 @@ def test_a_node_that_lost_its_customers_opens_nobody(client: Client, decisions: 
     with Follower(client, connect, accounts.handle, forget_unknown=True):
         until(lambda: not accounts.mirror(), "he is forgotten")
     assert accounts.told()[2:] == [("K-2", "LOCK", "NONE"), ("K-1", "LOCK", "NONE")]
+
+
+def test_only_an_unknown_customer_waits(client: Client, decisions: Decisions, connect: Connect) -> None:
+    accounts = Accounts(connect)
+    decisions.measures |= {"lost": Measure.LOCK, "repaid": Measure.LOCK}
+    with Follower(client, connect, accounts.handle) as follower, closing(connect()) as connection:
+        until(accounts.mirror, "the locks are stored")
+        decisions.measures = {"repaid": Measure.NONE, "new": Measure.LOCK}
+        replaced_at = datetime.now(UTC)
+        decisions.forget_journal()
+        until(lambda: accounts.mirror().keys() == {"lost", "new"}, "the rest of the snapshot is applied")
+        decisions.decide("later", Measure.LOCK)
+        decisions.decide("new", Measure.NONE)
+        until(lambda: accounts.mirror().keys() == {"lost", "later"}, "later events are applied")
+        answer = Mirror().lookup(connection, "lost")
+        assert (answer.status.unknown_customers, follower.state) == (1, State.FOLLOWING)
+        assert answer.as_of
+        assert answer.as_of > replaced_at
+    with Follower(client, connect, accounts.handle) as follower:
+        until(lambda: follower.unknown_customers == {"lost"}, "the next follower waits too")
+        # Registering a customer who has no measure causes no event.
+        decisions.measures["lost"] = Measure.NONE
+        until(lambda: accounts.mirror().keys() == {"later"}, "the customer's lock is lifted")
+        assert not follower.unknown_customers
+    accounts.check()
+    assert len(accounts.told()) == 7
+
+
+@pytest.mark.parametrize("database", ["sqlite"])
+def test_one_follower_works_while_a_customer_is_unknown(client: Client, decisions: Decisions, connect: Connect) -> None:
+    accounts = Accounts(connect)
+    decisions.decide("lost", Measure.LOCK)
+    with Follower(client, connect, accounts.handle) as first:
+        until(accounts.mirror, "the lock is stored")
+        decisions.measures.clear()
+        decisions.forget_journal()
+        until(lambda: first.unknown_customers, "the first waits")
+        with Follower(client, connect, accounts.handle) as second:
+            until(lambda: second.state is State.FOLLOWING, "the second follows too")
+            decisions.decide("new", Measure.LOCK)
+            until(lambda: State.STANDBY in {first.state, second.state}, "one of them stands by")
+    assert accounts.told() == [("lost", "NONE", "LOCK"), ("new", "NONE", "LOCK")]
 
 
 def test_whatever_breaks_the_mirror_becomes_right(

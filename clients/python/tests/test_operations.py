@@ -162,20 +162,24 @@ def test_a_follower_reports_a_restore_and_eases_nothing(nodes: Consortium, conne
         assert follower.unknown_customers == {"K-1"}
         assert follower.loss
         assert "CUSTOMERS" in follower.loss.kinds
+        client.add_customers([Customer("K-2", [device("later")])])
+        lock_by_hand(nodes, "K-2")
+        until(lambda: "K-2" in accounts.mirror(), "another customer's lock does not wait")
         client.add_customers(customers)
-        until(lambda: follower.problem is None, "the follower continues")
+        until(lambda: Mirror().status(connection).unknown_customers == 0, "the customer is back")
         answer = Mirror().lookup(connection, "K-1")
         assert (answer.apply, answer.status.lost_commits, answer.is_degraded) == (Measure.LOCK, True, True)
         for member in OTHERS:
             nodes.clients[member].raise_cure(LOCKED, CureKind.REPAID, accept=ANY_OUTCOME)
         until(lambda: nodes.applied(OWN, [LOCKED]) == [Measure.NONE], "the node has lost the override")
-        client.add_customers([Customer("K-2", [device("later")])])
-        lock_by_hand(nodes, "K-2")
-        until(lambda: "K-2" in accounts.mirror(), "a later lock does not wait")
+        client.add_customers([Customer("K-3", [device("last")])])
+        lock_by_hand(nodes, "K-3")
+        until(lambda: "K-3" in accounts.mirror(), "a later lock does not wait")
         assert accounts.mirror()["K-1"] is Measure.LOCK
         lock_by_hand(nodes, "K-1")
         client.remove_customers(["K-2"])
         nodes.command(OWN, "store", "acknowledge", "--why", "customers added again")
         until(lambda: "K-2" not in accounts.mirror(), "the removal is applied")
         until(lambda: not Mirror().lookup(connection, "K-1").is_degraded, "the alarm has ended")
-    assert accounts.told() == [("K-1", "NONE", "LOCK"), ("K-2", "NONE", "LOCK"), ("K-2", "LOCK", "NONE")]
+    locks = [(reference, "NONE", "LOCK") for reference in ("K-1", "K-2", "K-3")]
+    assert accounts.told() == [*locks, ("K-2", "LOCK", "NONE")]

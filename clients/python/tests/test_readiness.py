@@ -115,7 +115,7 @@ def test_the_mirror_carries_the_verdict(client: Client, decisions: Decisions, co
 
 @one_database
 @pytest.mark.parametrize("reason", [DegradedReason.BEHIND, DegradedReason.ISOLATED])
-def test_a_degraded_snapshot_lifts_nothing(
+def test_a_degraded_snapshot_only_restricts(
     client: Client, decisions: Decisions, connect: Connect, reason: DegradedReason
 ) -> None:
     accounts = Accounts(connect)
@@ -123,12 +123,15 @@ def test_a_degraded_snapshot_lifts_nothing(
     with Follower(client, connect, accounts.handle) as follower:
         until(accounts.mirror, "the lock is stored")
         decisions.announce(readiness={"reasons": [int(reason)]})
-        decisions.measures["K-1"] = Measure.NONE
+        decisions.measures |= {"K-1": Measure.NONE, "K-2": Measure.LOCK}
         decisions.forget_journal()
-        until(lambda: "NODE_DEGRADED" in str(follower.problem), "the follower waits")
-        assert (accounts.mirror(), stored(connect).readiness) == ({"K-1": Measure.LOCK}, Readiness((reason,)))
+        until(lambda: "K-2" in accounts.mirror(), "the snapshot's lock is applied")
+        decisions.decide("K-3", Measure.LOCK)
+        until(lambda: "K-3" in accounts.mirror(), "a later lock does not wait")
+        assert accounts.mirror()["K-1"] is Measure.LOCK
+        assert stored(connect).readiness == follower.readiness == Readiness((reason,))
         decisions.announce(readiness={"ready": True})
-        until(lambda: not accounts.mirror(), "a ready node is believed")
+        until(lambda: accounts.mirror().keys() == {"K-2", "K-3"}, "a ready node is believed")
 
 
 @one_database

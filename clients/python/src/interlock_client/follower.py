@@ -12,12 +12,10 @@ from enum import Enum
 from types import TracebackType
 from typing import Any, Self
 
-import grpc
-
 from .changes import Change, Snapshot, event_changes
 from .client import Client
 from .database import Tables
-from .errors import InterlockError, Refused, Unavailable
+from .errors import InterlockError
 from .follower_status import FollowerStatus
 from .follower_store import FollowerStore, Overtaken
 from .mirror import MirrorRow
@@ -36,8 +34,11 @@ _LOST_PLACE = frozenset({"BAD_CURSOR", "CURSOR_OF_OTHER_STORE", "CURSOR_IN_FUTUR
 _APPLIED = 20
 # A message for which the follower had to wait so many seconds has just come: none waits before it.
 _WAITED = 0.05
-_SNAPSHOT_REFUSED = frozenset({"UNKNOWN_CUSTOMERS", "NODE_DEGRADED"})
+# Precedes the stored cursor while part of a snapshot is withheld, so that any follower begins with a new snapshot. The
+# cursor still moves, because that decides which of several followers is active. The Java client has the same prefix.
+_PARTIAL = "partial:"
 # In seconds.
+_POLL_INTERVAL = 5.0
 _MAX_IDLE_TIMEOUT = 3600.0
 _DEFERRED_HANDLER = "expected a synchronous handler: a coroutine or generator would never run"
 
@@ -65,8 +66,8 @@ class Follower:
 
     While the node is degraded, changes that would ease a measure wait until it is ready again.
 
-    If the node's data were replaced, it may not know customers to whom a measure applies here. The follower then waits
-    until they are added again, since they would all be opened. `forget_unknown` takes them for removed.
+    If the node's data were replaced, it may not know customers to whom a measure applies here. They keep their measures
+    until they are added again, while all other changes are applied. `forget_unknown` treats them as removed.
 
     Monitor `state`, `problem`, `readiness` (the node's verdict; None if unknown), `loss` (the node's alarm for lost
     commits) and `unknown_customers` (the references to add again). Only the active follower has the last two.
@@ -100,6 +101,9 @@ class Follower:
         self._liveness = Liveness()
         self._must_compare = False
         self._outdated = 0
+        self._polled_at = 0.0
+        # Customers whose removal was withheld. A snapshot cannot tell them from those that the node has lost.
+        self._removed: set[str] = set()
         self._idle_timeout = 0.0
         self._committed_place: str | None = None
         self._backoff = Backoff()
@@ -175,10 +179,12 @@ class Follower:
     def _follow(self, store: FollowerStore, connection: Any) -> None:
         place = self._prepare(store)
         started = datetime.now(UTC)
-        snapshot = Snapshot(started) if place is None or self._must_compare else None
+        needs_snapshot = place is None or place.startswith(_PARTIAL) or self._must_compare
+        snapshot = Snapshot(started) if needs_snapshot else None
         is_first = True
-        # The stored cursor stays before the first withheld change, so the next stream repeats it, in any follower.
+        # Whether a new stream has a change to apply, as soon as the node is ready.
         has_withheld = False
+        is_partial = False
         for message, arrived in self._messages("" if snapshot is not None or place is None else place):
             kind = message.WhichOneof("kind")
             if kind == "state":
@@ -187,13 +193,14 @@ class Follower:
                 continue
             if kind == "caught_up":
                 self._read_heartbeat(message.caught_up)
+            has_withheld |= snapshot is None and self._find_unknown(message)
             if has_withheld and self._may_ease():
                 return
             mirror = None
             changes: Iterable[Change] = ()
             is_greeting = kind == "caught_up" and is_first and snapshot is None
             if snapshot is not None:
-                mirror, changes = self._compare(store, place, snapshot)
+                mirror, changes = self._compare(store, snapshot)
                 as_of = started
             elif kind == "event":
                 changes = event_changes(message.event)
@@ -207,7 +214,9 @@ class Follower:
                     store.check_unchanged(mirror)
                 for change in changes:
                     has_withheld |= not self._apply(store, connection, change, mirror)
-                step.next_place = place if has_withheld and place is not None else message.cursor
+                if snapshot is not None:
+                    is_partial = has_withheld or bool(self.unknown_customers)
+                step.next_place = _next_place(place, message.cursor, has_withheld=has_withheld, is_partial=is_partial)
             place, snapshot, is_first = step.next_place, None, False
             self._must_compare, self._committed_place = False, place
             if not is_greeting or self.problem is None:
@@ -240,27 +249,44 @@ class Follower:
         """The rule for events and snapshots alike: nothing from a degraded node may ease a measure."""
         return change.after < before.measure and not self._may_ease()
 
-    def _compare(
-        self, store: FollowerStore, place: str | None, snapshot: Snapshot
-    ) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
-        """The mirror, and what the node's whole state says. Raises if that would lift measures by mistake."""
+    def _compare(self, store: FollowerStore, snapshot: Snapshot) -> tuple[dict[str, MirrorRow], Iterable[Change]]:
+        """The mirror, and what the node's whole state says about everybody but the unknown customers."""
         mirror = store.rows()
-        missing = snapshot.missing(mirror)
-        unknown = frozenset(missing).difference(known.reference for known in self._client.list_customers(missing))
-        self.unknown_customers = frozenset() if self._forget_unknown else unknown
-        if self.unknown_customers:
-            store.report(place, self._status())
-            message = (
-                f"the node does not know {len(unknown)} customers to whom a measure applies here, "
-                f"such as {min(unknown)!r}: add them again, or start the follower with forget_unknown"
+        missing = frozenset(snapshot.missing(mirror))
+        # A customer who was added after the snapshot began is known by now, and yet the snapshot lacks their measure.
+        unknown = self._unknown_among(missing) | (missing & self.unknown_customers)
+        lost = frozenset() if self._forget_unknown else unknown - self._removed
+        if lost - self.unknown_customers:
+            LOG.error(
+                "follower %s: the node does not know %d customers, such as %r, who keep their measures: "
+                "add them again, or start the follower with forget_unknown",
+                self._name,
+                len(lost),
+                min(lost),
             )
-            raise Refused(message, reason="UNKNOWN_CUSTOMERS")
-        changes = list(snapshot.compared_with(mirror.values(), unknown))
-        if any(self._must_withhold(mirror[it.reference], it) for it in changes if it.reference in mirror):
-            store.report(place, self._status())
-            message = f"the node is {self.readiness}: its snapshot would ease measures, so waiting until it is ready"
-            raise Unavailable(message, code=grpc.StatusCode.UNAVAILABLE, reason="NODE_DEGRADED")
-        return mirror, changes
+        self.unknown_customers = lost
+        changes = snapshot.compared_with(mirror.values(), unknown)
+        return mirror, [change for change in changes if change.reference not in lost]
+
+    def _find_unknown(self, message: platform_pb2.WatchDecisionsResponse) -> bool:
+        """Stops waiting for the customers who have been added again, and returns whether there were any."""
+        waiting = self.unknown_customers
+        if not waiting:
+            return False
+
+        # Only a customer who was added again can have been removed.
+        removed = [customer.reference for customer in message.event.customers if customer.removed]
+        unknown = waiting.difference(removed) if removed else waiting
+        # Adding a customer who has no measure causes no event, and a busy stream may have no heartbeats.
+        if message.HasField("caught_up") or time.monotonic() - self._polled_at > _POLL_INTERVAL:
+            unknown = self._unknown_among(unknown)
+        self.unknown_customers = unknown
+        return len(unknown) < len(waiting)
+
+    def _unknown_among(self, references: frozenset[str]) -> frozenset[str]:
+        known = [customer.reference for customer in self._client.list_customers(references)]
+        self._polled_at = time.monotonic()
+        return references.difference(known)
 
     def _handle(self, connection: Any, change: Change) -> None:
         """Calls the handler. The database cannot tell a slow one from a frozen one, so its retry gets more time."""
@@ -283,7 +309,11 @@ class Follower:
         """Tells the handler what is new, and writes it to the mirror. Returns False if the change must wait."""
         none = MirrorRow(said.reference, "", Measure.NONE, None)
         before = store.row(said.reference) if mirror is None else mirror.get(said.reference, none)
+        if not said.is_removed:
+            self._removed.discard(said.reference)
         if self._must_withhold(before, said):
+            if said.is_removed:
+                self._removed.add(said.reference)
             return False
         if said.after == before.measure and (said.group == before.group or said.after == Measure.NONE):
             return True
@@ -341,9 +371,15 @@ class Follower:
             self._must_compare = True
             self.state, self.problem = State.RETRYING, error
             return
-        if not (isinstance(error, InterlockError) and error.reason in _SNAPSHOT_REFUSED):
-            self.readiness = None
+        self.readiness = None
         trace = None if isinstance(error, InterlockError) else error
         LOG.warning("follower %s: trying again in %.2f s: %s", self._name, wait, error, exc_info=trace)
         self.state, self.problem = State.RETRYING, error
         self._stopping.wait(wait)
+
+
+def _next_place(place: str | None, cursor: str, *, has_withheld: bool, is_partial: bool) -> str:
+    """The cursor to store. It stays before the first withheld event, so that any follower's next stream repeats it."""
+    if is_partial:
+        return _PARTIAL + cursor
+    return place if has_withheld and place is not None else cursor

@@ -10,17 +10,29 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Finds out what has changed for a customer, by the mirror, and tells the caller's handler. */
 final class Changes {
+  /**
+   * Precedes the stored cursor while part of a snapshot is withheld, so that any follower begins
+   * with a new snapshot. The cursor still moves, because that decides which of several followers is
+   * active. The Python client has the same prefix.
+   */
+  private static final String PARTIAL = "partial:";
+
   private final FollowerStore store;
   private final ChangeHandler handler;
   private final Customers customers;
   private final HealthMonitor monitor;
 
-  /** Whether a change from the current stream was withheld. */
+  /** Customers whose removal was withheld. A snapshot cannot tell them from lost ones. */
+  private final Set<String> removed = new HashSet<>();
+
+  /** Whether a new stream has a change to apply, as soon as the node is ready. */
   private boolean hasWithheld;
+
+  /** Whether part of the current stream's snapshot was withheld. */
+  private boolean isPartial;
 
   Changes(FollowerStore store, ChangeHandler handler, Customers customers, HealthMonitor monitor) {
     this.store = store;
@@ -31,13 +43,27 @@ final class Changes {
 
   void onConnect() {
     hasWithheld = false;
+    isPartial = false;
+  }
+
+  /** Whether a stream cannot resume from this stored cursor. */
+  static boolean needsSnapshot(String place) {
+    return place == null || place.startsWith(PARTIAL);
+  }
+
+  /** A customer who was unknown has been added again: only a snapshot shows that they have NONE. */
+  void onCustomerFound() {
+    hasWithheld = true;
   }
 
   /**
-   * The cursor to store after a message. It stays before the first withheld change, so the next
-   * stream repeats that change, in any follower.
+   * The cursor to store after a message. It stays before the first withheld event, so the next
+   * stream repeats that event, in any follower.
    */
   String nextPlace(String from, String to) {
+    if (isPartial) {
+      return PARTIAL + to;
+    }
     return hasWithheld ? from : to;
   }
 
@@ -58,15 +84,13 @@ final class Changes {
 
     private final Map<String, MirrorRow> rows = new HashMap<>();
 
-    /** Which references the caller considers current. The node cannot tell lost from removed. */
-    Predicate<String> isCustomer = reference -> true;
+    /**
+     * The references that the caller considers current; null without a supplier. The node cannot
+     * tell lost from removed.
+     */
+    Set<String> supplied;
 
     boolean forgetsUnknown;
-
-    private Measure measure(String reference) {
-      MirrorRow row = rows.get(reference);
-      return row == null ? Measure.NONE : row.measure();
-    }
 
     void add(SubjectDecision decision) {
       Instant since =
@@ -85,7 +109,7 @@ final class Changes {
 
   /**
    * Compares the node's state with the mirror, in one transaction. Whoever is in the mirror and not
-   * in the state has no measure any more.
+   * in the state has no measure any more, unless the node may have lost them or their flags.
    */
   void replace(String from, Snapshot snapshot, String to) throws Exception {
     Map<String, MirrorRow> mirror = store.rows();
@@ -94,18 +118,19 @@ final class Changes {
         .filter(row -> row.measure() != Measure.NONE)
         .forEach(row -> gone.remove(row.reference()));
     Set<String> unknown = monitor.unknownAmong(gone);
-    Set<String> lost = new TreeSet<>(unknown);
-    lost.removeIf(reference -> snapshot.forgetsUnknown || !snapshot.isCustomer.test(reference));
-    monitor.setUnknown(lost);
-    try {
-      checkComplete(snapshot, mirror, unknown);
-    } catch (RefusedException incomplete) {
-      store.report(from);
-      throw incomplete;
+    Set<String> lost = lost(snapshot, unknown);
+    // A customer who was added after the snapshot began is known by now, and yet is not in it.
+    for (String reference : monitor.health().unknownCustomers()) {
+      if (gone.contains(reference) && !unknown.contains(reference)) {
+        lost.add(reference);
+      }
     }
+    monitor.setUnknown(lost);
+    gone.removeAll(lost);
+
     store.advance(
         from,
-        () -> to,
+        () -> nextPlace(from, to),
         snapshot.begun,
         connection -> {
           store.checkUnchanged(connection, mirror);
@@ -129,32 +154,22 @@ final class Changes {
                   new Cause(row.since(), AppliedBecause.UNSPECIFIED, null, false, true));
             }
           }
+          isPartial = hasWithheld || !lost.isEmpty();
         });
   }
 
-  /** Refuses a snapshot that would lift measures only because the node lacks data. */
-  private void checkComplete(
-      Snapshot snapshot, Map<String, MirrorRow> mirror, Set<String> unknown) {
-    NodeHealth health = monitor.health();
-    if (!unknown.isEmpty() && !snapshot.forgetsUnknown && customers.isEmpty()) {
-      throw new RefusedException(
-          "NO_CUSTOMERS",
-          "the node knows no customers, and "
-              + unknown.size()
-              + " have a measure here, which stays: tell the node its customers with addCustomers");
+  /** The unknown customers who keep their measures. The others count as removed. */
+  private Set<String> lost(Snapshot snapshot, Set<String> unknown) {
+    if (snapshot.forgetsUnknown || unknown.isEmpty()) {
+      return new TreeSet<>();
     }
-    if (!health.unknownCustomers().isEmpty()) {
-      throw new RefusedException(
-          "UNKNOWN_CUSTOMERS",
-          "the node does not know "
-              + health.unknownCustomers().size()
-              + " customers who have a measure here: add them again, or use forgetUnknown");
+    Set<String> lost = new TreeSet<>(unknown);
+    lost.removeAll(removed);
+    // A supplier that has given the node no customer at all is more likely broken than right.
+    if (snapshot.supplied != null && !customers.isEmpty()) {
+      lost.retainAll(snapshot.supplied);
     }
-    if (mirror.values().stream()
-        .anyMatch(it -> mustWithhold(it, snapshot.measure(it.reference())))) {
-      throw new RefusedException(
-          "NODE_DEGRADED", "no measure is lifted while the node is " + health.readiness());
-    }
+    return lost;
   }
 
   /** Applies an event to all customers whom it concerns, in one transaction. */
@@ -171,12 +186,7 @@ final class Changes {
           for (CustomerDecision customer : event.getCustomersList()) {
             Cause cause = new Cause(at, because, ended, customer.getRemoved(), false);
             MirrorRow before = store.row(connection, customer.getReference());
-            MirrorRow after = row(customer, at);
-            if (mustWithhold(before, after.measure())) {
-              hasWithheld = true;
-            } else {
-              tell(connection, before, after, cause);
-            }
+            tell(connection, before, row(customer, at), cause);
           }
         });
   }
@@ -191,6 +201,16 @@ final class Changes {
 
   private void tell(Connection connection, MirrorRow before, MirrorRow after, Cause cause)
       throws Exception {
+    if (!cause.isRemoved()) {
+      removed.remove(after.reference());
+    }
+    if (mustWithhold(before, after.measure())) {
+      if (cause.isRemoved()) {
+        removed.add(after.reference());
+      }
+      hasWithheld = true;
+      return;
+    }
     if (before.measure() == after.measure()) {
       if (after.measure() != Measure.NONE && !before.group().equals(after.group())) {
         store.write(connection, before, after.since(before.since()));

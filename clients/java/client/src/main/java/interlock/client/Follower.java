@@ -144,27 +144,34 @@ public final class Follower implements AutoCloseable {
       monitor.onLostPlace();
       store.report(stored);
     }
-    String cursor = hasLostPlace ? null : stored;
+    String cursor = hasLostPlace || Changes.needsSnapshot(stored) ? null : stored;
     String place = stored;
     Changes.Snapshot snapshot = cursor == null ? beginSnapshot() : null;
     boolean isCaughtUp = false;
     boolean shouldMove = false;
+    boolean shouldResupply = false;
     try (DecisionWatch opened = new DecisionWatch(node, cursor)) {
       watch = opened;
       changes.onConnect();
-      while (!isClosing() && !shouldMove && !changes.shouldReplay()) {
+      while (!isClosing() && !shouldMove && !shouldResupply && !changes.shouldReplay()) {
         DecisionWatch.Arrival arrival = opened.next(snapshot == null ? silence : SILENCE_IN_STATE);
         WatchDecisionsResponse message = arrival.message;
         shouldMove = opened.shouldMove(message);
-        String next = changes.nextPlace(place, message.getCursor());
         if (message.hasCaughtUp()) {
           monitor.onHeartbeat(message.getCaughtUp());
         }
+        if (snapshot == null) {
+          // Each snapshot asks the supplier again, which may have corrected or dropped a customer.
+          shouldResupply = customers != null && monitor.isPollDue(message);
+          if (monitor.findUnknown(message)) {
+            changes.onCustomerFound();
+          }
+        }
+        String next = message.getCursor();
         if (message.hasState() && snapshot != null) {
           snapshot.add(message.getState());
           continue;
         } else if (message.hasEvent()) {
-          monitor.onEvent();
           changes.apply(place, message.getEvent(), arrival.at, next);
           count();
         } else if (message.hasCaughtUp() && snapshot != null) {
@@ -174,7 +181,8 @@ public final class Follower implements AutoCloseable {
         } else if (message.hasCaughtUp()) {
           // The first one after a cursor comes before what was missed, as does an early warning.
           boolean hasAll = isCaughtUp && !message.getCaughtUp().getEarly();
-          store.advance(place, () -> next, hasAll ? arrival.at : Instant.EPOCH, connection -> {});
+          String to = changes.nextPlace(place, next);
+          store.advance(place, () -> to, hasAll ? arrival.at : Instant.EPOCH, connection -> {});
           if (hasOwnFailure && !isCaughtUp) {
             isCaughtUp = true;
             continue;
@@ -191,14 +199,17 @@ public final class Follower implements AutoCloseable {
   }
 
   private Changes.Snapshot beginSnapshot() {
-    Set<String> supplied = new HashSet<>();
+    Set<String> supplied = null;
     if (customers != null) {
       Collection<Customer> all = customers.get();
       client.addCustomers(all);
-      all.forEach(customer -> supplied.add(customer.message().getReference()));
+      supplied = new HashSet<>();
+      for (Customer customer : all) {
+        supplied.add(customer.message().getReference());
+      }
     }
     Changes.Snapshot snapshot = new Changes.Snapshot();
-    snapshot.isCustomer = reference -> customers == null || supplied.contains(reference);
+    snapshot.supplied = supplied;
     snapshot.forgetsUnknown = forgetsUnknown;
     return snapshot;
   }
@@ -328,8 +339,8 @@ public final class Follower implements AutoCloseable {
 
     /**
      * Treats customers whom a restored or rebuilt node does not know as removed, which lifts their
-     * measures. By default the follower waits for them. Use this for one run, after adding all
-     * current customers.
+     * measures. By default they keep their measures. Use this for one run, after adding all current
+     * customers.
      */
     public Builder forgetUnknown() {
       this.forgetsUnknown = true;

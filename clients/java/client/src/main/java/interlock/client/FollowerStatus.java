@@ -62,7 +62,7 @@ public final class FollowerStatus {
 
   /**
    * The references of customers who had a measure and were missing after the node's data was
-   * replaced. The follower waits until you add them again.
+   * replaced. They keep their measures until you add them again.
    */
   public Set<String> unknownCustomers() {
     return Collections.unmodifiableSet(health.unknownCustomers());

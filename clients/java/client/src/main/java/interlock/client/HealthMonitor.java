@@ -1,6 +1,8 @@
 package interlock.client;
 
+import interlock.v1.DecisionOuterClass.CustomerDecision;
 import interlock.v1.PlatformOuterClass.StateEnd;
+import interlock.v1.PlatformOuterClass.WatchDecisionsResponse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +21,7 @@ final class HealthMonitor {
 
   private final Customers customers;
   private volatile NodeHealth health = NodeHealth.UNKNOWN;
-  private long refreshedNanos = System.nanoTime();
+  private long polledNanos = System.nanoTime();
 
   HealthMonitor(Customers customers) {
     this.customers = customers;
@@ -30,19 +32,39 @@ final class HealthMonitor {
   }
 
   void onHeartbeat(StateEnd heartbeat) {
-    refreshedNanos = System.nanoTime();
-    Set<String> unknown = unknownAmong(health.unknownCustomers());
     Readiness readiness = Readiness.of(heartbeat.getReadiness());
     Loss loss = heartbeat.hasLoss() ? new Loss(heartbeat.getLoss()) : null;
-    set(new NodeHealth(readiness, loss, unknown, heartbeat.getOutdatedCustomers()));
+    long outdated = heartbeat.getOutdatedCustomers();
+    set(new NodeHealth(readiness, loss, health.unknownCustomers(), outdated));
   }
 
-  /** A busy stream may have no heartbeats. */
-  void onEvent() {
-    if (System.nanoTime() - refreshedNanos > POLL_INTERVAL.toNanos()) {
-      refreshedNanos = System.nanoTime();
-      setUnknown(unknownAmong(health.unknownCustomers()));
+  /**
+   * Whether to ask the node about the unknown customers. Adding one who has no measure causes no
+   * event, and a busy stream may have no heartbeats.
+   */
+  boolean isPollDue(WatchDecisionsResponse message) {
+    if (health.unknownCustomers().isEmpty()) {
+      return false;
     }
+    return message.hasCaughtUp() || System.nanoTime() - polledNanos > POLL_INTERVAL.toNanos();
+  }
+
+  /** Stops waiting for the customers who have been added again. Returns whether there were any. */
+  boolean findUnknown(WatchDecisionsResponse message) {
+    Set<String> waiting = health.unknownCustomers();
+    Set<String> unknown = isPollDue(message) ? unknownAmong(waiting) : waiting;
+    for (CustomerDecision customer : message.getEvent().getCustomersList()) {
+      // Only a customer who was added again can have been removed.
+      if (customer.getRemoved() && unknown.contains(customer.getReference())) {
+        unknown = new TreeSet<>(unknown);
+        unknown.remove(customer.getReference());
+      }
+    }
+    if (unknown.size() == waiting.size()) {
+      return false;
+    }
+    setUnknown(unknown);
+    return true;
   }
 
   /** Reports these customers until the node knows them again. */
@@ -66,6 +88,7 @@ final class HealthMonitor {
   Set<String> unknownAmong(Set<String> references) {
     Set<String> unknown = new TreeSet<>(references);
     customers.list(references).forEach(customer -> unknown.remove(customer.reference()));
+    polledNanos = System.nanoTime();
     return unknown;
   }
 
@@ -83,7 +106,8 @@ final class HealthMonitor {
     }
     if (next.unknownCustomers().size() > health.unknownCustomers().size()) {
       LOG.error(
-          "the node no longer knows {} customers who had a measure: add them again",
+          "the node no longer knows {} customers, who keep their measures:"
+              + " add them again, or use forgetUnknown",
           next.unknownCustomers().size());
     }
     if (next.outdatedCustomers() != 0 && next.outdatedCustomers() != health.outdatedCustomers()) {

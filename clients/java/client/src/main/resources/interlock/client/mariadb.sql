@@ -5,7 +5,7 @@
 -- if node_cursor is still the one that it wrote or read last. So two followers of one name cannot both apply a change.
 CREATE TABLE IF NOT EXISTS interlock_follower (
     name        VARCHAR(64) NOT NULL PRIMARY KEY,
-    node_cursor TEXT,                   -- where the node's stream goes on; NULL: begin with the whole state
+    node_cursor TEXT,                   -- where the node's stream goes on; NULL or partial:...: begin with a snapshot
     as_of       BIGINT      NOT NULL    -- the mirror was up to date then; 0: never
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin;
 

@@ -15,6 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -250,8 +251,11 @@ class FailoverTest {
       node.setHeartbeat(
           heartbeat(
               DecisionOuterClass.DegradedReason.valueOf("DEGRADED_REASON_" + reason).getNumber()));
-      node.replaceData(Map.of("A-1", Measure.NONE, "A-2", Measure.LOCK));
-      Eventually.holds("it waits", () -> follower.status().toString().contains("NODE_DEGRADED"));
+      node.replaceData(Map.of("A-1", Measure.NONE, "A-2", Measure.LOCK, "A-3", Measure.LOCK));
+      Eventually.holds(
+          "the snapshot's lock is applied", () -> mirror.measures().containsKey("A-3"));
+      node.decide("A-4", Measure.LOCK);
+      Eventually.holds("a later lock does not wait", () -> mirror.measures().containsKey("A-4"));
       assertEquals(Measure.LOCK, mirror.lookup("A-1").apply());
       node.setHeartbeat(heartbeat());
       awaitMirror();
@@ -352,10 +356,68 @@ class FailoverTest {
   }
 
   private void assertWaitsFor(Follower follower, String... references) throws Exception {
-    Eventually.holds("it waits", () -> follower.status().toString().contains("UNKNOWN_CUSTOMERS"));
+    Eventually.holds("it follows", () -> follower.status().state() == State.FOLLOWING);
     assertEquals(Set.of(references), follower.status().unknownCustomers());
-    assertEquals(Map.of("A-1", Measure.LOCK, "A-2", Measure.LOCK), mirror.measures());
-    assertTrue(mirror.lookup("A-2").isDegraded());
+    for (String reference : references) {
+      assertEquals(Measure.LOCK, mirror.lookup(reference).apply());
+      assertTrue(mirror.lookup(reference).isDegraded());
+    }
+  }
+
+  @Test
+  void onlyAnUnknownCustomerWaits() throws Exception {
+    use(Database.POSTGRES);
+    node.decide("lost", Measure.LOCK);
+    node.decide("repaid", Measure.LOCK);
+    try (Follower follower = follow(IGNORE, 15)) {
+      Instant replacedAt = Instant.now();
+      node.replaceData(Map.of("repaid", Measure.NONE, "new", Measure.LOCK));
+      awaitLocks("lost", "new");
+      node.decide("later", Measure.LOCK);
+      node.decide("new", Measure.NONE);
+      awaitLocks("lost", "later");
+      assertEquals(1, mirror.status().unknownCustomers());
+      assertTrue(mirror.asOf().isAfter(replacedAt));
+    }
+    try (Follower follower = follow(IGNORE, 15)) {
+      assertWaitsFor(follower, "lost");
+      // Registering a customer who has no measure causes no event.
+      client.addCustomers(List.of(Customer.of("lost", List.of())));
+      node.sendCaughtUp();
+      awaitLocks("later");
+      assertFalse(mirror.status().isDegraded());
+    }
+  }
+
+  @Test
+  void oneFollowerWorksWhileACustomerIsUnknown() throws Exception {
+    loseCustomers();
+    try (Follower first = follow(IGNORE, 15);
+        Follower second = follow(IGNORE, 15)) {
+      node.decide("new", Measure.LOCK);
+      Eventually.holds(
+          "one of them stands by",
+          () ->
+              first.status().state() == State.STANDBY || second.status().state() == State.STANDBY);
+      awaitLocks("A-1", "A-2", "new");
+    }
+  }
+
+  @Test
+  void removingAnUnknownCustomerEndsTheWait() throws Exception {
+    loseCustomers();
+    try (Follower follower = follow(IGNORE, 15)) {
+      client.addCustomers(List.of(Customer.of("A-1", List.of())));
+      node.remove("A-1");
+      awaitLocks("A-2");
+      assertEquals(Set.of("A-2"), follower.status().unknownCustomers());
+    }
+  }
+
+  private void awaitLocks(String... references) throws Exception {
+    Eventually.holds(
+        "the mirror has " + List.of(references),
+        () -> mirror.measures().keySet().equals(Set.of(references)));
   }
 
   @Test
@@ -371,6 +433,7 @@ class FailoverTest {
       try (Follower forgetting = builder.forgetUnknown().start()) {
         awaitMirror();
       }
+      node.sendCaughtUp();
       Eventually.holds("it stops waiting", () -> !waiting.status().isDegraded());
       assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
       Eventually.holds("the mirror recovers", () -> !mirror.status().isDegraded());
@@ -386,10 +449,11 @@ class FailoverTest {
             .customers(() -> List.of(Customer.of("A-1", List.of())))
             .start()) {
       assertWaitsFor(follower, "A-1");
+      assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
       node.refused = List.of();
-      Eventually.holds(
-          "A-2 is dropped", () -> mirror.measures().equals(Map.of("A-1", Measure.LOCK)));
-      assertFalse(mirror.status().isDegraded());
+      node.sendCaughtUp();
+      Eventually.holds("A-1 is registered again", () -> !mirror.status().isDegraded());
+      assertEquals(Map.of("A-1", Measure.LOCK), mirror.measures());
     }
   }
 }

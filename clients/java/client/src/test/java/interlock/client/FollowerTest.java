@@ -97,15 +97,6 @@ class FollowerTest {
         .start();
   }
 
-  private static boolean fails(Follower follower, String reason) {
-    return follower
-        .status()
-        .problem()
-        .filter(problem -> problem instanceof InterlockException)
-        .filter(problem -> ((InterlockException) problem).reason().equals(reason))
-        .isPresent();
-  }
-
   private Mirror mirror() {
     return Mirror.of(source, "loans").tables(tables);
   }
@@ -267,10 +258,16 @@ class FollowerTest {
   void opensNobodyWhenTheNodeHasLostItsCustomers(Database database) throws Exception {
     use(database);
     node.decide("A-1", Measure.LOCK);
-    try (Follower follower = follow((connection, change) -> {})) {
+    // Not even an empty supplier has everybody forgotten.
+    try (Follower follower =
+        Follower.builder(client, source, (connection, change) -> {})
+            .name("loans")
+            .tables(tables)
+            .customers(List::of)
+            .start()) {
       awaitMirror();
       node.replaceData(Map.of());
-      Eventually.holds("it fails", () -> fails(follower, "NO_CUSTOMERS"));
+      Eventually.holds("it waits", () -> mirror().status().unknownCustomers() == 1);
       assertEquals(Map.of("A-1", Measure.LOCK), mirror().measures());
       node.replaceData(Map.of("A-1", Measure.FREEZE));
       awaitMirror();

@@ -178,6 +178,8 @@ class MaintenanceTest {
       Eventually.holds("the customer is missed", () -> mirror.status().unknownCustomers() == 1);
       assertTrue(follower.status().loss().orElseThrow().kinds().contains("CUSTOMERS"));
       assertEquals(Measure.LOCK, mirror.lookup("C-2").apply());
+      two.addCustomers(List.of(Customer.of("C-4", List.of(LOCKED))));
+      Eventually.holds("another lock does not wait", () -> mirror.measures().containsKey("C-4"));
       two.addCustomers(lost);
       Eventually.holds("the customer is back", () -> mirror.status().unknownCustomers() == 0);
       assertTrue(mirror.status().hasLostCommits());

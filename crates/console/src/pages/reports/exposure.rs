@@ -102,6 +102,7 @@ pub(super) async fn download(
     State(memory): State<Memory>,
     Form(form): Form<ExposureForm>,
 ) -> Page {
+    staff.require(&[Role::Review])?;
     let request = ("loans-at-risk", Request::Exposure(form.request(&staff)?));
     Ok(super::download(&staff, &memory, &form.format, request).await?)
 }

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 import grpc
 from google.protobuf.message import Message
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
-from interlock_client.v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2, review_pb2
+from interlock_client.v1 import activity_pb2, customers_pb2, exposure_pb2, loans_pb2, platform_pb2, review_pb2
 
 from interlock_client import Measure
 
@@ -18,6 +18,7 @@ CUSTOMERS = "/interlock.v1.Customers/"
 ACTIVITIES = "/interlock.v1.Activities/"
 REVIEW = "/interlock.v1.Review/"
 LOANS = "/interlock.v1.Loans/"
+REPORTS = "/interlock.v1.Reports/"
 
 REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "Lookup": platform_pb2.LookupRequest,
@@ -35,6 +36,7 @@ REQUESTS: dict[str, type[Message]] = {
     PLATFORM + "GetNotice": platform_pb2.GetNoticeRequest,
     REVIEW + "ListDisputes": review_pb2.ListDisputesRequest,
     LOANS + "ReportLoans": loans_pb2.ReportLoansRequest,
+    REPORTS + "ExportExposure": exposure_pb2.ExportExposureRequest,
 }
 
 
@@ -46,10 +48,14 @@ class Status(NamedTuple):
     trailing_metadata: tuple[tuple[str, bytes], ...]
 
 
-def refusal(code: grpc.StatusCode, reason: str, message: str, retry_after: float | None = None) -> Status:
+def refusal(
+    code: grpc.StatusCode, reason: str, message: str, retry_after: float | None = None, field: str = ""
+) -> Status:
     """A status as a node sends it."""
     status = status_pb2.Status(code=code.value[0], message=message)
     status.details.add().Pack(error_details_pb2.ErrorInfo(reason=reason, domain="interlock"))
+    if field:
+        status.details.add().Pack(error_details_pb2.BadRequest(field_violations=[{"field": field}]))
     if retry_after is not None:
         retry = error_details_pb2.RetryInfo()
         retry.retry_delay.FromMicroseconds(int(retry_after * 1e6))
@@ -75,6 +81,7 @@ class FakeNode(grpc.GenericRpcHandler):
         make = {
             PLATFORM + "StreamLookup": grpc.stream_stream_rpc_method_handler,
             PLATFORM + "WatchDecisions": grpc.unary_stream_rpc_method_handler,
+            REPORTS + "ExportExposure": grpc.unary_stream_rpc_method_handler,
         }.get(call.method, grpc.unary_unary_rpc_method_handler)
         return make(answer, REQUESTS[call.method].FromString, lambda message: message.SerializeToString())
 

@@ -10,11 +10,21 @@ from .counter import MetRule, SharedCounts, SharedIdentifier
 from .customers import AddedCustomers, CustomerWarning, KnownCustomer, RefusedCustomer
 from .database import Dialect, Tables, schema
 from .diagnostics import Diagnostic
-from .errors import FieldError, InterlockError, LoansNotApplied, NotInEffect, Refused, StaleMirror, Unavailable
+from .errors import (
+    FieldError,
+    InterlockError,
+    ListNotFinished,
+    LoansNotApplied,
+    NotInEffect,
+    Refused,
+    StaleMirror,
+    Unavailable,
+)
 from .explanations import CheckReasons, Dispute, Explanation, KnownFlag, LastCheck, Notice
+from .exposure import ArrearsElsewhere, ExposedLoan, Exposure, ExposureTotal, ExposureTotals
 from .follower import Follower, State
 from .follower_status import FollowerStatus
-from .loans import DerivedStatement, Loan, LoanOutcome, LoanReport, LoanState
+from .loans import DerivedStatement, ListOutcome, Loan, LoanAbsence, LoanOutcome, LoanReport, LoanState
 from .lookups import ApplicantAnswer, Freshness, SubjectAnswer
 from .mirror import Mirror, MirrorAnswer, MirrorRow
 from .readiness import Loss, Readiness
@@ -64,6 +74,7 @@ __all__ = [
     "ApplicantAnswer",
     "ApplicationAnswer",
     "AppliedBecause",
+    "ArrearsElsewhere",
     "AsyncClient",
     "Attributes",
     "Borrower",
@@ -88,6 +99,10 @@ __all__ = [
     "EndedBecause",
     "Ending",
     "Explanation",
+    "ExposedLoan",
+    "Exposure",
+    "ExposureTotal",
+    "ExposureTotals",
     "Fallback",
     "FieldError",
     "Flag",
@@ -104,7 +119,10 @@ __all__ = [
     "KnownFlag",
     "LastCheck",
     "LenderWindow",
+    "ListNotFinished",
+    "ListOutcome",
     "Loan",
+    "LoanAbsence",
     "LoanOutcome",
     "LoanReport",
     "LoanResult",

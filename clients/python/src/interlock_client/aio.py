@@ -15,14 +15,15 @@ from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
 from .aio_link import AsyncLink
 from .aio_lookup_stream import STATUS_LOST
-from .calls import Question, Write
+from .calls import CallSequence, Question, Write
 from .client import STREAM_AGAIN
 from .connection import connections
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
+from .exposure import Exposure, Exposures
 from .failover import Attempt, Failover, Ranking
-from .loans import Loan, LoanOutcome, Loans
+from .loans import ListOutcome, Loan, LoanOutcome, Loans
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .queries import Queries
 from .retry import Retry
@@ -38,7 +39,8 @@ type Awaited[Answer] = Coroutine[Any, Any, Answer]
 class AsyncClient(
     Lookups[Awaited[ApplicantAnswer], Awaited[list[SubjectAnswer]]],
     Activities[Awaited[Written], Awaited[ApplicationAnswer], Awaited[ClosedActivities], Awaited[DisputedActivities]],
-    Loans[Awaited[list[LoanOutcome]], Awaited[dict[str, Loan]]],
+    Loans[Awaited[list[LoanOutcome]], Awaited[dict[str, Loan]], Awaited[ListOutcome]],
+    Exposures[Awaited[Exposure]],
     Queries[Awaited[Explanation], Awaited[Notice], Awaited[list[KnownFlag]], Awaited[list[Dispute]]],
 ):
     """As `Client`, with methods to await. It belongs to the event loop that first uses it."""
@@ -190,6 +192,44 @@ class AsyncClient(
         while not pages or advance(pages[-1]):
             pages.append(await self._call(method, request, deadline))
         return read(pages)
+
+    async def _call_sequence[Response: Message, Answer](
+        self, method: methods.Method[Response], sequence: CallSequence[Message, Response, Answer]
+    ) -> Answer:
+        try:
+            request, deadline = next(sequence)
+            while True:
+                try:
+                    response = await self._call(method, request, deadline)
+                except InterlockError as error:
+                    request, deadline = sequence.throw(error)
+                else:
+                    request, deadline = sequence.send(response)
+        except StopIteration as end:
+            answer: Answer = end.value
+            return answer
+
+    async def _export[Response: Message, Answer](
+        self,
+        method: methods.Method[Response],
+        request: Message,
+        read: Callable[[list[Response]], Answer],
+        deadline: float,
+    ) -> Answer:
+        whole = Retry(deadline)
+        start = Retry(min(deadline, self._write_deadline))
+        parts: list[Response] = []
+        while True:
+            node = self._ranking.best()
+            try:
+                await self._links[node].read_stream(method, request, whole.remaining(), parts.append)
+            except InterlockError as error:
+                self._ranking.on_error(node, error)
+                if parts:
+                    raise
+                await asyncio.sleep(start.wait_after(error))
+            else:
+                return read(parts)
 
     async def _call[Response: Message](
         self, method: methods.Method[Response], request: Message, deadline: float | None = None

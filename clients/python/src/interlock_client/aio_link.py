@@ -1,5 +1,7 @@
 """The connection to one node, for programs with asyncio."""
 
+from collections.abc import Callable
+
 import grpc
 from google.protobuf.message import Message
 
@@ -32,6 +34,19 @@ class AsyncLink:
             raise from_rpc(error, method.path) from None
         log_warnings(method, await call.initial_metadata())
         return answer
+
+    async def read_stream[Response: Message](
+        self, method: methods.Method[Response], request: Message, timeout: float, take: Callable[[Response], None]
+    ) -> None:
+        """Makes one attempt at a call whose answers are a stream, and passes each of them to `take`."""
+        call = self.open_stream(method, request, timeout)
+        try:
+            async for answer in call:
+                take(answer)
+        except grpc.RpcError as error:
+            raise from_rpc(error, method.path) from None
+        finally:
+            call.cancel()
 
     async def close(self) -> None:
         """Ends the connection."""

@@ -2,7 +2,7 @@
 
 import logging
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Generator, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -29,6 +29,9 @@ type Write = (
     | activity_pb2.CloseActivityRequest
     | activity_pb2.DisputeActivityRequest
 )
+
+# Yields requests with their deadlines in seconds. It is sent each response, or thrown the error of its call.
+type CallSequence[Request, Response, Answer] = Generator[tuple[Request, float], Response, Answer]
 
 
 @dataclass(frozen=True)
@@ -96,6 +99,8 @@ def _fallback(error: InterlockError) -> Fallback:
 class Calls(ABC):
     """Makes calls to the node."""
 
+    _write_deadline: float
+
     @abstractmethod
     def _answer(self, question: Question[Any], deadline: float | None, on_unavailable: Measure | None) -> Any:
         """Asks until there is an answer or a refusal, or the time of a look-up is over."""
@@ -122,3 +127,11 @@ class Calls(ABC):
         deadline: float | None,
     ) -> Any:
         """Passes all pages to `read`. `advance` moves the request past a page and returns whether another follows."""
+
+    @abstractmethod
+    def _call_sequence(self, method: methods.Method[Any], sequence: CallSequence[Any, Any, Any]) -> Any:
+        """Sends the idempotent requests of a sequence, with retries, and returns its result."""
+
+    @abstractmethod
+    def _export(self, method: methods.Method[Any], request: Any, read: Callable[[Any], Any], deadline: float) -> Any:
+        """Passes all parts of a stream to `read`. Only its start is retried, because the node logs what it sends."""

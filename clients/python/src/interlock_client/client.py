@@ -13,14 +13,15 @@ from google.protobuf.message import Message
 
 from . import methods
 from .activities import Activities, ApplicationAnswer, ClosedActivities, DisputedActivities
-from .calls import Question, Write
+from .calls import CallSequence, Question, Write
 from .connection import connections
 from .customers import AddedCustomers, KnownCustomer, add_request, batches, known, list_requests
 from .errors import InterlockError, Unavailable
 from .explanations import Dispute, Explanation, KnownFlag, Notice
+from .exposure import Exposure, Exposures
 from .failover import Attempt, Failover, Ranking
 from .link import Link
-from .loans import Loan, LoanOutcome, Loans
+from .loans import ListOutcome, Loan, LoanOutcome, Loans
 from .lookups import ApplicantAnswer, Lookups, SubjectAnswer
 from .queries import Queries
 from .retry import Retry
@@ -38,7 +39,8 @@ STREAM_AGAIN = 60.0
 class Client(
     Lookups[ApplicantAnswer, list[SubjectAnswer]],
     Activities[Written, ApplicationAnswer, ClosedActivities, DisputedActivities],
-    Loans[list[LoanOutcome], dict[str, Loan]],
+    Loans[list[LoanOutcome], dict[str, Loan], ListOutcome],
+    Exposures[Exposure],
     Queries[Explanation, Notice, list[KnownFlag], list[Dispute]],
 ):
     """Talks to a node. All threads may use one client; it connects at its first call, so make it before or after a
@@ -204,6 +206,44 @@ class Client(
         while not pages or advance(pages[-1]):
             pages.append(self._call(method, request, deadline))
         return read(pages)
+
+    def _call_sequence[Response: Message, Answer](
+        self, method: methods.Method[Response], sequence: CallSequence[Message, Response, Answer]
+    ) -> Answer:
+        try:
+            request, deadline = next(sequence)
+            while True:
+                try:
+                    response = self._call(method, request, deadline)
+                except InterlockError as error:
+                    request, deadline = sequence.throw(error)
+                else:
+                    request, deadline = sequence.send(response)
+        except StopIteration as end:
+            answer: Answer = end.value
+            return answer
+
+    def _export[Response: Message, Answer](
+        self,
+        method: methods.Method[Response],
+        request: Message,
+        read: Callable[[list[Response]], Answer],
+        deadline: float,
+    ) -> Answer:
+        whole = Retry(deadline)
+        start = Retry(min(deadline, self._write_deadline))
+        parts: list[Response] = []
+        while True:
+            node = self._ranking.best()
+            try:
+                self._links[node].read_stream(method, request, whole.remaining(), parts.append)
+            except InterlockError as error:
+                self._ranking.on_error(node, error)
+                if parts:
+                    raise
+                time.sleep(start.wait_after(error))
+            else:
+                return read(parts)
 
     def _call[Response: Message](
         self, method: methods.Method[Response], request: Message, deadline: float | None = None

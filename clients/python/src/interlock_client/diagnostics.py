@@ -20,9 +20,9 @@ class Diagnostic:
 
 
 def read_diagnostics(
-    messages: Sequence[diagnostic_pb2.Diagnostic], first: diagnostic_pb2.Diagnostic
+    messages: Sequence[diagnostic_pb2.Diagnostic], first: diagnostic_pb2.Diagnostic | None = None
 ) -> tuple[Diagnostic, ...]:
     """All diagnostics of an outcome or a notice. A node of 0.6.0 sends only the first."""
-    if not messages and first.code:
+    if not messages and first is not None and first.code:
         messages = [first]
     return tuple(Diagnostic(_CODES.get(it.code, f"UNKNOWN_{it.code}"), dict(it.args)) for it in messages)

@@ -8,7 +8,7 @@ import grpc
 from google.rpc import error_details_pb2, status_pb2  # type: ignore[import-untyped]
 
 # These modules import this one.
-lazy from .loans import LoanOutcome
+lazy from .loans import ListOutcome, LoanOutcome
 lazy from .writing import Outcome, Written
 
 # The node, or one of the caller's own limits there, has no room for the call now.
@@ -105,10 +105,13 @@ class NotInEffect(InterlockError):
 class LoansNotApplied(InterlockError):
     """Some loan reports were refused, are held or are not in effect. The others were processed.
 
-    `outcomes` has the outcome of every report, and `failed` those that the caller did not allow.
+    `outcomes` has the outcome of every report, and `failed` those that the caller did not allow. If the reports were
+    a complete list, it is finished all the same, and `list_outcome` is its outcome.
     """
 
-    def __init__(self, outcomes: list[LoanOutcome], failed: list[LoanOutcome]) -> None:
+    def __init__(
+        self, outcomes: list[LoanOutcome], failed: list[LoanOutcome], list_outcome: ListOutcome | None = None
+    ) -> None:
         first = failed[0]
         # Not the loan number: it may have been refused for containing an identifier.
         super().__init__(
@@ -118,6 +121,21 @@ class LoansNotApplied(InterlockError):
         )
         self.outcomes = outcomes
         self.failed = failed
+        self.list_outcome = list_outcome
+
+
+class ListNotFinished(InterlockError):
+    """The node has processed the reports of a complete list, but has not accepted the list as complete. It has made no
+    loan absent and has ended none. `list_outcome` says why, and has the outcome of every report.
+    """
+
+    def __init__(self, list_outcome: ListOutcome) -> None:
+        super().__init__(
+            f"the list {list_outcome.name!r} is not finished: {list_outcome.why}",
+            code=grpc.StatusCode.OK,
+            reason="LIST_NOT_FINISHED",
+        )
+        self.list_outcome = list_outcome
 
 
 class StaleMirror(InterlockError):

@@ -62,6 +62,11 @@ class Ranking:
             self._order.sort(key=lambda other: other == node)
             self._avoid_until[node] = time.monotonic() + _AVOID_FAILED
 
+    def on_error(self, node: int, error: InterlockError) -> None:
+        """Demotes a node if the error is its own failure."""
+        if is_node_failure(error):
+            self.demote(node)
+
     def leave_degraded(self, node: int, avoid_for: float) -> bool:
         """Prefers another node to a degraded one. Returns False if all were degraded or failed lately."""
         with self._lock:

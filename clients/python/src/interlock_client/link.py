@@ -1,5 +1,6 @@
 """The connection to one node, for programs with threads."""
 
+from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Any
 
@@ -50,6 +51,19 @@ class Link:
 
         call.add_done_callback(finish)
         return Attempt(answer, call.cancel)
+
+    def read_stream[Response: Message](
+        self, method: methods.Method[Response], request: Message, timeout: float, take: Callable[[Response], None]
+    ) -> None:
+        """Makes one attempt at a call whose answers are a stream, and passes each of them to `take`."""
+        call = self.open_stream(method, request, timeout)
+        try:
+            for answer in call:
+                take(answer)
+        except grpc.RpcError as error:
+            raise from_rpc(error, method.path) from None
+        finally:
+            call.cancel()
 
     def close(self) -> None:
         """Ends the connection."""

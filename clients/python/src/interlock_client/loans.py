@@ -1,19 +1,23 @@
 """Loan reports, for both clients."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
 
 from . import methods
-from .calls import Calls
+from .calls import Calls, CallSequence
 from .customers import batches
 from .diagnostics import Diagnostic, read_diagnostics
-from .errors import InterlockError, LoansNotApplied
+from .errors import InterlockError, ListNotFinished, LoansNotApplied, Refused
 from .subjects import Borrower, Tag, borrower_message
 from .terms import DerivedKind, IdType, LoanResult, LoanStatus, Measure, OverQuota, Severity, WithdrawCause, number
 from .times import from_micros, optional_time, to_micros
 from .v1 import decision_pb2, loans_pb2
+
+# For the last call of a complete list, in which the node reads all of its loans.
+_MIN_FINISH_SECONDS = 60.0
+_FINISH_SECONDS_PER_LOAN = 10 / 1_000_000
 
 
 @dataclass(frozen=True)
@@ -23,6 +27,9 @@ class LoanReport:
     OVERDUE needs `days_overdue` and `applied_measure`, WRITTEN_OFF needs `applied_measure`, and `record_activity`
     needs `granted_at`. Times must have a time zone. `buyer` goes with SOLD. It and the amounts stay on your node.
     So does `application`, the `case_ref` of the check that led to the loan.
+
+    `applied_measure` is what you do because of this loan alone, never what you enforce because of Interlock. If you
+    would lend the borrower nothing more, that is LOCK.
 
     With a counter, a new CURRENT loan is refused unless it sets `record_activity`, which lets other lenders count it,
     or `keep_private`, for example because the borrower has not consented.
@@ -90,6 +97,45 @@ class LoanOutcome:
 
 
 @dataclass(frozen=True)
+class LoanAbsence:
+    """Says that the complete list `list_name` has lacked a running loan `since` that date. Any later report ends this.
+
+    The first list from `deadline` on that lacks the loan ends it, unless the absence `is_unconfirmed`: too many loans
+    vanished at once, so a person must confirm the list first.
+    """
+
+    list_name: str
+    since: datetime
+    deadline: datetime
+    is_unconfirmed: bool
+    has_ended: bool
+
+
+@dataclass(frozen=True)
+class ListOutcome:
+    """What a complete list has shown. `outcomes` has the outcome of each report, in order.
+
+    The node has `received` so many of the list's loans. `absent` counts the loans that the list lacks and that have not
+    ended. Of those, `overdue` were last reported as overdue, and `unconfirmed` do not end until a person confirms the
+    list. `ended` counts the loans that have ended with this list. `overdue_loans` has up to 1,000 of the overdue loans
+    that are absent or have just ended, by number. `why` is empty if the list needs no attention.
+    """
+
+    name: str
+    as_of: datetime
+    is_finished: bool
+    received: int
+    absent: int
+    overdue: int
+    unconfirmed: int
+    ended: int
+    overdue_loans: Mapping[str, LoanAbsence] = field(hash=False)
+    why: str
+    diagnostics: tuple[Diagnostic, ...]
+    outcomes: tuple[LoanOutcome, ...] = field(repr=False)
+
+
+@dataclass(frozen=True)
 class LoanState:
     """One state in a loan's history."""
 
@@ -105,7 +151,8 @@ class LoanState:
 class Loan:
     """The stored state of a loan. `is_running` says whether other members count it, and `flag` is its latest OVERDUE
     flag, whether or not that still counts. `history` has the reported states, the oldest first. `standing` is set
-    if a dispute keeps the loan from being flagged, or from counting as running.
+    if a dispute keeps the loan from being flagged, or from counting as running, and `absence` if its complete list
+    lacks it.
     """
 
     loan: str
@@ -121,9 +168,10 @@ class Loan:
     flag: decision_pb2.FlagAccount | None = field(repr=False)
     history: tuple[LoanState, ...] = field(default=(), repr=False)
     standing: loans_pb2.LoanStanding | None = field(default=None, repr=False)
+    absence: LoanAbsence | None = None
 
 
-class Loans[OutcomesResult, LoansResult](Calls):
+class Loans[OutcomesResult, LoansResult, ListResult](Calls):
     """Reports and reads any number of loans, in batches of 1,000. `deadline` (seconds) applies to each batch."""
 
     def report_loans(
@@ -146,12 +194,39 @@ class Loans[OutcomesResult, LoansResult](Calls):
 
         def read(responses: list[loans_pb2.ReportLoansResponse]) -> list[LoanOutcome]:
             outcomes = _outcomes(requests, responses)
-            failed = [outcome for outcome in outcomes if not outcome.ok and outcome.result not in allow]
-            if failed:
-                raise LoansNotApplied(outcomes, failed)
+            _check_applied(outcomes, allow)
             return outcomes
 
         result: OutcomesResult = self._call_each(methods.REPORT_LOANS, requests, read, deadline)
+        return result
+
+    def report_complete_list(
+        self,
+        name: str,
+        as_of: datetime,
+        reports: Iterable[LoanReport],
+        *,
+        unreported: Iterable[str] = (),
+        over_quota: OverQuota = OverQuota.UNSPECIFIED,
+        allow: Collection[LoanResult] = (),
+        deadline: float | None = None,
+    ) -> ListResult:
+        """Reports every outstanding loan of one kind. A loan that an earlier list of this `name` had and this one lacks
+        is absent, and ends if a list still lacks it seven days later. `as_of` is the date of the book.
+
+        `reports` is read batch by batch. `unreported` is read after it, and has the numbers of outstanding loans for
+        which you have no report. If either raises, or a call fails, the list stays unfinished and no loan is absent.
+
+        It raises `ListNotFinished` if the node has not accepted the list as complete, and otherwise `LoansNotApplied`
+        as `report_loans` does. Both have the `list_outcome`. The last call may take `deadline` or a minute, whichever
+        is longer, and ten seconds more for each million loans.
+        """
+        _check_loan_numbers(unreported)
+        header = loans_pb2.ReportLoansRequest(list=loans_pb2.CompleteList(name=name), over_quota=number(over_quota))
+        header.list.as_of.FromMicroseconds(to_micros(as_of))
+        seconds = self._write_deadline if deadline is None else deadline
+        calls = _list_calls(header, reports, unreported, allow, seconds)
+        result: ListResult = self._call_sequence(methods.REPORT_LOANS, calls)
         return result
 
     def preview_loans(
@@ -173,12 +248,101 @@ class Loans[OutcomesResult, LoansResult](Calls):
 
     def get_loans(self, loans: Iterable[str], *, deadline: float | None = None) -> LoansResult:
         """Returns the stored loans by loan number, omitting those that were never reported or have expired."""
-        if isinstance(loans, str):
-            message = "expected a list of loan numbers, got a string"
-            raise TypeError(message)
+        _check_loan_numbers(loans)
         requests = [loans_pb2.GetLoansRequest(loans=batch) for batch in batches(loans)]
         result: LoansResult = self._call_each(methods.GET_LOANS, requests, _loans, deadline)
         return result
+
+
+def _check_loan_numbers(loans: Iterable[str]) -> None:
+    if isinstance(loans, str):
+        message = "expected a list of loan numbers, got a string"
+        raise TypeError(message)
+
+
+def _check_applied(
+    outcomes: list[LoanOutcome], allow: Collection[LoanResult], list_outcome: ListOutcome | None = None
+) -> None:
+    failed = [outcome for outcome in outcomes if not outcome.ok and outcome.result not in allow]
+    if failed:
+        raise LoansNotApplied(outcomes, failed, list_outcome)
+
+
+def _list_calls(
+    header: loans_pb2.ReportLoansRequest,
+    reports: Iterable[LoanReport],
+    unreported: Iterable[str],
+    allow: Collection[LoanResult],
+    deadline: float,
+) -> CallSequence[loans_pb2.ReportLoansRequest, loans_pb2.ReportLoansResponse, ListOutcome]:
+    """The calls of a complete list. `header` has what they all share."""
+    outcomes: list[LoanOutcome] = []
+    for batch in batches(map(_report_message, reports)):
+        request = loans_pb2.ReportLoansRequest(loans=batch)
+        request.MergeFrom(header)
+        response = yield request, deadline
+        outcomes += _outcomes([request], [response])
+
+    size = len({outcome.loan for outcome in outcomes})
+    try:
+        response = yield from _finish_calls(header, size, unreported, deadline)
+    except Refused as error:
+        # A node that does not know complete lists refuses a call without loans.
+        if [wrong.field for wrong in error.fields] != ["loans"]:
+            raise
+        response = loans_pb2.ReportLoansResponse()
+
+    list_outcome = _list_outcome(header.list, response, outcomes)
+    if not list_outcome.is_finished:
+        raise ListNotFinished(list_outcome)
+    _check_applied(outcomes, allow, list_outcome)
+    return list_outcome
+
+
+def _finish_calls(
+    header: loans_pb2.ReportLoansRequest, size: int, unreported: Iterable[str], deadline: float
+) -> CallSequence[loans_pb2.ReportLoansRequest, loans_pb2.ReportLoansResponse, loans_pb2.ReportLoansResponse]:
+    """The calls that follow a list's reports. Returns the last one's response."""
+    loans = size
+    for batch in batches(unreported):
+        request = loans_pb2.ReportLoansRequest(list=loans_pb2.CompleteList(unreported=batch))
+        request.MergeFrom(header)
+        yield request, deadline
+        loans += len(batch)
+
+    last = loans_pb2.ReportLoansRequest(list=loans_pb2.CompleteList(size=size))
+    last.MergeFrom(header)
+    return (yield last, max(deadline, _MIN_FINISH_SECONDS) + loans * _FINISH_SECONDS_PER_LOAN)
+
+
+def _list_outcome(
+    sent: loans_pb2.CompleteList, response: loans_pb2.ReportLoansResponse, outcomes: list[LoanOutcome]
+) -> ListOutcome:
+    outcome = response.list
+    return ListOutcome(
+        name=sent.name,
+        as_of=from_micros(sent.as_of.ToMicroseconds()),
+        is_finished=outcome.finished,
+        received=outcome.received,
+        absent=outcome.absent,
+        overdue=outcome.overdue,
+        unconfirmed=outcome.unconfirmed,
+        ended=outcome.ended,
+        overdue_loans={loan.loan: _absence(loan.absence) for loan in outcome.loans},
+        why=outcome.why if response.HasField("list") else "the node does not support complete lists: upgrade it",
+        diagnostics=read_diagnostics(outcome.diagnostics),
+        outcomes=tuple(outcomes),
+    )
+
+
+def _absence(absence: loans_pb2.LoanAbsence) -> LoanAbsence:
+    return LoanAbsence(
+        list_name=absence.list,
+        since=from_micros(absence.since.ToMicroseconds()),
+        deadline=from_micros(absence.deadline.ToMicroseconds()),
+        is_unconfirmed=absence.unconfirmed,
+        has_ended=absence.ended,
+    )
 
 
 def _requests(
@@ -284,6 +448,7 @@ def _loans(responses: list[loans_pb2.GetLoansResponse]) -> dict[str, Loan]:
             flag=loan.flag if loan.HasField("flag") else None,
             history=tuple(map(_state, loan.history)),
             standing=loan.standing if loan.HasField("standing") else None,
+            absence=_absence(loan.absence) if loan.HasField("absence") else None,
         )
         for response in responses
         for loan in response.loans

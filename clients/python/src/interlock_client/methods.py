@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from google.protobuf.message import Message
 
-from .v1 import activity_pb2, customers_pb2, loans_pb2, platform_pb2, review_pb2
+from .v1 import activity_pb2, customers_pb2, export_pb2, loans_pb2, platform_pb2, review_pb2
 
 
 def serialize(request: Message) -> bytes:
@@ -39,6 +39,7 @@ DISPUTE_ACTIVITY = Method("/interlock.v1.Activities/DisputeActivity", activity_p
 REPORT_LOANS = Method("/interlock.v1.Loans/ReportLoans", loans_pb2.ReportLoansResponse)
 PREVIEW_LOANS = Method("/interlock.v1.Loans/PreviewLoans", loans_pb2.ReportLoansResponse)
 GET_LOANS = Method("/interlock.v1.Loans/GetLoans", loans_pb2.GetLoansResponse)
+EXPORT_EXPOSURE = Method("/interlock.v1.Reports/ExportExposure", export_pb2.ExportResponse)
 EXPLAIN = Method("/interlock.v1.Platform/Explain", platform_pb2.ExplainResponse)
 GET_NOTICE = Method("/interlock.v1.Platform/GetNotice", platform_pb2.GetNoticeResponse)
 GET_FLAGS = Method("/interlock.v1.Platform/GetFlags", platform_pb2.GetFlagsResponse)

@@ -32,10 +32,10 @@ class Stubs:
                 )
             return self._stubs[method.path]
 
-    def open_stream(self, method: methods.Method[Any], request: Any) -> Any:
+    def open_stream(self, method: methods.Method[Any], request: Any, timeout: float | None = None) -> Any:
         """A call of gRPC whose answers are a stream."""
         stub = self.get(method, "stream_stream" if method is methods.STREAM_LOOKUP else "unary_stream")
-        return stub(request, metadata=self._connection.metadata)
+        return stub(request, timeout=timeout, metadata=self._connection.metadata)
 
     def detach(self) -> Any:
         """Forgets the channel, and returns it for the caller to close; `None` if none is open."""

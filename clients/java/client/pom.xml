@@ -92,6 +92,8 @@
             <include>interlock/v1/activity.proto</include>
             <include>interlock/v1/borrower.proto</include>
             <include>interlock/v1/cluster.proto</include>
+            <include>interlock/v1/export.proto</include>
+            <include>interlock/v1/exposure.proto</include>
             <include>interlock/v1/loans.proto</include>
             <include>interlock/v1/operator.proto</include>
             <include>interlock/v1/platform.proto</include>

@@ -35,6 +35,16 @@ public final class Borrower {
     return new Borrower(Collections.emptyList(), reference);
   }
 
+  /** A borrower as the node names one: by reference, or by the tags of the types that we know. */
+  static Borrower read(BorrowerOuterClass.Borrower message) {
+    List<Subject> tags = new ArrayList<>();
+    for (BorrowerOuterClass.Identifier identifier : message.getIdentifiersList()) {
+      Wire.idType(identifier.getIdType())
+          .ifPresent(type -> tags.add(Subject.tag(Wire.hex(identifier.getTag()), type)));
+    }
+    return new Borrower(tags, message.getCustomer());
+  }
+
   List<Subject> identifiers() {
     return identifiers;
   }

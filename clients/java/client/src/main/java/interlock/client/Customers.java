@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Tells the node who this platform's customers are, in requests of a thousand. */
 final class Customers {
   private static final Logger LOG = LoggerFactory.getLogger(InterlockClient.class);
-  private static final int BATCH = 1_000;
+  static final int BATCH = 1_000;
   private static final int PAGE = 10_000;
 
   private final Node node;

@@ -26,6 +26,8 @@ public final class InterlockClient implements AutoCloseable {
   private final Activities activities;
   private final Customers customers;
   private final Loans loans;
+  private final CompleteLists lists;
+  private final Exports exports;
   private final Queries queries;
 
   InterlockClient(Node node, Duration deadline, Duration writeDeadline, Measure onUnavailable) {
@@ -36,6 +38,8 @@ public final class InterlockClient implements AutoCloseable {
     this.activities = new Activities(node, lookups, writes);
     this.customers = new Customers(node, writeDeadline);
     this.loans = new Loans(writes);
+    this.lists = new CompleteLists(writes);
+    this.exports = new Exports(node, writeDeadline);
     this.queries = new Queries(writes);
   }
 
@@ -133,6 +137,48 @@ public final class InterlockClient implements AutoCloseable {
   public CompletableFuture<List<LoanOutcome>> reportLoansAsync(
       Collection<LoanReport> reports, LoanOptions options) {
     return Futures.detach(loans.report(reports, options), node.executor());
+  }
+
+  /**
+   * Reports every outstanding loan of one kind. A loan that an earlier list of this name had and
+   * this one lacks is absent, and ends if a list still lacks it seven days later.
+   *
+   * <p>The reports are read batch by batch, on the calling thread. If that throws, or a call fails,
+   * the list stays unfinished and no loan is absent. The last call may take the deadline or a
+   * minute, whichever is longer, and ten seconds more for each million loans.
+   *
+   * @param asOf the date of the book; not in the future
+   * @throws ListNotFinishedException if the node has not accepted the list as complete
+   * @throws LoansNotAppliedException otherwise as for {@link #reportLoans}, with the list's outcome
+   */
+  public ListOutcome reportCompleteList(
+      String name, Instant asOf, Iterable<LoanReport> reports, LoanOptions options) {
+    return lists.report(name, asOf, reports, List.of(), options);
+  }
+
+  /**
+   * As {@link #reportCompleteList(String, Instant, Iterable, LoanOptions)}.
+   *
+   * @param unreported the numbers of outstanding loans for which you have no report, and which are
+   *     thus not absent. They are read after the reports
+   */
+  public ListOutcome reportCompleteList(
+      String name,
+      Instant asOf,
+      Iterable<LoanReport> reports,
+      Iterable<String> unreported,
+      LoanOptions options) {
+    return lists.report(name, asOf, reports, unreported, options);
+  }
+
+  /**
+   * This member's loans whose borrowers have a measure and another lender's flag, with their
+   * totals. The token needs the roles {@code lookup} and {@code flag}.
+   *
+   * @throws UnavailableException if the export breaks off
+   */
+  public ExposureReport exportExposure(ExposureQuery query) {
+    return exports.exposure(query);
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The connection to one node. */
 final class Link {
@@ -56,6 +57,36 @@ final class Link {
   /** One try of a call with one answer. Completing the future from outside cancels the call. */
   <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
     return call(channel(), method, request, limit);
+  }
+
+  /** One try of a call whose answers are a stream. It completes when the stream has ended. */
+  <Q, A> CompletableFuture<Void> stream(
+      MethodDescriptor<Q, A> method, Q request, Duration limit, Consumer<A> take) {
+    CallOptions options =
+        CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    ClientCall<Q, A> call = channel().newCall(method, options);
+    ClientCalls.asyncServerStreamingCall(
+        call,
+        request,
+        new StreamObserver<A>() {
+          @Override
+          public void onNext(A value) {
+            take.accept(value);
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            end.completeExceptionally(Errors.of(error, method.getFullMethodName()));
+          }
+
+          @Override
+          public void onCompleted() {
+            end.complete(null);
+          }
+        });
+    cancelOnFailure(call, end);
+    return end;
   }
 
   /** Fails {@code open} if the node stops answering health checks before it is complete. */
@@ -114,12 +145,16 @@ final class Link {
           @Override
           public void onCompleted() {}
         });
-    answer.whenComplete((value, error) -> {
+    cancelOnFailure(call, answer);
+    return answer;
+  }
+
+  private static void cancelOnFailure(ClientCall<?, ?> call, CompletableFuture<?> result) {
+    result.whenComplete((value, error) -> {
       if (error != null) {
         call.cancel("the caller has stopped waiting", null);
       }
     });
-    return answer;
   }
 
   /**

@@ -60,6 +60,13 @@ public final class Loan {
     return message.hasStanding() ? Optional.of(message.getStanding()) : Optional.empty();
   }
 
+  /** Present if the loan's complete list lacks it. */
+  public Optional<LoanAbsence> absence() {
+    return message.hasAbsence()
+        ? Optional.of(LoanAbsence.of(message.getAbsence()))
+        : Optional.empty();
+  }
+
   /** The id of the loan's latest OVERDUE flag, whether or not it still counts. */
   public Optional<String> flag() {
     return Wire.id(message.getFlag().getStatement());

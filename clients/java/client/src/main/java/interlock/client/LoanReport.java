@@ -36,7 +36,11 @@ public final class LoanReport {
     return new LoanReport(message.toBuilder().setDaysOverdue(days));
   }
 
-  /** The measure that this lender applied. Required with OVERDUE and WRITTEN_OFF. */
+  /**
+   * What this lender does because of this loan alone, never what it enforces because of Interlock.
+   * If it would lend the borrower nothing more, that is LOCK. Required with OVERDUE and
+   * WRITTEN_OFF.
+   */
   public LoanReport appliedMeasure(Measure measure) {
     return new LoanReport(message.toBuilder().setAppliedMeasure(Wire.measure(measure)));
   }

@@ -31,21 +31,17 @@ public final class LoanState {
 
   /** The outstanding balance, if it was reported. */
   public Optional<BigDecimal> balance() {
-    return given(message.getBalance()).map(BigDecimal::new);
+    return Wire.amount(message.getBalance());
   }
 
   /** The amount past due, if it was reported. */
   public Optional<BigDecimal> overdueAmount() {
-    return given(message.getOverdueAmount()).map(BigDecimal::new);
+    return Wire.amount(message.getOverdueAmount());
   }
 
   /** The buyer of a sold loan, if it was reported. */
   public Optional<String> buyer() {
-    return given(message.getBuyer());
-  }
-
-  private static Optional<String> given(String text) {
-    return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    return message.getBuyer().isEmpty() ? Optional.empty() : Optional.of(message.getBuyer());
   }
 
   @Override

@@ -51,25 +51,29 @@ final class Loans {
     List<LoanOutcome> outcomes = new ArrayList<>();
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (List<LoanReport> batch : Customers.batches(reports)) {
-      ReportLoansRequest.Builder request =
-          ReportLoansRequest.newBuilder()
-              .setOverQuota(
-                  PlatformOuterClass.OverQuota.valueOf("OVER_QUOTA_" + options.overQuota));
-      for (LoanReport report : batch) {
-        if (options.isBackfill) {
-          request.addBackfill(report.message());
-        } else {
-          request.addLoans(report.message());
-        }
-      }
+      ReportLoansRequest request = request(batch, options).build();
       done =
-          done.thenCompose(previous -> writes.call(method, request.build(), options.deadline))
+          done.thenCompose(previous -> writes.call(method, request, options.deadline))
               .thenAccept(response -> outcomes.addAll(read(batch, response)));
     }
     return done.thenApply(last -> outcomes);
   }
 
-  private static List<LoanOutcome> read(List<LoanReport> batch, ReportLoansResponse response) {
+  static ReportLoansRequest.Builder request(List<LoanReport> batch, LoanOptions options) {
+    ReportLoansRequest.Builder request =
+        ReportLoansRequest.newBuilder()
+            .setOverQuota(PlatformOuterClass.OverQuota.valueOf("OVER_QUOTA_" + options.overQuota));
+    for (LoanReport report : batch) {
+      if (options.isBackfill) {
+        request.addBackfill(report.message());
+      } else {
+        request.addLoans(report.message());
+      }
+    }
+    return request;
+  }
+
+  static List<LoanOutcome> read(List<LoanReport> batch, ReportLoansResponse response) {
     if (response.getOutcomesCount() != batch.size()) {
       throw new InterlockException(
           "UNKNOWN", "expected " + batch.size() + " outcomes, got " + response.getOutcomesCount());
@@ -82,11 +86,17 @@ final class Loans {
     return outcomes;
   }
 
+  /** The outcomes that the caller did not allow. */
+  static List<LoanOutcome> failed(List<LoanOutcome> outcomes, LoanOptions options) {
+    return outcomes.stream()
+        .filter(outcome -> !outcome.isOk() && !options.allowed.contains(outcome.result()))
+        .toList();
+  }
+
   private static List<LoanOutcome> checked(List<LoanOutcome> outcomes, LoanOptions options) {
-    List<LoanOutcome> failed = new ArrayList<>(outcomes);
-    failed.removeIf(outcome -> outcome.isOk() || options.allowed.contains(outcome.result()));
+    List<LoanOutcome> failed = failed(outcomes, options);
     if (!failed.isEmpty()) {
-      throw new LoansNotAppliedException(outcomes, failed);
+      throw new LoansNotAppliedException(outcomes, failed, null);
     }
     return outcomes;
   }

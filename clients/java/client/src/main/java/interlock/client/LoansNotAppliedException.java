@@ -2,6 +2,7 @@ package interlock.client;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Some loan reports were refused, are held or are not in effect. The others were processed. */
 public final class LoansNotAppliedException extends InterlockException {
@@ -9,8 +10,10 @@ public final class LoansNotAppliedException extends InterlockException {
 
   private final transient List<LoanOutcome> outcomes;
   private final transient List<LoanOutcome> failed;
+  private final transient ListOutcome listOutcome;
 
-  LoansNotAppliedException(List<LoanOutcome> outcomes, List<LoanOutcome> failed) {
+  LoansNotAppliedException(
+      List<LoanOutcome> outcomes, List<LoanOutcome> failed, ListOutcome listOutcome) {
     // Not the loan number: it may have been refused for containing an identifier.
     super(
         failed.get(0).result().name(),
@@ -19,6 +22,7 @@ public final class LoansNotAppliedException extends InterlockException {
             failed.size(), outcomes.size(), outcomes.indexOf(failed.get(0)), failed.get(0)));
     this.outcomes = outcomes;
     this.failed = failed;
+    this.listOutcome = listOutcome;
   }
 
   /** The outcome of every report, in order. */
@@ -29,6 +33,11 @@ public final class LoansNotAppliedException extends InterlockException {
   /** The outcomes that the caller did not allow. */
   public List<LoanOutcome> failed() {
     return Collections.unmodifiableList(failed);
+  }
+
+  /** If the reports were a complete list: its outcome. The list is finished all the same. */
+  public Optional<ListOutcome> listOutcome() {
+    return Optional.ofNullable(listOutcome);
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.google.protobuf.ProtocolMessageEnum;
 import com.google.protobuf.Timestamp;
 import interlock.v1.DecisionOuterClass;
 import interlock.v1.Terms;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +39,11 @@ final class Wire {
       bytes[i] = (byte) Integer.parseInt(hex.substring(2 * i, 2 * i + 2), 16);
     }
     return ByteString.copyFrom(bytes);
+  }
+
+  /** An amount of money; empty if none was reported. */
+  static Optional<BigDecimal> amount(String text) {
+    return text.isEmpty() ? Optional.empty() : Optional.of(new BigDecimal(text));
   }
 
   static Optional<Instant> instant(boolean isSet, Timestamp time) {

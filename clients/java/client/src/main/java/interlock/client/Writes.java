@@ -60,6 +60,15 @@ final class Writes {
         left -> node.call(method, request, shorter(left)));
   }
 
+  /** As {@link #call}, for a request whose single try may need all of {@code limit}. */
+  <Q, A> CompletableFuture<A> callSlow(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    return Retry.run(node.timer(), limit, left -> node.call(method, request, left));
+  }
+
+  Duration deadline() {
+    return deadline;
+  }
+
   private static Duration shorter(Duration left) {
     return left.compareTo(LONGEST_TRY) < 0 ? left : LONGEST_TRY;
   }

@@ -21,24 +21,19 @@ CREATE TABLE IF NOT EXISTS applications (
 );
 CREATE INDEX IF NOT EXISTS due_checks ON applications (check_at);
 CREATE TABLE IF NOT EXISTS loans (
-    loan        VARCHAR(32) NOT NULL PRIMARY KEY,   -- the ID of its application
-    reference   VARCHAR(64) NOT NULL,
-    granted_at  BIGINT      NOT NULL,
-    as_of       BIGINT      NOT NULL,               -- identifies its current row in loan_states
-    has_consent BOOLEAN     NOT NULL                -- whether the borrower lets other lenders count it
-);
-CREATE INDEX IF NOT EXISTS loans_by_customer ON loans (reference);
-CREATE TABLE IF NOT EXISTS loan_states (
-    loan         VARCHAR(32) NOT NULL,
-    as_of        BIGINT      NOT NULL,
+    loan         VARCHAR(32) NOT NULL PRIMARY KEY,  -- the ID of its application
+    reference    VARCHAR(64) NOT NULL,
+    granted_at   BIGINT      NOT NULL,
+    has_consent  BOOLEAN     NOT NULL,  -- whether the borrower lets other lenders count it
+    as_of        BIGINT      NOT NULL,  -- when it was in the following state
     status       VARCHAR(32) NOT NULL,  -- a LoanStatus
     days_overdue INTEGER     NOT NULL,
     buyer        VARCHAR(64) NOT NULL,
-    send_at      BIGINT,                -- when the service should send it
-    is_reported  BOOLEAN     NOT NULL,  -- whether its report has succeeded
-    PRIMARY KEY (loan, as_of)
+    send_at      BIGINT,                -- when the service should send that state
+    is_reported  BOOLEAN     NOT NULL   -- whether any of its reports has succeeded
 );
-CREATE INDEX IF NOT EXISTS due_reports ON loan_states (send_at);
+CREATE INDEX IF NOT EXISTS loans_by_customer ON loans (reference);
+CREATE INDEX IF NOT EXISTS due_reports ON loans (send_at);
 CREATE TABLE IF NOT EXISTS letters (
     id         VARCHAR(32) NOT NULL PRIMARY KEY,
     reference  VARCHAR(64) NOT NULL,

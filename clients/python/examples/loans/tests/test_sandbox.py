@@ -1,9 +1,10 @@
 """Applications and the nightly job, at the sandbox and with a backend's token."""
 
 import os
-from collections.abc import Iterator
+import uuid
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
 from unittest.mock import patch
 
@@ -24,7 +25,9 @@ from interlock_client import (
     Client,
     Flag,
     Identifier,
+    ListOutcome,
     LoanOutcome,
+    LoanReport,
     LoanResult,
     LoanStatus,
     Measure,
@@ -69,8 +72,8 @@ class Lender:
     def check(self, applicant: list[Identifier], application: str) -> ApplicationAnswer:
         return self.client.check_application(applicant, application, purpose="test", consent="K-1")
 
-    def run_nightly(self) -> int:
-        return nightly.run(self.client, self.database, TODAY)
+    def run_nightly(self, days_ago: int = 0) -> int:
+        return nightly.run(self.client, self.database, TODAY - days_ago * DAY)
 
 
 def document(person: int) -> str:
@@ -96,7 +99,11 @@ def lender(sandbox: Sandbox, database: str, tmp_path: Path) -> Iterator[Lender]:
     connector(database, tmp_path)  # empties it
     tables = Database(os.environ[f"INTERLOCK_{database.upper()}"])
     tables.create_tables()
-    with Client(sandbox.address, token=sandbox.token, deadline=30) as client:
+    # The tests share a node, at which each one's list would lack the loans of the others.
+    with (
+        Client(sandbox.address, token=sandbox.token, deadline=30) as client,
+        patch("loans.LIST_NAME", uuid.uuid4().hex),
+    ):
         yield Lender(client, tables)
 
 
@@ -228,10 +235,13 @@ def test_the_nightly_job_reports_the_whole_book(lender: Lender, capsys: pytest.C
         lender.lend(154, LoanStatus.WRITTEN_OFF),
     ]
     with patch("loans.BATCH", 2):
-        with patch.object(lender.client, "report_loans", side_effect=Unavailable("down")), pytest.raises(Unavailable):
+        with (
+            patch.object(lender.client, "report_complete_list", side_effect=Unavailable("down")),
+            pytest.raises(Unavailable),
+        ):
             lender.run_nightly()
         assert [lender.run_nightly(), lender.run_nightly()] == [0, 0]
-    assert capsys.readouterr().out == "3 APPLIED\n3 UNCHANGED\n"
+    assert capsys.readouterr().out == "3 APPLIED\n0 absent, 0 ended\n3 UNCHANGED\n0 absent, 0 ended\n"
     stored = lender.client.get_loans(loans).values()
     assert [(loan.status.name, loan.days_overdue, (TODAY - loan.as_of).days) for loan in stored] == [
         ("SETTLED", 0, 10),
@@ -244,8 +254,48 @@ def test_the_nightly_job_reports_the_whole_book(lender: Lender, capsys: pytest.C
     lender.loans.set_status("L-153", LoanStatus.SETTLED)
     assert lender.run_nightly() == 0
     assert lender.client.get_loans(["L-153"])["L-153"].status is LoanStatus.SETTLED
-    lender.loans.delete_past_states(now())
-    assert len(lender.database.execute("SELECT loan FROM loan_states")) == len(loans)
+    assert lender.run_nightly() == 0
+    assert capsys.readouterr().out.endswith("2 UNCHANGED\n0 absent, 0 ended\n")
+
+
+def test_a_loan_that_leaves_the_book_unreported_is_named_and_ends(
+    lender: Lender, capsys: pytest.CaptureFixture[str]
+) -> None:
+    loan = lender.lend(180, LoanStatus.OVERDUE, 25)
+    lender.lend(181, LoanStatus.CURRENT)
+    assert lender.run_nightly(days_ago=9) == 0
+    lender.database.execute("UPDATE loans SET status = 'SETTLED' WHERE loan = %s", loan)
+    capsys.readouterr()
+
+    assert [lender.run_nightly(days_ago=8), lender.run_nightly()] == [0, 0]
+    absent = f"L-180: overdue, absent since {(TODAY - 8 * DAY).date()}"
+    assert capsys.readouterr().out.splitlines() == [
+        *("1 APPLIED", "1 absent, 0 ended", f"{absent}, deadline {(TODAY - DAY).date()}"),
+        *("1 APPLIED", "0 absent, 1 ended", f"{absent}, has ended"),
+    ]
+    until(lambda: not lender.client.get_loans([loan])[loan].is_running, "the loan no longer counts")
+
+
+def test_the_job_fails_if_the_book_vanishes_or_the_list_is_not_finished(
+    lender: Lender, capsys: pytest.CaptureFixture[str]
+) -> None:
+    reference = lender.open(182)
+    with lender.database.transaction() as cursor:
+        for number in range(100):
+            add_loan(cursor, f"V-{number}", reference, TODAY - 30 * DAY, has_consent=False)
+    assert lender.run_nightly(days_ago=1) == 0
+    lender.database.execute("DELETE FROM loans")
+    assert lender.run_nightly() == 1
+    assert "100 absent, 0 ended" in capsys.readouterr().out
+    assert lender.run_nightly(days_ago=2) == 1
+    assert "the list is not finished" in capsys.readouterr().out
+
+
+def test_a_report_never_has_the_measure_of_the_account(lender: Lender) -> None:
+    loans = [lender.lend(183, LoanStatus.CURRENT), lender.lend(184, LoanStatus.OVERDUE, 25)]
+    lender.database.execute("UPDATE accounts SET measure = 'CLOSE'")
+    assert lender.run_nightly() == 0
+    assert [loan.applied_measure for loan in lender.client.get_loans(loans).values()] == [Measure.NONE, Measure.LOCK]
 
 
 def test_a_report_over_the_quota_fails_the_job_and_is_sent_later(
@@ -255,7 +305,13 @@ def test_a_report_over_the_quota_fails_the_job_and_is_sent_later(
     refused = LoanOutcome(
         loan, LoanResult.REFUSED, "no room", (), None, None, borrower_corrected=False, room_at=room_at
     )
-    with patch.object(lender.client, "report_loans", return_value=[refused]):
+    send = lender.client.report_complete_list
+
+    def refuse(name: str, as_of: datetime, reports: Iterable[LoanReport], **_: object) -> ListOutcome:
+        assert [report.loan for report in reports] == [loan]
+        return replace(send(name, as_of, []), outcomes=(refused,))
+
+    with patch.object(lender.client, "report_complete_list", refuse):
         assert lender.run_nightly() == 1
     assert "loan L-160: REFUSED: no room" in caplog.text
     for time, days_overdue in [(now(), 25), (room_at, 35)]:

@@ -2,6 +2,8 @@ package interlock.examples.loans;
 
 import interlock.client.Borrower;
 import interlock.client.InterlockClient;
+import interlock.client.ListNotFinishedException;
+import interlock.client.ListOutcome;
 import interlock.client.LoanOptions;
 import interlock.client.LoanOutcome;
 import interlock.client.LoanReport;
@@ -19,37 +21,45 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loan book. Each state of a loan is stored before it is reported, so a repeated report is
- * always identical. Days are counted in the clock's time zone.
+ * The loan book. A loan's state is stored before it is reported, so a repeated report is always
+ * identical. Days are counted in the clock's time zone.
  */
 record LoanBook(InterlockClient node, DataSource database, Clock clock) {
   private static final Logger LOG = LoggerFactory.getLogger(LoanBook.class);
 
-  /** This lender refuses all credit beside such a loan, and reports that as its applied measure. */
+  /** This lender refuses all credit beside such a loan. */
   private static final Set<LoanStatus> IN_ARREARS =
       Set.of(LoanStatus.OVERDUE, LoanStatus.WRITTEN_OFF);
 
-  /** Every result is allowed, because {@link #send} handles each outcome. */
+  /** Every result is allowed, because {@link #storeOutcomes} handles each outcome. */
   private static final LoanOptions OPTIONS =
       LoanOptions.defaults().overQuota(OverQuota.REFUSE).allow(LoanResult.values());
 
-  private static final String ENTRIES =
-      "SELECT s.*, granted_at, has_consent, a.*"
-          + " FROM loan_state s JOIN loan l USING (id) JOIN account a USING (customer)";
+  private static final Duration RETRY_AFTER = Duration.ofDays(1);
+
+  private static final String ENTRIES = "SELECT * FROM loan JOIN account USING (customer)";
 
   private record State(String loan, long asOf, LoanStatus status, int daysOverdue, String buyer) {
     /** A write-off is still owed. If its reports stopped, its flag would decay. */
     boolean isOutstanding() {
       return status == LoanStatus.CURRENT || IN_ARREARS.contains(status);
+    }
+
+    /**
+     * What this lender does because of this loan alone. Lending nothing more is LOCK. It must never
+     * come from the account's measure, which is Interlock's: reporting that back would keep it
+     * alive.
+     */
+    Measure appliedMeasure() {
+      return IN_ARREARS.contains(status) ? Measure.LOCK : Measure.NONE;
     }
 
     /** Identifies the letters that tell a borrower that the loan's arrears will be reported. */
@@ -68,11 +78,7 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
 
   /** A state, with the other columns that its report needs. */
   private record Entry(
-      State state,
-      boolean isReported,
-      long grantedAt,
-      boolean hasConsent,
-      Accounts.Account account) {
+      State state, boolean isUnsent, long grantedAt, boolean hasConsent, Accounts.Account account) {
     static Entry read(ResultSet row) throws SQLException {
       State state =
           new State(
@@ -83,7 +89,7 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
               row.getString("buyer"));
       return new Entry(
           state,
-          row.getBoolean("is_reported"),
+          row.getObject("send_at") != null,
           row.getLong("granted_at"),
           row.getBoolean("has_consent"),
           Accounts.Account.read(row));
@@ -94,7 +100,7 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
       LoanReport report =
           LoanReport.of(state.loan(), borrower, Instant.ofEpochMilli(state.asOf()), state.status())
               .daysOverdue(state.daysOverdue())
-              .appliedMeasure(IN_ARREARS.contains(state.status()) ? Measure.LOCK : Measure.NONE)
+              .appliedMeasure(state.appliedMeasure())
               .noticeRef(IN_ARREARS.contains(state.status()) ? state.noticeSubject() : "")
               .buyer(state.buyer());
       // Other lenders' checks count the loan only if the borrower has consented.
@@ -105,17 +111,14 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
 
   /** Adds a loan to the book, in the transaction that pays it out. Its form has the consent. */
   static int add(Sql sql, String loan, String customer, long now) throws SQLException {
-    sql.update("INSERT INTO loan VALUES (?, ?, ?, ?, TRUE)", loan, customer, now, now);
-    return store(sql, new State(loan, now, LoanStatus.CURRENT, 0, ""), now);
+    String insert = "INSERT INTO loan VALUES (?, ?, ?, TRUE, ?, 'CURRENT', 0, '', ?, FALSE)";
+    return sql.update(insert, loan, customer, now, now, now);
   }
 
   /** The customer's newest outstanding loan that has been shared through the node. */
   static Optional<String> runningLoan(Sql sql, String customer) throws SQLException {
     String query =
-        ENTRIES
-            + " WHERE customer = ? AND s.as_of = l.as_of AND has_consent"
-            + " AND EXISTS (SELECT 1 FROM loan_state r WHERE r.id = l.id AND r.is_reported)"
-            + " ORDER BY granted_at DESC";
+        ENTRIES + " WHERE customer = ? AND has_consent AND is_reported ORDER BY granted_at DESC";
     return sql.query(query, Entry::read, customer).stream()
         .map(Entry::state)
         .filter(State::isOutstanding)
@@ -124,9 +127,7 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
   }
 
   static boolean hasArrears(Sql sql, String customer) throws SQLException {
-    return sql
-        .query(ENTRIES + " WHERE customer = ? AND s.as_of = l.as_of", Entry::read, customer)
-        .stream()
+    return sql.query(ENTRIES + " WHERE customer = ?", Entry::read, customer).stream()
         .anyMatch(entry -> IN_ARREARS.contains(entry.state().status()));
   }
 
@@ -154,109 +155,129 @@ record LoanBook(InterlockClient node, DataSource database, Clock clock) {
         sql -> {
           State state = sql.one(lock, next, loan);
           if (IN_ARREARS.contains(status)) {
-            // If your law sets a notice period, delay this report and the nightly one.
+            // If your law sets a notice period, delay this report, and list the loan as unreported
+            // until then.
             sql.update(
                 "INSERT INTO letter SELECT customer, ? FROM loan WHERE id = ?",
                 state.noticeSubject(),
                 loan);
           }
-          return store(sql, state, clock.millis());
+          store(sql, state);
+          return sql.update("UPDATE loan SET send_at = ? WHERE id = ?", clock.millis(), loan);
         });
   }
 
-  /** Sends a batch of changes, and of reports that have waited for the quota. */
+  /** Sends a batch of changes, and of reports that have failed before. */
   void reportDue() throws SQLException {
     String due = ENTRIES + " WHERE send_at <= ? ORDER BY send_at LIMIT ?";
-    send(Sql.transaction(database, sql -> sql.query(due, Entry::read, clock.millis(), Sql.BATCH)));
+    List<Entry> entries =
+        Sql.transaction(database, sql -> sql.query(due, Entry::read, clock.millis(), Sql.BATCH));
+    List<LoanOutcome> outcomes =
+        node.reportLoans(entries.stream().map(Entry::report).toList(), OPTIONS);
+    storeOutcomes(entries.stream().map(Entry::state).toList(), outcomes);
   }
 
   /**
-   * Reports every outstanding loan, and every closed one whose last report has not succeeded.
-   * Returns the number of reports with each result.
+   * Sends the complete list as of midnight, and returns its outcome, even if it is not finished.
    */
-  Map<LoanResult, Integer> reportAll(int batchSize) throws SQLException {
+  ListOutcome reportAll(String listName, int batchSize) throws SQLException {
     ZonedDateTime midnight = LocalDate.now(clock).atStartOfDay(clock.getZone());
-    Map<LoanResult, Integer> results = new TreeMap<>();
-    List<Entry> batch = List.of();
-    do {
-      String after = batch.isEmpty() ? "" : batch.get(batch.size() - 1).state().loan();
-      batch = Sql.transaction(database, sql -> ageBatch(sql, after, batchSize, midnight));
-      List<Entry> due =
-          batch.stream().filter(it -> it.state().isOutstanding() || !it.isReported()).toList();
-      send(due).forEach(outcome -> results.merge(outcome.result(), 1, Integer::sum));
-    } while (!batch.isEmpty());
-    return results;
-  }
+    List<State> sent = new ArrayList<>();
+    Stream<LoanReport> reports =
+        Stream.iterate(
+                ageBatch("", batchSize, midnight),
+                batch -> !batch.isEmpty(),
+                batch -> ageBatch(batch.getLast().state().loan(), batchSize, midnight))
+            .flatMap(List::stream)
+            // A closed loan stays in the list until its last report has succeeded.
+            .filter(entry -> entry.state().isOutstanding() || entry.isUnsent())
+            .map(entry -> {
+              sent.add(entry.state());
+              return entry.report();
+            });
 
-  /** Deletes old states that are neither current nor waiting to be sent. */
-  int deletePastStates(Duration keep) throws SQLException {
-    String delete =
-        "DELETE FROM loan_state WHERE as_of < ? AND send_at IS NULL"
-            + " AND as_of < (SELECT as_of FROM loan WHERE loan.id = loan_state.id)";
-    return Sql.transaction(database, sql -> sql.update(delete, clock.millis() - keep.toMillis()));
+    ListOutcome outcome;
+    try {
+      outcome = node.reportCompleteList(listName, midnight.toInstant(), reports::iterator, OPTIONS);
+    } catch (ListNotFinishedException unfinished) {
+      outcome = unfinished.listOutcome();
+    }
+    storeOutcomes(sent, outcome.outcomes());
+    return outcome;
   }
 
   /** Returns the next loans, after bringing the outstanding ones forward to midnight. */
-  private static List<Entry> ageBatch(Sql sql, String after, int size, ZonedDateTime midnight)
-      throws SQLException {
+  private List<Entry> ageBatch(String after, int size, ZonedDateTime midnight) {
     // Without the lock, aged arrears could replace a repayment that arrives meanwhile.
     String lock = "SELECT id FROM loan WHERE id > ? ORDER BY id LIMIT ? FOR UPDATE";
-    List<Entry> batch = new ArrayList<>();
-    for (String loan : sql.query(lock, row -> row.getString("id"), after, size)) {
-      Entry entry = sql.one(ENTRIES + " WHERE id = ? AND s.as_of = l.as_of", Entry::read, loan);
-      State state = entry.state();
-      if (state.isOutstanding() && state.asOf() < midnight.toInstant().toEpochMilli()) {
-        entry =
-            new Entry(
-                state.aged(midnight),
-                false,
-                entry.grantedAt(),
-                entry.hasConsent(),
-                entry.account());
-        store(sql, entry.state(), null);
-      }
-      batch.add(entry);
+    try {
+      return Sql.transaction(
+          database,
+          sql -> {
+            List<Entry> batch = new ArrayList<>();
+            for (String loan : sql.query(lock, row -> row.getString("id"), after, size)) {
+              batch.add(age(sql, loan, midnight));
+            }
+            return batch;
+          });
+    } catch (SQLException failed) {
+      // An empty batch would end the list here, and make all later loans absent.
+      throw new IllegalStateException("cannot read the loan book", failed);
     }
-    return batch;
   }
 
-  private List<LoanOutcome> send(List<Entry> entries) throws SQLException {
-    List<LoanOutcome> outcomes =
-        node.reportLoans(entries.stream().map(Entry::report).toList(), OPTIONS);
-    return Sql.transaction(
-        database,
-        sql -> {
-          for (int i = 0; i < entries.size(); i++) {
-            handle(sql, entries.get(i).state(), outcomes.get(i));
-          }
-          return outcomes;
-        });
+  private static Entry age(Sql sql, String loan, ZonedDateTime midnight) throws SQLException {
+    Entry entry = sql.one(ENTRIES + " WHERE id = ?", Entry::read, loan);
+    State state = entry.state();
+    if (!state.isOutstanding() || state.asOf() >= midnight.toInstant().toEpochMilli()) {
+      return entry;
+    }
+    State aged = state.aged(midnight);
+    store(sql, aged);
+    return new Entry(
+        aged, entry.isUnsent(), entry.grantedAt(), entry.hasConsent(), entry.account());
   }
 
-  private static void handle(Sql sql, State state, LoanOutcome outcome) throws SQLException {
+  /** Uses short transactions, so that a repayment does not wait for the whole book. */
+  private void storeOutcomes(List<State> states, List<LoanOutcome> outcomes) throws SQLException {
+    for (int start = 0; start < states.size(); start += Sql.BATCH) {
+      int first = start;
+      int end = Math.min(start + Sql.BATCH, states.size());
+      Sql.transaction(
+          database,
+          sql -> {
+            for (int i = first; i < end; i++) {
+              storeOutcome(sql, states.get(i), outcomes.get(i));
+            }
+            return null;
+          });
+    }
+  }
+
+  /** A loan that has changed since its report stays due. */
+  private void storeOutcome(Sql sql, State state, LoanOutcome outcome) throws SQLException {
+    Long sendAt = null;
     if (!outcome.isOk()) {
       LOG.error("loan {}: {}", state.loan(), outcome);
+      sendAt = outcome.roomAt().orElse(clock.instant().plus(RETRY_AFTER)).toEpochMilli();
     } else if (!outcome.why().isEmpty()) {
       LOG.warn("loan {}: {}", state.loan(), outcome);
     }
     sql.update(
-        "UPDATE loan_state SET is_reported = ?, send_at = ? WHERE id = ? AND as_of = ?",
+        "UPDATE loan SET is_reported = (is_reported OR ?), send_at = ? WHERE id = ? AND as_of = ?",
         outcome.isOk(),
-        outcome.roomAt().map(Instant::toEpochMilli).orElse(null),
+        sendAt,
         state.loan(),
         state.asOf());
   }
 
-  /** Makes this the current state of its loan. */
-  private static int store(Sql sql, State state, Long sendAt) throws SQLException {
+  private static void store(Sql sql, State state) throws SQLException {
     sql.update(
-        "INSERT INTO loan_state VALUES (?, ?, ?, ?, ?, ?, FALSE)",
-        state.loan(),
+        "UPDATE loan SET as_of = ?, status = ?, days_overdue = ?, buyer = ? WHERE id = ?",
         state.asOf(),
         state.status().name(),
         state.daysOverdue(),
         state.buyer(),
-        sendAt);
-    return sql.update("UPDATE loan SET as_of = ? WHERE id = ?", state.asOf(), state.loan());
+        state.loan());
   }
 }

@@ -29,21 +29,16 @@ CREATE TABLE IF NOT EXISTS application (
     UNIQUE (check_at, id)
 );
 CREATE TABLE IF NOT EXISTS loan (
-    id          VARCHAR(36) NOT NULL PRIMARY KEY,   -- the ID of its application
-    customer    VARCHAR(64) NOT NULL,
-    granted_at  BIGINT      NOT NULL,
-    as_of       BIGINT      NOT NULL,               -- identifies its current row in loan_state
-    has_consent BOOLEAN     NOT NULL,               -- whether the borrower lets other lenders count it
-    UNIQUE (customer, id)
-);
-CREATE TABLE IF NOT EXISTS loan_state (
-    id           VARCHAR(36) NOT NULL,
-    as_of        BIGINT      NOT NULL,
+    id           VARCHAR(36) NOT NULL PRIMARY KEY,  -- the ID of its application
+    customer     VARCHAR(64) NOT NULL,
+    granted_at   BIGINT      NOT NULL,
+    has_consent  BOOLEAN     NOT NULL,  -- whether the borrower lets other lenders count it
+    as_of        BIGINT      NOT NULL,  -- when it was in the following state
     status       VARCHAR(32) NOT NULL,  -- a LoanStatus
     days_overdue INTEGER     NOT NULL,
     buyer        VARCHAR(64) NOT NULL,
-    send_at      BIGINT,                -- when the service should send it
-    is_reported  BOOLEAN     NOT NULL,  -- whether its report has succeeded
-    PRIMARY KEY (id, as_of),
-    UNIQUE (send_at, id, as_of)
+    send_at      BIGINT,                -- when the service should send that state
+    is_reported  BOOLEAN     NOT NULL,  -- whether any of its reports has succeeded
+    UNIQUE (customer, id),
+    UNIQUE (send_at, id)
 );

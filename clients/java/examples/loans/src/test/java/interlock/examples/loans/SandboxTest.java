@@ -28,6 +28,8 @@ import interlock.v1.LoansOuterClass.ReportLoansResponse;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,6 +38,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,6 +54,9 @@ class SandboxTest {
   private static InterlockClient node;
 
   private final Clock today = Clock.fixed(Instant.now(), LoanService.CLOCK.getZone());
+  // The tests share a node, at which each one's list would lack the loans of the others.
+  private final String list = UUID.randomUUID().toString();
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private DataSource database;
   private Applications applications;
 
@@ -83,6 +89,16 @@ class SandboxTest {
 
   private Clock day(int offset) {
     return Clock.offset(today, Duration.ofDays(offset));
+  }
+
+  private int runNightly(int offset) throws Exception {
+    printed.reset();
+    return NightlyJob.run(node, database, day(offset), list, new PrintStream(printed));
+  }
+
+  private Map<LoanResult, Integer> reportAll(InterlockClient client, int batchSize)
+      throws Exception {
+    return NightlyJob.results(new LoanBook(client, database, today).reportAll(list, batchSize));
   }
 
   private static Subject document(int person) {
@@ -151,7 +167,7 @@ class SandboxTest {
     String customer = open(210, "dev-210");
     Sql.transaction(database, sql -> LoanBook.add(sql, "L-210", customer, day(-730).millis()));
     Sql.transaction(database, sql -> sql.update("UPDATE loan SET has_consent = FALSE"));
-    assertEquals(0, NightlyJob.run(node, database, today));
+    assertEquals(0, runNightly(0));
     assertFalse(node.getLoans(List.of("L-210")).get("L-210").isRunning());
   }
 
@@ -195,7 +211,7 @@ class SandboxTest {
     lend(190, LoanStatus.SETTLED, 0);
     String old = open(191, "dev-191");
     Sql.transaction(database, sql -> LoanBook.add(sql, "L-191", old, day(-1200).millis()));
-    new LoanBook(node, database, today).reportAll(10);
+    reportAll(node, 10);
     for (int person : List.of(190, 191)) {
       assertEquals("PAID 500", applications.draw("D-" + person, "K-" + person, 500).toString());
       Application same = Application.of("D-" + person, List.of(document(person)));
@@ -251,15 +267,67 @@ class SandboxTest {
             lend(first + 2, LoanStatus.OVERDUE, 25),
             lend(first + 3, LoanStatus.WRITTEN_OFF, 0));
     LoanBook book = new LoanBook(node, database, today);
-    assertEquals(Map.of(LoanResult.APPLIED, 3), book.reportAll(1));
-    assertEquals(Map.of(LoanResult.UNCHANGED, 3), book.reportAll(3));
+    assertEquals(Map.of(LoanResult.APPLIED, 3), reportAll(node, 1));
+    assertEquals(Map.of(LoanResult.UNCHANGED, 3), reportAll(node, 3));
     assertEquals(35, node.getLoans(loans).get(loans.get(2)).daysOverdue());
     assertEquals(midnight(), node.getLoans(loans).get(loans.get(3)).asOf());
 
     book.setStatus(loans.get(2), LoanStatus.SOLD, 0, "a collector");
-    assertEquals(0, NightlyJob.run(node, database, today));
+    assertEquals(0, runNightly(0));
     assertEquals(LoanStatus.SOLD, node.getLoans(loans).get(loans.get(2)).status());
-    assertEquals(4, book.deletePastStates(Duration.ZERO));
+    assertEquals(Map.of(LoanResult.UNCHANGED, 2), reportAll(node, 3));
+  }
+
+  @Test
+  void namesAndEndsALoanThatLeavesTheBookUnreported() throws Exception {
+    use(Database.POSTGRES);
+    String loan = lend(240, LoanStatus.OVERDUE, 25);
+    lend(241, LoanStatus.CURRENT, 0);
+    assertEquals(0, runNightly(-9));
+    Sql.transaction(
+        database, sql -> sql.update("UPDATE loan SET status = 'SETTLED' WHERE id = ?", loan));
+
+    String absent = "L-240: overdue, absent since " + LocalDate.now(day(-8));
+    assertEquals(0, runNightly(-8));
+    assertEquals(
+        List.of(
+            "{APPLIED=1}", "1 absent, 0 ended", absent + ", deadline " + LocalDate.now(day(-1))),
+        printed.toString().lines().toList());
+    assertEquals(0, runNightly(0));
+    assertEquals(
+        List.of("{APPLIED=1}", "0 absent, 1 ended", absent + ", has ended"),
+        printed.toString().lines().toList());
+  }
+
+  @Test
+  void failsTheJobIfTheBookVanishesOrTheListIsNotFinished() throws Exception {
+    use(Database.POSTGRES);
+    String customer = open(242, "dev-242");
+    Sql.transaction(
+        database,
+        sql -> {
+          for (int number = 0; number < 100; number++) {
+            LoanBook.add(sql, "V-" + number, customer, day(-30).millis());
+          }
+          return sql.update("UPDATE loan SET has_consent = FALSE");
+        });
+    assertEquals(0, runNightly(-1));
+    Sql.transaction(database, sql -> sql.update("DELETE FROM loan"));
+    assertEquals(1, runNightly(0));
+    assertTrue(printed.toString().contains("100 absent, 0 ended"), printed.toString());
+    assertEquals(1, runNightly(-2));
+    assertTrue(printed.toString().contains("not finished"), printed.toString());
+  }
+
+  @Test
+  void neverReportsTheMeasureOfTheAccount() throws Exception {
+    use(Database.POSTGRES);
+    List<String> loans =
+        List.of(lend(243, LoanStatus.CURRENT, 0), lend(244, LoanStatus.OVERDUE, 25));
+    Sql.transaction(database, sql -> sql.update("UPDATE account SET measure = 'CLOSE'"));
+    assertEquals(0, runNightly(0));
+    assertEquals(Measure.NONE, node.getLoans(loans).get("L-243").appliedMeasure());
+    assertEquals(Measure.LOCK, node.getLoans(loans).get("L-244").appliedMeasure());
   }
 
   @Test
@@ -270,7 +338,7 @@ class SandboxTest {
     LoanReport conflicting =
         LoanReport.of("L-160", Borrower.customer("K-160"), midnight(), LoanStatus.CURRENT);
     node.reportLoans(List.of(conflicting), LoanOptions.defaults());
-    assertEquals(1, NightlyJob.run(node, database, today));
+    assertEquals(1, runNightly(0));
     assertEquals(15, node.getLoans(loans).get("L-161").daysOverdue());
   }
 
@@ -282,7 +350,7 @@ class SandboxTest {
     Server server = NettyServerBuilder.forAddress(address).addService(new FullQuota()).build();
     var builder = InterlockClient.builder().target("http://127.0.0.1:" + server.start().getPort());
     try (InterlockClient full = builder.deadline(Duration.ofSeconds(60)).build()) {
-      assertEquals(Map.of(LoanResult.REFUSED, 1), new LoanBook(full, database, today).reportAll(1));
+      assertEquals(Map.of(LoanResult.REFUSED, 1), reportAll(full, 1));
     } finally {
       server.shutdownNow();
     }

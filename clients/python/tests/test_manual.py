@@ -39,7 +39,9 @@ def test_the_examples_run(
         connection.execute("INSERT INTO accounts VALUES ('C-7', 'NONE')")
         connection.commit()
     monkeypatch.setenv("DATABASE_URL", os.environ["INTERLOCK_POSTGRES"])
-    check, shared, look_up, lend, draw, repay, diagnose, flag, explain, follow, mirror = blocks("python")
+    check, shared, look_up, lend, draw, repay, diagnose, nightly, export, flag, explain, follow, mirror = blocks(
+        "python"
+    )
     names: dict[str, Any] = {}
 
     def run(block: str) -> str:
@@ -48,7 +50,7 @@ def test_the_examples_run(
         exec(compile(block, "docs/guides/python.md", "exec"), names)
         return capsys.readouterr().out
 
-    checked, drawn, repaid, explained, mirrored = blocks("text")
+    checked, drawn, repaid, listed, explained, mirrored = blocks("text")
     assert "ask for proof of income" in run(check.replace('phone("13912345678")', 'device("dev-error")'))
     assert "no credit" in run(check.replace("11010519491231002X", "999999199001010016"))
     assert "ask for proof of income" in run(check.replace("11010519491231002X", "999999199001010083"))
@@ -61,6 +63,8 @@ def test_the_examples_run(
     assert run(repay) == repaid
     until(lambda: run(check) == checked, "the repaid loan no longer counts")
     assert run(diagnose).startswith("a later report is stored, as of 20")
+    assert run(nightly) == listed
+    assert "L-90 REDUCE_LIMIT\n" in run(export)
     assert run(flag) == ""
     printed = run(explain)
     assert re.fullmatch(re.escape(explained).replace("…", ".*"), printed), printed

@@ -24,6 +24,8 @@ class ManualTest {
               "NONE, asked 1 lender within 7 days, 1 running loan",
               "SETTLED as of",
               "a later report is stored, as of 20",
+              "0 absent, 0 to confirm",
+              "L-90 REDUCE_LIMIT",
               "OVERDUE by you",
               "FRAUD_SUSPECTED by you",
               "NONE as of",

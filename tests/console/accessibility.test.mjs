@@ -108,7 +108,7 @@ test("the demo has loans at risk of every kind", async (t) => {
   await page.locator("#why").fill("Morning review");
   await follow(page.locator("main button.primary"));
   assert.match(await page.locator("#at-risk").innerText(), /Locked.*Reduced limit.*1 without a balance.*One running loan has no identity/s);
-  assert.deepEqual(await page.locator("#loans h2").allInnerTexts(), ["Paying on time here", "Overdue here too", "Written off"]);
+  assert.deepEqual(await page.locator("#loans h2").allInnerTexts(), ["Paying on time here", "Overdue here too", "Written off", "Mild arrears elsewhere, no measure"]);
   await checkAllWidths(page);
 });
 

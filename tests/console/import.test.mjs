@@ -109,6 +109,7 @@ async function upload(page, kind, content, name = "list.csv", map = undefined) {
 async function planLoans(page) {
   await page.locator("#as_of").fill(yesterday);
   await page.locator("#measure").selectOption("FREEZE");
+  for (const select of await page.locator(".undecided #complete_list").all()) await select.selectOption("no");
   await press(page, /Show the plan|Show example rows|Accept the fields|预览|查看示例|确认字段/);
 }
 
@@ -326,6 +327,58 @@ test("with a counter, a new map says whether running loans are shared, and an im
   await press(page, "Confirm the map");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
   assert.match(readFileSync(await download.path(), "utf8"), /running_loans = "shared"/);
+});
+
+test("a map makes a list complete, and the work list has the loans that it lacks", async (t) => {
+  const [lender] = await startConsortium({ config });
+  const [ownSite, ownToken] = [await lender.startConsole(), await lender.createToken("li")];
+  const page = await signIn(t, ownSite, ownToken, { language: "en" });
+  const list = (first) =>
+    table("loan,id_number,dpd,notice_ref", 8 - first, (n) => `C-${first + n},${idNumber(90 + first + n)},${first + n ? 0 : 65},N-1`);
+  const plan = async (daysAgo) => {
+    await page.locator("#as_of").fill(new Date(Date.now() - daysAgo * 86_400_000).toISOString().slice(0, 10));
+    await press(page, /Show the plan|Show example rows/);
+  };
+
+  await upload(page, "LOANS", list(0), "cards.csv");
+  await acceptFields(page);
+  const name = await page.locator("#complete_list option", { hasText: "Yes" }).getAttribute("value");
+  assert.match(name, /^cards-[0-9a-f]{6}$/);
+  await page.locator("#complete_list").selectOption(name);
+  await plan(12);
+  await press(page, "Confirm the map");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
+  const map = readFileSync(await download.path(), "utf8");
+  await press(page, "Apply");
+
+  // The map and the date are enough.
+  await upload(page, "LOANS", list(6), "cards.csv", map);
+  await plan(11);
+  await press(page, "Apply");
+  assert.match(await text(page), /1 overdue loan has left the list[^]*C-0/);
+  assert.match(await text(page), /6 of them do not end until a person confirms it/);
+  await checkAllWidths(page);
+
+  for (const language of ["zh", "en"]) {
+    const work = await signIn(t, ownSite, ownToken, { language });
+    for (const path of ["/work", "/work/lists"]) {
+      await work.goto(path);
+      assert.match(await text(work), new RegExp(name));
+      await checkAllWidths(work);
+    }
+  }
+  await page.goto("/work");
+  assert.match(await text(page), /Overdue loan C-0 has left its list/);
+  await navigating(page, () => page.getByRole("link", { name: /6 loans have left the list/ }).click());
+  await page.getByLabel("Reason").fill("The cards are sold");
+  await navigating(page, () => page.getByRole("button", { name: /^Confirm/ }).click());
+  assert.match(await text(page), /The absent loans are confirmed[^]*Then the next list ends the loan/);
+
+  await upload(page, "LOANS", list(6), "cards.csv", map);
+  await plan(2);
+  assert.match(await text(page), /1 overdue loan ends with this list/);
+  await press(page, "Apply");
+  assert.equal(await figures(page), "0 0 0 2 0 6");
 });
 
 test("a list is read in the node's time zone, which its map keeps", async (t) => {

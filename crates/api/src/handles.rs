@@ -109,7 +109,7 @@ impl ServiceHandles {
             write: write(),
             needs_notice,
             min_overdue_amount: self.loans.minimum(),
-            report_interval: self.loans.report_interval,
+            arrears: self.protection.arrears.clone(),
         };
         let reports = ReportsService {
             read: read(),

@@ -75,7 +75,22 @@ impl Imports for ImportsService {
         } = self.permitted(id).await?;
         let batch = batch.filter(|it| i32::from(it.kind()) == file.kind);
         let batch = batch.ok_or_else(|| self.refusal(id, "does not take batches of this kind"))?;
+        // The call that finishes a list has no items.
+        let mut has_items = true;
+        if let Batch::ReportLoans(v1::ReportLoansRequest {
+            loans,
+            list: Some(list),
+            ..
+        }) = &batch
+        {
+            let as_of = file.as_of.and_then(Time::from_micros).map(timestamp);
+            if list.name != file.list || list.as_of != as_of || list.confirm {
+                return Err(self.refusal(id, "was not started for this complete list"));
+            }
+            has_items = !loans.is_empty();
+        }
         if needs_proofs
+            && has_items
             && !proven_root(&batch, &proofs, file.items)
                 .is_some_and(|root| keyed(&self.0, &root).contains(&file.items_digest))
         {
@@ -295,7 +310,7 @@ impl ReadContext {
 }
 
 fn read_file(
-    context: &ReadContext,
+    context: &LoansService,
     v1::StartImportRequest {
         file,
         items_root,
@@ -310,10 +325,14 @@ fn read_file(
         digest,
         measures,
         as_of,
+        list,
         ..
     } = file;
 
     let mut violations = Violations::default();
+    if !list.is_empty() {
+        context.check_list_name("file.list", &list, &mut violations);
+    }
     let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
         .flatten()
         .map(Time::micros);
@@ -375,6 +394,7 @@ fn read_file(
         backfill: file.backfill,
         measures_unknown,
         warnings,
+        list,
     }))
 }
 
@@ -410,6 +430,7 @@ fn file(row: ImportFile) -> v1::ImportFile {
         applied_measure: row.applied_measure,
         correction: row.correction,
         backfill: row.backfill,
+        list: row.list,
     }
 }
 

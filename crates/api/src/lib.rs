@@ -127,6 +127,26 @@ impl SubjectScan {
         }
         Ok(Some(rows))
     }
+
+    /// Adds all rows to a summary, a page at a time, so that other readers get their turn.
+    async fn add_to<T: Send + 'static>(
+        mut self,
+        mut summary: T,
+        add: fn(&mut T, &Row) -> Result<(), LedgerError>,
+    ) -> Result<T, Status> {
+        let mut has_more = true;
+        while has_more {
+            (self, summary, has_more) = read_for_stream(move || {
+                let rows = self.next()?;
+                rows.iter()
+                    .flatten()
+                    .try_for_each(|row| add(&mut summary, row))?;
+                Ok((self, summary, rows.is_some()))
+            })
+            .await?;
+        }
+        Ok(summary)
+    }
 }
 
 /// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.

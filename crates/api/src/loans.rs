@@ -3,6 +3,7 @@
 
 mod caveats;
 mod entries;
+mod lists;
 mod outcome;
 mod parts;
 mod refusals;
@@ -13,15 +14,16 @@ mod standing;
 
 use std::collections::BTreeSet;
 use std::pin::pin;
+use std::sync::Arc;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{LoanRow, measure};
+use interlock_engine::ledger::rows::{ListEdition, LoanRow, measure};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    EffectSummary, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
+    EffectSummary, ListPart, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
 use interlock_node_transport::system::threads::run_batch;
-use interlock_record::{Span, Time};
+use interlock_record::Time;
 use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
@@ -36,7 +38,10 @@ use interlock_node::sentences;
 use super::activities::ask_if_running;
 use super::borrower::{Names, Resolver, wipe_borrowers};
 use super::write::WritePreview;
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
+use super::{
+    ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, random_seed,
+    read_store,
+};
 use crate::diagnostics::{Gap, InvalidItem};
 use crate::requests::person::{self, Origin};
 use crate::responses;
@@ -107,8 +112,8 @@ pub(crate) struct LoansService {
     pub needs_notice: bool,
     /// Arrears below this amount raise no flag.
     pub min_overdue_amount: Amount,
-    /// The setting `loans.report_interval`.
-    pub report_interval: Option<Span>,
+    /// Counts the loans that are no longer reported.
+    pub arrears: Arc<ArrearsMonitor>,
 }
 
 deref_to_read_context!(LoansService);
@@ -167,8 +172,28 @@ impl LoansService {
         action: Action<'_>,
     ) -> Result<v1::ReportLoansResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        let list = self.check_request(&mut request)?;
+        let (list, edition) = self.check_request(&mut request, action)?;
         let is_backfill = list == BACKFILL;
+
+        let mut complete = request.list.take().unwrap_or_default();
+        if let Some(edition) = edition.clone() {
+            if complete.confirm {
+                let list = Some(Box::pin(self.confirm_list(edition, action)).await?);
+                return Ok(v1::ReportLoansResponse {
+                    list,
+                    ..self.early_response(Vec::new(), measures_hidden)
+                });
+            }
+            if request.loans.is_empty() && matches!(action, Action::Preview) {
+                let (list, effect) =
+                    Box::pin(self.preview_absent(edition, complete.absent)).await?;
+                return Ok(v1::ReportLoansResponse {
+                    list: Some(list),
+                    effect: effect.map(|it| self.effect(&it, measures_hidden)),
+                    ..self.early_response(Vec::new(), measures_hidden)
+                });
+            }
+        }
 
         let author = action.author(&request)?;
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
@@ -177,7 +202,7 @@ impl LoansService {
         let (reports, notes) = if let Some(loan) = request.reinstate.take() {
             match Box::pin(self.reinstating_report(&resolver, loan, &author)).await? {
                 Ok(report) => (vec![report], ValidationNotes::of_one_report()),
-                Err(outcome) => return Ok(self.early_response(outcome, measures_hidden)),
+                Err(outcome) => return Ok(self.early_response(vec![outcome], measures_hidden)),
             }
         } else {
             self.read_reports(&resolver, list, &mut request.loans)
@@ -187,8 +212,23 @@ impl LoansService {
             resolver.check_audited(origin, &[])?;
         }
 
+        // A mistyped number still names its loan.
+        let invalid = notes
+            .invalid
+            .iter()
+            .map(|(index, _)| request.loans[*index].loan.trim());
+        let part = edition.clone().map(|edition| ListPart {
+            edition,
+            invalid: invalid
+                .filter(|it| !it.is_empty())
+                .map(str::to_owned)
+                .collect(),
+            unreported: std::mem::take(&mut complete.unreported),
+        });
         let mut batch = LoanBatch {
             is_backfill,
+            list: part,
+            is_routine_only: request.routine_only,
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             ..LoanBatch::new(reports, random_seed()?, author)
         };
@@ -202,7 +242,7 @@ impl LoansService {
         };
 
         let outcomes = &result.reported.outcomes;
-        if matches!(action, Action::Report(_)) && !is_backfill {
+        if matches!(action, Action::Report(_)) && !is_backfill && !request.routine_only {
             Box::pin(self.note_refused_reports(&request.loans, outcomes, &notes)).await;
         }
         let refused_by_counter = match self.counter() {
@@ -213,7 +253,12 @@ impl LoansService {
         };
 
         let response = self.loans_response(result, notes, &refused_by_counter, measures_hidden);
-        Ok(response.await)
+        let mut response = response.await;
+        outcome::note_routine(&mut response.outcomes, request.routine_only)?;
+        if let (Some(edition), Some(_), Action::Report(_)) = (edition, complete.size, action) {
+            response.list = Some(Box::pin(self.finish_list(edition, complete, action)).await?);
+        }
+        Ok(response)
     }
 
     /// Validates each item of the request's `list`, and returns the valid reports in their order.
@@ -336,18 +381,21 @@ impl LoansService {
             reads_details: true,
             needs_approval: result.needs_approval,
             effect: result.effect.map(|it| self.effect(&it, measures_hidden)),
+            list: None,
         }
     }
 
-    /// The response to a request that does not reach the writer.
+    /// The response to a request that submits no reports.
     fn early_response(
         &self,
-        mut outcome: v1::LoanOutcome,
+        mut outcomes: Vec<v1::LoanOutcome>,
         measures_hidden: bool,
     ) -> v1::ReportLoansResponse {
-        (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
+        for outcome in &mut outcomes {
+            (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
+        }
         v1::ReportLoansResponse {
-            outcomes: vec![outcome],
+            outcomes,
             measures_hidden,
             feed: self.feed.to_string(),
             reads_details: true,
@@ -356,8 +404,12 @@ impl LoansService {
     }
 
     /// Checks the request as a whole, and moves a back-fill's reports into `loans`.
-    /// Returns the name of the list that the caller has used.
-    fn check_request(&self, request: &mut v1::ReportLoansRequest) -> Result<&'static str, Status> {
+    /// Returns the name of the field that the caller has used for them, and the complete list that they belong to.
+    fn check_request(
+        &self,
+        request: &mut v1::ReportLoansRequest,
+        action: Action<'_>,
+    ) -> Result<(&'static str, Option<ListEdition>), Status> {
         let is_backfill = !request.backfill.is_empty();
         let list = if is_backfill { BACKFILL } else { "loans" };
         let mut violations = Violations::default();
@@ -371,21 +423,30 @@ impl LoansService {
                 "expected reports or a loan to reinstate, got both",
             );
         }
+        if request.list.is_some() && (is_backfill || request.reinstate.is_some()) {
+            violations.add("list", "not possible with backfill or reinstate");
+        }
 
         let count = request.loans.len() + usize::from(request.reinstate.is_some());
-        let checked = violations
-            .finish(Some(()))
-            .and_then(|()| check_count(list, count));
-        if let Err(status) = checked.and_then(|()| self.check_may_report()) {
+        let checked = violations.finish(Some(())).and_then(|()| {
+            if count > 0 || request.list.is_none() {
+                check_count(list, count)?;
+            }
+            self.check_may_report()?;
+            let complete = request.list.as_ref();
+            complete
+                .map(|it| self.read_list(it, count, action))
+                .transpose()
+        });
+        if checked.is_err() {
             wipe_borrowers(
                 request
                     .loans
                     .iter_mut()
                     .filter_map(|it| it.borrower.as_mut()),
             );
-            return Err(status);
         }
-        Ok(list)
+        Ok((list, checked?))
     }
 
     /// Refuses loan reports under a charter that is too old for them.
@@ -436,6 +497,11 @@ impl ReadContext {
             subject: identifier.map_or_default(|it| it.current.0.to_vec()),
             id_type: id_type.map_or_default(v1::IdType::from).into(),
             running: is_running,
+            absence: self.absence(&row)?,
+            list: row
+                .list
+                .as_ref()
+                .map_or_default(|it| it.edition.name.clone()),
             flag: self.flags_by_id(flag.as_slice())?.pop(),
             ..self.loan_of_row(&row)
         }))

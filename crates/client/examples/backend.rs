@@ -1,5 +1,5 @@
-//! A lender's backend in miniature: lends, reports a default and its repayment, and follows the
-//! decision. Run it against `interlock dev`, with `INTERLOCK_NODE` and
+//! A lender's backend in miniature: lends, sends its nightly list, reports a default and its repayment,
+//! and follows the decision. Run it against `interlock dev`, with `INTERLOCK_NODE` and
 //! `INTERLOCK_TOKEN` set.
 #![expect(
     clippy::disallowed_macros,
@@ -10,7 +10,7 @@
 use std::env;
 use std::time::SystemTime;
 
-use interlock_client::view::{DecisionChange, Update};
+use interlock_client::view::{DecisionChange, LoanOutcomeView, Update, time};
 use interlock_client::{
     Borrower, Client, Followed, IdType, Measure, Options, Start, decisions_from, identifier,
     random_key, v1,
@@ -56,6 +56,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
     let written_off = v1::LoanReport {
         status: v1::LoanStatus::WrittenOff.into(),
+        // What this loan alone makes us do, whatever the node has told us to enforce.
         applied_measure: Some(v1::Measure::Lock.into()),
         notice_ref: "N-1".to_owned(),
         ..paid_out.clone()
@@ -65,7 +66,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         ..paid_out.clone()
     };
 
-    report(&client, paid_out).await?;
+    report(&client, paid_out.clone()).await?;
+    send_nightly_list(&client, vec![paid_out]).await?;
     for (state, expected) in [(written_off, Measure::Lock), (repaid, Measure::None)] {
         report(&client, state).await?;
         loop {
@@ -81,6 +83,29 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
             }
         }
     }
+    Ok(())
+}
+
+/// The list has every outstanding loan, so one whose last report was lost ends after seven days.
+async fn send_nightly_list(
+    client: &Client,
+    book: Vec<v1::LoanReport>,
+) -> Result<(), Box<dyn std::error::Error>> {
+    let now = SystemTime::now().into();
+    let reports = book.into_iter().map(|loan| v1::LoanReport {
+        as_of: Some(now),
+        ..loan
+    });
+    let warn = |loan: &str, outcome: LoanOutcomeView| {
+        if let Some(why) = outcome.why {
+            println!("{loan}: {why}");
+        }
+    };
+    let as_of = time(Some(now)).ok_or("the clock is wrong")?;
+    let list = client
+        .report_complete_list("example", as_of, reports, warn)
+        .await?;
+    println!("list: {} received, {} absent", list.received, list.absent);
     Ok(())
 }
 

@@ -326,6 +326,7 @@ cause_past_list = this looks like a past list
     .staff = to load it without changing any current flag, go back and mark it as one
 cause_flags_not_listed = missing loans are not shown, and renewals count as changes, because listing your flags failed
     .advice = { $error }
+cause_list_not_read = too many rows were not read to tell which loans this complete list lacks, so it makes none absent
 cause_unnamed_flags = this node lacks the loan numbers of some of your flags ({ $count }), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first
 cause_unknown_quota = the node does not tell its quota, so the import may use all of it
 

@@ -311,6 +311,7 @@ cause_past_list = 这可能是往期名单
     .staff = 如不想改变当前标记，请返回并将其标为往期名单
 cause_flags_not_listed = 查询本机构的标记超时，因此不显示名单中缺少的借款，续报也按有变化计算
     .advice = { $error }
+cause_list_not_read = 未能读取的行过多，无法判断完整清单中缺少哪些借款，因此本次不将任何借款视为缺失
 cause_unnamed_flags = 本节点缺少部分标记（{ $count } 条）的借据号，无法判断名单是否遗漏了这些借款。恢复备份后，请先重新导入此前的名单
 cause_unknown_quota = 节点未提供配额信息，本次导入可能用尽全部配额
 

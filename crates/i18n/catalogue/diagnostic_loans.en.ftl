@@ -211,3 +211,17 @@ diagnostic_loan_flag_left = a loan stays flagged as of { TIME($at) }, by another
 diagnostic_loan_field_ignored = invalid fields that this report does not need are ignored
 diagnostic_loan_relief_applied = its withdrawals and cures take effect at once
 diagnostic_loan_counts_as_history = the arrears count as history
+diagnostic_list_incomplete = the node has only { $received } of the list's { $size } loans, so the list makes no loan absent
+    .advice = send the whole list again, with the same name and as_of in every call, and a loan number in every report
+diagnostic_list_superseded = a later list of this name is stored, as of { TIME($at) }, so this one makes no loan absent
+diagnostic_list_unconfirmed = too many loans have left the list at once, so { $count } of them do not end until a person confirms it
+    .advice = if the list is only a part of the book, repair the job; otherwise run `interlock loan confirm-absent { $name } --why REASON` with your own token
+    .staff = if the list is only a part of the book, import the whole book; otherwise confirm it in the work list
+diagnostic_list_ends_delayed = { $count } of the absent loans end only with a later list, because { $cause ->
+        [DEGRADED] the node is degraded
+       *[other] the daily limit of statements is reached
+    }
+diagnostic_loan_not_routine = the report says something new, and the call accepts only routine ones
+diagnostic_list_abandoned = most loans of the list { $name } have moved to another list, and no list shows whether the other { $count } are still outstanding
+    .advice = if this is the same list, give it its former name again; otherwise send that list once more
+    .staff = if this is the same list, import it with its former map; otherwise import that list once more

@@ -210,3 +210,17 @@ diagnostic_loan_flag_left = 有一笔借款仍有数据日期为 { TIME($at) } �
 diagnostic_loan_field_ignored = 报送已受理；其中非必需的无效内容已忽略
 diagnostic_loan_relief_applied = 其中的撤回和还款立即生效
 diagnostic_loan_counts_as_history = 该逾期计入历史记录
+diagnostic_list_incomplete = 清单共 { $size } 笔借款，节点只收到 { $received } 笔，因此不据此认定任何借款缺失
+    .advice = 请重新发送整份清单，每次调用使用相同的 name 和 as_of，每条报送都须有借据号
+diagnostic_list_superseded = 已有截至 { TIME($at) } 的同名清单，因此不据此认定任何借款缺失
+diagnostic_list_unconfirmed = 清单中一次消失的借款过多，其中 { $count } 笔须经人工确认后才会终止
+    .advice = 如清单不完整，请修复报送任务；否则请运行 `interlock loan confirm-absent { $name } --why REASON`
+    .staff = 如清单不完整，请导入全部借款；否则请在待办中确认
+diagnostic_list_ends_delayed = { $count } 笔缺失的借款要到以后的清单才会终止，原因是{ $cause ->
+        [DEGRADED] 节点处于降级状态
+       *[other] 已达到每日声明上限
+    }
+diagnostic_loan_not_routine = 该报送包含新的情况，而本次调用只接受例行报送
+diagnostic_list_abandoned = 清单 { $name } 中的大部分借款已转入其他清单，其余 { $count } 笔是否仍未结清已无清单可查
+    .advice = 如这是同一份清单，请恢复原来的名称；否则请再发送一次那份清单
+    .staff = 如这是同一份清单，请使用原来的映射导入；否则请再导入一次那份清单

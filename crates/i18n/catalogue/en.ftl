@@ -713,6 +713,7 @@ report_act =
         [LOAN_REPORTED] Loan reported
         [LOAN_CORRECTED] Loan report corrected
         [LOAN_REINSTATED] Loan reinstated
+        [ABSENT_LOAN_ENDED] Loan ended, because its list lacks it
         [LOAN_REPORTED_IN_ERROR] Loan withdrawn as an error
         [CUSTOMER_REGISTERED] Customer registered or changed
         [CUSTOMER_CORRECTED] Customer's identifiers corrected

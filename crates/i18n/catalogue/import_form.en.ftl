@@ -23,7 +23,14 @@ ui_import_ask_setting =
         [DAYS_APPLY_TO] Some repaid loans have days overdue. To which loans do the days apply?
         [DAYS_SINCE] The days overdue are counted from a date. Which date is it?
         [RUNNING_LOANS] Should other lenders count the running loans? That needs each borrower's consent.
+        [COMPLETE_LIST] Will each file have every outstanding loan of its kind, late or not? A loan that it then lacks for seven days ends, so each such list needs its own map.
+        [APPLIED_MEASURE] What do you do because of an overdue loan alone? If you would lend the borrower nothing more, that is a lock.
        *[CAPTION_DATE] Which date above the header, counted from 1, is the date of the list?
+    }
+ui_import_complete_list =
+    { KNOWN($name) ->
+        [yes] Yes: it is the complete list “{ $name }”
+       *[no] No: it may have only some loans
     }
 ui_import_missing_fields = Fields without a column
 ui_import_missing_field = Field

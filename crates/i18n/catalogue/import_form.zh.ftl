@@ -23,7 +23,14 @@ ui_import_ask_setting =
         [DAYS_APPLY_TO] 部分已结清的借款仍有逾期天数。逾期天数适用于哪些借款？
         [DAYS_SINCE] 逾期天数从某个日期起算。这是什么日期？
         [RUNNING_LOANS] 是否让其他机构统计未结清的借款？这需要每位借款人的授权。
+        [COMPLETE_LIST] 使用此映射的每个文件是否都包含该类全部未结清的借款（无论是否逾期）？如是，连续七天不在其中的借款即告终止。每份这样的清单须使用单独的映射。
+        [APPLIED_MEASURE] 仅因一笔逾期借款本身，本机构会采取什么措施？如不再向借款人放款，即为锁定。
        *[CAPTION_DATE] 表头上方的第几个日期是数据日期？
+    }
+ui_import_complete_list =
+    { KNOWN($name) ->
+        [yes] 是：这是完整清单“{ $name }”
+       *[no] 否：可能只包含部分借款
     }
 ui_import_missing_fields = 尚未确定所在列的字段
 ui_import_missing_field = 字段

@@ -20,6 +20,21 @@ unprotected =
             [one] one loan
            *[other] { $count } loans
         } were refused, so other lenders do not learn of those arrears or repayments.
+        [UNCONFIRMED_LIST] Too many loans have left a complete list at once. { $count ->
+            [one] One of them keeps
+           *[other] { $count } of them keep
+        } counting until the list has them again, or a person confirms it.
+        [ABSENT_LOANS] { $count ->
+            [one] One overdue loan has
+           *[other] { $count } overdue loans have
+        } left a complete list without a last report.{ KNOWN($deadline) ->
+            [yes] { " " }Unless you report the true status, flags begin to end on { $deadline }.
+           *[no] { "" }
+        }
+        [UNREPORTED_ARREARS] { $count ->
+            [one] One flagged loan is no longer reported, so its borrower stays
+           *[other] { $count } flagged loans are no longer reported, so their borrowers stay
+        } restricted even after a repayment.
         [COUNTER_BUDGET] { $count }% of today's budget at the counter is used; drawdown checks stop at 80%, and application checks at 100%.
         [STALE_LOANS] { $count ->
             [one] One unpaid loan needs a new report, or its borrower

@@ -8,6 +8,12 @@ unprotected =
         [BRAKE] { $count } 项措施被批量暂缓，人工审核之前不会执行。
         [MISSING_REPORTS] { $count } 笔未结清贷款近期没有上报，其他机构无法得知新的逾期和还款。
         [REFUSED_REPORTS] 至少 { $count } 笔贷款的上报被拒绝，其他机构无法得知其逾期和还款。
+        [UNCONFIRMED_LIST] 全量清单中一次消失的贷款过多。其中 { $count } 笔在重新出现或经人工确认之前继续计入。
+        [ABSENT_LOANS] { $count } 笔逾期贷款已不在全量清单中，但没有上报最终状态。{ KNOWN($deadline) ->
+            [yes] 如不上报真实状态，其标记将自 { $deadline } 起终止。
+           *[no] { "" }
+        }
+        [UNREPORTED_ARREARS] { $count } 笔已标记的贷款不再上报，其借款人即使已还款也仍受限制。
         [COUNTER_BUDGET] 今日的计数服务额度已用 { $count }%；达到 80% 时提款核查停止，达到 100% 时申请核查停止。
         [STALE_LOANS] { $count } 笔未还清的贷款需要重新上报，否则其借款人会被误认为已还清。
         [UNSHARED_LOANS] { $count } 笔未结清贷款未共享给计数服务，申请核查不会计入这些贷款。

@@ -693,6 +693,7 @@ report_act =
         [LOAN_REPORTED] 报送借款
         [LOAN_CORRECTED] 更正借款报送
         [LOAN_REINSTATED] 恢复借款
+        [ABSENT_LOAN_ENDED] 借款因不在清单中而终止
         [LOAN_REPORTED_IN_ERROR] 声明借款误报
         [CUSTOMER_REGISTERED] 登记或变更客户
         [CUSTOMER_CORRECTED] 更正客户身份标识

@@ -14,6 +14,7 @@ use crate::read::items::{Identifier, Items, Text, hash};
 use crate::read::prose::list_date::check_sheets;
 use crate::read::reader::{Reader, Unusable, Usable};
 use crate::read::rows::RowId;
+use crate::read::unread::UnreadLoans;
 use crate::read::{Column, ImportDate, Mapping};
 use crate::send::session::Session;
 use crate::{
@@ -56,6 +57,8 @@ pub struct Input {
     pub(crate) refused_keys: Vec<String>,
     /// All cells of rows whose key is uncertain.
     mentions: HashSet<u64>,
+    /// Set if it is a complete list of loans.
+    pub(crate) unread_loans: Option<UnreadLoans>,
 }
 
 impl Input {
@@ -110,6 +113,7 @@ impl Input {
             unread_keys: HashSet::new(),
             refused_keys: Vec::new(),
             mentions: HashSet::new(),
+            unread_loans: reader.is_complete_list().then(UnreadLoans::default),
         };
 
         let mut items = Items::new();
@@ -214,7 +218,15 @@ impl Input {
 
         match read {
             Ok(()) => {}
-            Err(Unusable::Skipped(cause)) => self.rows.set(id, RowOutcome::Skipped, &cause),
+            Err(Unusable::Skipped(cause)) => {
+                if self.unread_loans.is_some()
+                    && let Some(key) = self.key(reader, &row)
+                    && let Some(unread) = &mut self.unread_loans
+                {
+                    unread.add_number(&key);
+                }
+                self.rows.set(id, RowOutcome::Skipped, &cause);
+            }
             Err(Unusable::Refused(cause)) => {
                 let key = self.key(reader, &row);
                 // A row of units below the header passes for data.
@@ -309,10 +321,18 @@ impl Input {
     fn note_unread(&mut self, key: Option<String>, row: &Row<'_>) {
         if let Some(key) = key {
             self.unread_keys.insert(hash(key.as_str()));
-        } else {
-            let row = self.mapping.with_bvn_mark(*row);
-            self.unread_keys
-                .extend(row.identifiers().iter().flatten().map(identifier_hash));
+            if let Some(unread) = &mut self.unread_loans {
+                unread.add_number(&key);
+            }
+            return;
+        }
+
+        let row = self.mapping.with_bvn_mark(*row);
+        for identifier in row.identifiers().iter().flatten() {
+            self.unread_keys.insert(identifier_hash(identifier));
+            if let Some(unread) = &mut self.unread_loans {
+                unread.add_identifier(identifier);
+            }
         }
     }
 
@@ -321,9 +341,14 @@ impl Input {
         let parts = row
             .cells()
             .flat_map(|cell| cell.split([',', ';', '\t', '|', '\n', '"']));
-        let room = MAX_MENTIONS.saturating_sub(self.mentions.len());
-        self.mentions
-            .extend(parts.take(room).map(|part| hash(part.trim())));
+        for part in parts.map(str::trim) {
+            if self.mentions.len() < MAX_MENTIONS {
+                self.mentions.insert(hash(part));
+            }
+            if let Some(unread) = &mut self.unread_loans {
+                unread.add_number(part);
+            }
+        }
     }
 
     fn finish(&mut self) -> Result<(), Error> {

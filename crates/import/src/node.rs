@@ -18,6 +18,8 @@ pub struct NodeContext {
     pub zone: Zone,
     /// Whether running loans can be shared.
     pub has_counter: bool,
+    /// Whether a list can be complete. Without a node, nothing keeps track of its loans.
+    pub keeps_lists: bool,
 }
 
 impl NodeContext {
@@ -33,6 +35,7 @@ impl NodeContext {
             country: country.map_err(|why| Error::InvalidResponse(format!("country: {why}")))?,
             zone: zone.map_err(Error::InvalidResponse)?,
             has_counter: caller.uses_counter,
+            keeps_lists: true,
         })
     }
 
@@ -42,6 +45,7 @@ impl NodeContext {
             country,
             zone,
             has_counter: false,
+            keeps_lists: false,
         }
     }
 }

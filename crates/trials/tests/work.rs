@@ -251,7 +251,7 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
 
 #[test]
 fn an_unchanged_report_after_a_year() {
-    for (status, reads, allocations) in [(LoanStatus::Current, 4, 34), (LoanStatus::Overdue, 4, 58)]
+    for (status, reads, allocations) in [(LoanStatus::Current, 4, 35), (LoanStatus::Overdue, 4, 59)]
     {
         let year = (0..370).map(|night| reports(20, night, status)).collect();
         assert_work_after(

@@ -96,6 +96,9 @@ pub struct ImportFile {
     /// The plan's warnings; see [`EffectRow::warnings`].
     #[prost(bytes = "vec", repeated, tag = "14")]
     pub warnings: Vec<Vec<u8>>,
+    /// The name of the complete list of loans that it is; empty if it is none.
+    #[prost(string, tag = "15")]
+    pub list: String,
 }
 
 impl ImportFile {

@@ -114,6 +114,11 @@ impl LoanState {
         }
     }
 
+    /// Whether it is overdue by at least the member's minimum, and not written off.
+    pub fn is_overdue(&self) -> bool {
+        self.status() == LoanStatus::Overdue && !self.is_trivial
+    }
+
     /// Whether it says that nothing is overdue, or less than the member's minimum.
     pub fn is_caught_up(&self) -> bool {
         self.status().is_paid() || self.is_trivial

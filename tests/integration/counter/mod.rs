@@ -463,7 +463,7 @@ async fn resolve(node: &Node, flag: &[u8], outcome: v1::Outcome) -> Result<(), S
         .map(drop)
 }
 
-async fn all_sent(node: &Node) {
+pub(crate) async fn all_sent(node: &Node) {
     eventually("the outbox is empty", async || {
         let status = node.status().await.counter.expect("a counter");
         if status.unsent == 0 {

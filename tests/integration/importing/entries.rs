@@ -14,7 +14,7 @@ async fn sheets_and_hidden_rows_are_chosen_and_saved() {
     let acme = &consortium.nodes[0];
     fs::write(acme.path("list.xlsx"), BRANCHES).expect("the directory is writable");
     let command = list(2, "").replace("list.csv", "list.xlsx");
-    let done = typed(acme, &command, "", "- 1 - 0 0 7 6 , 5 2,1,2 y - y");
+    let done = typed(acme, &command, "", "- 1 - 0 0 1 9 8 , 5 2,1,2 y - y");
     let as_of = format!("is read as of {}.", day(2));
     assert_shows(
         &done,
@@ -42,13 +42,13 @@ async fn a_column_gets_its_own_unit_and_qualifiers() {
         "Multiplied by 100",
         "with 120000.00 in arrears",
     ];
-    assert_shows(&run("- 0 9 0 9999999999 100 - 1 n"), 6, &units);
+    assert_shows(&run("- 0 1 11 0 9999999999 100 - 1 n"), 6, &units);
     let entries = [
         "overdue_amount, total 5",
         "overdue_amount 5",
         "overdue_amount, interest 5",
     ];
-    assert_shows(&run("- 0 4 qualifiers 0 4 qualifiers 1 n"), 6, &entries);
+    assert_shows(&run("- 0 1 4 qualifiers 0 4 qualifiers 1 n"), 6, &entries);
 }
 
 #[tokio::test]
@@ -56,7 +56,7 @@ async fn the_codes_that_a_renamed_column_inherits_are_shown() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let table = "借据号,身份证号,状态,逾期天数\nA,#1,结清,0\n";
-    assert_shows(&typed(acme, &list(2, ""), table, "- 0 0 y - y"), 0, &[]);
+    assert_shows(&typed(acme, &list(2, ""), table, "- 0 0 1 y - y"), 0, &[]);
     let renamed = table.replace("状态", "Kol");
     let done = typed(
         acme,
@@ -75,7 +75,7 @@ async fn a_caption_is_given_a_meaning_and_days_a_sign() {
         &consortium.nodes[0],
         &list(1, ""),
         table,
-        "- 0 0 3 qualifiers 1 6 4 n",
+        "- 0 0 1 3 qualifiers 1 8 4 n",
     );
     assert_shows(
         &done,

@@ -147,7 +147,7 @@ async fn the_form_asks_for_what_the_node_and_the_options_require() {
         acme,
         &list(1, "--record-activity"),
         &table,
-        "- 0 0 4 5 y - y",
+        "- 0 0 4 5 1 y - y",
     );
     assert_shows(
         &done,
@@ -171,7 +171,7 @@ async fn a_sale_whose_flag_stays_is_no_repayment() {
 
     let table = "loan,id_number,status,buyer\nA,#1,SOLD,Collector\n";
     let with_own_title = table.replace("buyer", "受让方");
-    let form = typed(acme, &list(1, ""), &with_own_title, "- 0 0 n");
+    let form = typed(acme, &list(1, ""), &with_own_title, "- 0 0 1 n");
     assert!(
         form.stdout.contains("is sold, and any flag stays"),
         "{}",

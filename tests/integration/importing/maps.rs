@@ -79,7 +79,7 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
         acme,
         &list(5, ""),
         first,
-        "99 1 1,2 1 - 0 none 99 OVERDUE y y y",
+        "99 1 1,2 1 - 0 none 99 OVERDUE 1 y y y",
     );
     let screen = [
         "RUNNING Active",
@@ -139,7 +139,7 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
         acme,
         &command,
         table,
-        "- 0 0 0 OVERDUE many 61 6 +03:00 y - n node.toml new.toml",
+        "- 0 0 0 OVERDUE many 61 1 8 +03:00 y - n node.toml new.toml",
     );
     let as_of = format!("as of {date}T05:00");
     assert_shows(
@@ -201,7 +201,7 @@ async fn an_old_map_imports_nothing_until_the_command_in_the_refusal_confirms_it
         acme,
         advice.expect("a command").1,
         table,
-        "- 0 OVERDUE BORROWER y -",
+        "- 0 OVERDUE BORROWER 1 y -",
     );
     assert_shows(
         &done,
@@ -282,7 +282,7 @@ async fn the_form_can_be_reopened_and_adds_up_the_overdue_amount() {
         &consortium.nodes[0],
         &list(1, ""),
         table,
-        "- 0 0 f 8 4,5 - 1 n",
+        "- 0 0 1 f 8 4,5 - 1 n",
     );
     assert_shows(
         &done,

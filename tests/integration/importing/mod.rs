@@ -2,6 +2,7 @@
 
 mod activity;
 mod columns;
+mod complete;
 mod countries;
 mod customers;
 mod displays;

@@ -53,7 +53,7 @@ async fn a_map_remembers_the_answer_and_an_option_prevails() {
     let consortium = with_counter().await;
     let acme = &consortium.nodes[0];
     let table = |loan| format!("loan,id_number,dpd,granted_at\n{loan},#1,0,{}\n", day(200));
-    let first = typed(acme, &list(3, ""), &table("A"), "- 0 0 0 shared y - y");
+    let first = typed(acme, &list(3, ""), &table("A"), "- 0 0 0 shared 1 y - y");
     assert_shows(
         &first,
         0,

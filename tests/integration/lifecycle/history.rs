@@ -147,6 +147,9 @@ fn generate_after(founding: Option<Op>, seed: u64, wanted: impl Fn(Op) -> bool) 
     if seed % 4 == 1 {
         episodes::add_upheld_repayment(&mut ops, &wanted);
     }
+    if seed % 4 == 2 {
+        episodes::add_absent_loan(&mut ops, &wanted);
+    }
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
     if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {

@@ -494,3 +494,20 @@ mod ci {
         .await;
     }
 }
+
+#[tokio::test]
+async fn loans_that_leave_their_lists_end_without_a_repayment() {
+    let (overdue, current) = (Loan(Acme, Ann, 1), Loan(Acme, Bob, 1));
+    check(&[
+        UseCounter,
+        UseReports(Acme),
+        Report(overdue, Overdue(60)),
+        Report(current, Current),
+        Report(Loan(Bolt, Ann, 1), Overdue(60)),
+        WaitDays(8),
+        DropFromList(overdue),
+        DropFromList(current),
+        Restart(Acme),
+    ])
+    .await;
+}

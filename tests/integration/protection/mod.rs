@@ -2,6 +2,7 @@
 //! must name the same conditions, and stop when the cause has gone.
 
 mod calls;
+mod lists;
 mod reports;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -159,10 +159,19 @@ fn record(release: &Release, name: &str, answers: &Answers) -> std::io::Result<(
     packed.finish().map(|_| ())
 }
 
+/// Recorded answers do not list a loan only because its report is overdue.
+fn without_unreported_loans(mut answers: Value) -> Value {
+    if let Some(Value::Array(loans)) = answers.get_mut("export stale-loans") {
+        loans.retain(|it| it["report_due_at"].is_null() || !it["dispute_ended_at"].is_null());
+    }
+    answers
+}
+
 /// Asserts that nothing is missing or changed in the answers, but what `may_differ` names.
 fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> bool) {
     let [expected, answers] = [expected, answers]
-        .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")));
+        .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")))
+        .map(without_unreported_loans);
     // Older recorded answers date a reason by its latest renewal, today's by the first report.
     let is_corrected = |path: &str| {
         let time = |all: &Value| {

@@ -320,6 +320,8 @@ async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_res
         as_of: format!("{}T00:00:00Z", office.day).parse().expect("a time"),
         applied_measure: Some(interlock_record::Measure::Lock),
         sharing: None,
+        complete_list: None,
+        is_unattended: false,
         correction: false,
         backfill: false,
         trust_as_of: false,

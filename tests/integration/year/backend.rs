@@ -1,9 +1,11 @@
 //! A lender's backend as the manual describes it: it checks applications, reports loans and follows its customers.
+//! A careless one never reports a repayment, and reports back the measures that it enforces.
 
 use std::collections::BTreeMap;
 
 use interlock_client::Client;
 use interlock_record::{Span, Time};
+use interlock_wire::timestamp;
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, Measure};
 use tokio::sync::watch;
@@ -13,6 +15,8 @@ use crate::support::approvals::owner;
 use crate::support::node::Node;
 use crate::support::tokens::{create, with_token};
 
+const CARELESS: &str = "echo";
+
 pub(super) struct Backend {
     pub(super) book: BTreeMap<usize, Loan>,
     /// The drawdowns on each borrower's credit line, after the first.
@@ -21,6 +25,9 @@ pub(super) struct Backend {
     ended: Vec<Loan>,
     /// The outcomes of the last nightly list, by borrower.
     pub(super) outcomes: BTreeMap<usize, v1::LoanOutcome>,
+    is_careless: bool,
+    /// Its overdue loans that have left the list without a report, each with the first list that lacked it.
+    absent: BTreeMap<usize, Option<Time>>,
     borrowers: Vec<usize>,
     client: Client,
     token: String,
@@ -57,6 +64,8 @@ impl Backend {
             drawdowns: BTreeMap::new(),
             ended: Vec::new(),
             outcomes: BTreeMap::new(),
+            is_careless: node.name == CARELESS,
+            absent: BTreeMap::new(),
             borrowers,
             client,
             token,
@@ -145,8 +154,31 @@ impl Backend {
             "borrower {who} gets no loan: {measure:?}"
         );
         self.book.insert(who, Loan::new(who, now));
+        if self.is_careless {
+            self.loan(who).early_measure = Measure::Review;
+        }
         let report = self.loan(who).report(now);
         assert_eq!(self.send(vec![report]).await, []);
+    }
+
+    pub(super) fn settle(&mut self, who: usize) {
+        if !self.is_careless {
+            self.loan(who).status = v1::LoanStatus::Settled;
+        } else if self
+            .book
+            .remove(&who)
+            .is_some_and(|it| it.status == v1::LoanStatus::Overdue)
+        {
+            self.absent.insert(who, None);
+        }
+    }
+
+    /// How many loans the node should name as absent after the list of this time.
+    pub(super) fn absent_loans(&mut self, as_of: Time) -> u64 {
+        let is_named = |since: Time| as_of < since.plus(Span::from_days(7));
+        self.absent
+            .retain(|_, since| is_named(*since.get_or_insert(as_of)));
+        self.absent.len() as u64
     }
 
     /// Checks a drawdown on a credit line, and reports it as a loan of its own.
@@ -212,33 +244,50 @@ impl Backend {
         self.remove(who, v1::LoanStatus::Settled);
     }
 
-    /// The nightly job. Returns the outcomes that are not successes.
+    /// The nightly job, which sends a complete list. Returns the outcomes that are not successes.
     pub(super) async fn report_book(&mut self, as_of: Time) -> Vec<v1::LoanOutcome> {
         let listed = self.book.iter_mut().filter(|(_, it)| it.is_listed());
         let (borrowers, mut reports): (Vec<_>, Vec<_>) =
             listed.map(|(who, it)| (*who, it.report(as_of))).unzip();
+        for (who, report) in borrowers.iter().zip(&mut reports) {
+            if self.is_careless && report.applied_measure.is_some() {
+                report.set_applied_measure(report.applied_measure().max(self.enforced(*who)));
+            }
+        }
         reports.extend(
             self.drawdowns
                 .values_mut()
                 .flatten()
                 .map(|it| it.report(as_of)),
         );
-        let outcomes = self.outcomes_of(reports).await;
+        let list = v1::CompleteList {
+            name: "nightly".to_owned(),
+            as_of: Some(timestamp(as_of)),
+            size: Some(reports.len() as u64),
+            unreported: self.ended.iter().map(|it| it.number.clone()).collect(),
+            ..Default::default()
+        };
+        let outcomes = self.outcomes_of(reports, Some(list)).await;
         self.outcomes = borrowers.into_iter().zip(outcomes.clone()).collect();
         failures(outcomes)
     }
 
     /// Returns the outcomes that are not successes.
     pub(super) async fn send(&self, loans: Vec<v1::LoanReport>) -> Vec<v1::LoanOutcome> {
-        failures(self.outcomes_of(loans).await)
+        failures(self.outcomes_of(loans, None).await)
     }
 
-    async fn outcomes_of(&self, loans: Vec<v1::LoanReport>) -> Vec<v1::LoanOutcome> {
+    async fn outcomes_of(
+        &self,
+        loans: Vec<v1::LoanReport>,
+        list: Option<v1::CompleteList>,
+    ) -> Vec<v1::LoanOutcome> {
         if loans.is_empty() {
             return Vec::new();
         }
         let request = v1::ReportLoansRequest {
             loans,
+            list,
             ..Default::default()
         };
         let answer = self.client.call(&request).await;

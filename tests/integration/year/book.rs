@@ -15,6 +15,8 @@ pub(crate) struct Loan {
     /// When the oldest unpaid instalment was due.
     pub(crate) due_at: Time,
     pub(crate) always_sets_new_facts: bool,
+    /// What its lender does about it until it is 60 days overdue.
+    pub(crate) early_measure: Measure,
     /// The time and status of each report so far.
     pub(crate) sent: Vec<(Time, LoanStatus)>,
 }
@@ -40,6 +42,7 @@ impl Loan {
             status: LoanStatus::Current,
             due_at: now,
             always_sets_new_facts: false,
+            early_measure: Measure::Freeze,
             sent: Vec::new(),
         }
     }
@@ -76,7 +79,7 @@ impl Loan {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
                 report.days_overdue = days.try_into().expect("the instalment is past due");
                 report.set_applied_measure(if days < 60 {
-                    Measure::Freeze
+                    self.early_measure
                 } else {
                     Measure::Lock
                 });

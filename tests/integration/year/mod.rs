@@ -96,7 +96,7 @@ async fn play(stride: u16, database: CounterDatabase, released: Option<PathBuf>)
             year.check_report(who, stories[who].title, line).await;
         }
         year.check_measures(day, &stories).await;
-        year.check_protection(day).await;
+        year.check_protection(day, morning.plus(UNTIL_NIGHT)).await;
         year.check_exposure(day, &stories).await;
     }
     assert!(
@@ -221,7 +221,7 @@ impl Year {
                 loan.due_at = loan.due_at.plus(Span::from_days(30));
             }
             Event::CatchesUp => backend.loan(who).status = LoanStatus::Current,
-            Event::Repays => backend.loan(who).status = LoanStatus::Settled,
+            Event::Repays => backend.settle(who),
             Event::RepaysAtDesk => {
                 backend.loan(who).status = LoanStatus::Settled;
                 let report = backend.loan(who).report(now);
@@ -314,14 +314,16 @@ impl Year {
         }
     }
 
-    /// After its nightly job and its backup, no lender may be warned of anything.
-    async fn check_protection(&mut self, day: u16) {
+    /// After its nightly job and its backup, no lender may be warned of anything but its absent loans.
+    async fn check_protection(&mut self, day: u16, night: Time) {
         for (lender, node) in self.setup.nodes.iter().enumerate() {
             // Only now, so that the stories show what a dispute or a close does by itself.
             self.backends[lender].report_ended(self.setup.now()).await;
             back_up(node).await;
             let conditions = fresh_conditions(node).await;
-            if !conditions.is_empty() {
+            let absent = self.backends[lender].absent_loans(night);
+            let expected = (absent > 0).then(|| ("ABSENT_LOANS".to_owned(), absent));
+            if conditions != expected.into_iter().collect() {
                 let place = format!("night {day} at {}", node.name);
                 self.mistakes
                     .push(format!("{place}: warned of {conditions:?}"));

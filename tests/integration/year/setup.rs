@@ -284,7 +284,7 @@ impl Setup {
             .any(|(_, it)| contains(it, &tag) || contains(it, text.as_bytes()))
     }
 
-    pub(super) async fn back_up(&self, lender: usize) {
+    pub(crate) async fn back_up(&self, lender: usize) {
         let name = &self.nodes[lender].name;
         let api = self.nodes[lender].api();
         run(
@@ -295,7 +295,7 @@ impl Setup {
     }
 
     /// Restores a node from its backup, which lacks at least its latest record. The loss is not acknowledged yet.
-    pub(super) async fn restore(&mut self, lender: usize) {
+    pub(crate) async fn restore(&mut self, lender: usize) {
         let unrelated_flag = "flag raise --device dev-1 --reason FRAUD_SUSPECTED --severity LOW \
                               --confidence 50 --applied-measure REVIEW --notice-ref N-0";
         self.nodes[lender].ask(unrelated_flag).success();

@@ -64,7 +64,12 @@ fn summary(condition: &v1::UnprotectedCondition) -> Finding {
     let check = protection::codes().find(|it| it == code);
     let finding = Finding::warning(
         check.unwrap_or("UNPROTECTED"),
-        msg!(unprotected, code, count = *count),
+        msg!(
+            unprotected,
+            code,
+            count = *count,
+            deadline = time(condition.deadline)
+        ),
         msg!(protection_why, since = time(condition.since)),
         see(manual::UNPROTECTED),
     );

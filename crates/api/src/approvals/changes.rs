@@ -43,7 +43,8 @@ pub(super) fn pending_change(
     let write = change_of(row);
     let count = write.as_ref().map_or(0, Write::items)
         + stored.counter.as_ref().map_or(0, |it| it.items.len())
-        + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
+        + usize::from(stored.answer.is_some() || stored.confirmation.is_some())
+        + usize::from(stored.confirmed_list.is_some());
     let import = stored
         .import
         .or(stored.undo)
@@ -193,6 +194,14 @@ fn pending_items(
                 _ => {}
             }
             Ok(vec![(item, target.identifiers)])
+        }
+        Some(Write::ConfirmAbsences(edition)) if limit > 0 => {
+            let item = v1::PendingItem {
+                reference: edition.name,
+                until: Time::from_micros(edition.as_of).map(timestamp),
+                ..Default::default()
+            };
+            Ok(vec![(item, Vec::new())])
         }
         _ => Ok(Vec::new()),
     }

@@ -1,10 +1,13 @@
-//! The loans that need a decision after a dispute, with what a work list shows about each.
+//! The loans that need a decision after a dispute or because their list lacks them, with what a work list shows about each.
 
+use interlock_engine::ledger::rows::LoanListRow;
+use interlock_engine::replica::LoanIndex;
 use interlock_wire::v1;
 use tonic::Status;
 
 use super::super::approvals::pending_reinstatements;
 use super::super::{CaseworkService, read_store};
+use crate::queries::absent::describe_list;
 
 /// The most loans in the list.
 const MAX_LISTED: usize = 1_000;
@@ -14,11 +17,9 @@ impl CaseworkService {
         let this = self.clone();
         read_store(move || {
             let disputed = this.disputed_loans()?;
-            if disputed.is_empty() {
-                return Ok(v1::ListDisputedLoansResponse::default());
-            }
+            let absent_rows = LoanIndex::Absent.loans(&this.store, MAX_LISTED + 1)?;
+            let more = disputed.len().max(absent_rows.len()) > MAX_LISTED;
 
-            let more = disputed.len() > MAX_LISTED;
             let requests = pending_reinstatements(&this)?;
             let mut loans = Vec::new();
             for listed in disputed.into_iter().take(MAX_LISTED) {
@@ -29,7 +30,24 @@ impl CaseworkService {
                     loan: listed.loan,
                 });
             }
-            Ok(v1::ListDisputedLoansResponse { loans, more })
+
+            let mut absent = Vec::new();
+            for row in absent_rows.iter().take(MAX_LISTED) {
+                absent.push(v1::AbsentLoan {
+                    loan: row.number().to_owned(),
+                    absence: this.absence(row)?,
+                    borrower: this.borrower_of_loan(row.number())?,
+                });
+            }
+
+            let lists = LoanListRow::all(&this.store)?;
+            let unconfirmed = lists.iter().filter(|it| it.totals.unconfirmed > 0);
+            Ok(v1::ListDisputedLoansResponse {
+                loans,
+                more,
+                absent,
+                unconfirmed_lists: unconfirmed.map(describe_list).collect(),
+            })
         })
         .await
     }

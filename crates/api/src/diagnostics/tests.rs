@@ -204,6 +204,15 @@ fn of_loans() -> Vec<Diagnostic> {
     let mut samples = caveats.map(|it| loans::diagnostic(it, 2)).to_vec();
     // Only stored warnings, and nodes of 0.6.0, have this code.
     samples.push(Code::LoanFlaggedAfterDispute.with("at", AT));
+    samples.extend([
+        Code::ListIncomplete.with("received", 1).with("size", 2),
+        Code::ListAbandoned.with("count", 1).with("name", "cards"),
+        Code::ListSuperseded.with("at", AT),
+        Code::ListUnconfirmed.with("count", 5).with("name", "cards"),
+        Code::ListEndsDelayed
+            .with("count", 1)
+            .with("cause", "DEGRADED"),
+    ]);
     samples
 }
 

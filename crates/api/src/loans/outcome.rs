@@ -1,9 +1,12 @@
 //! Converts the outcome of a loan report. The caller derives `why` from its diagnostics.
 
 use interlock_engine::replica::{LoanCaveat, LoanOutcome, LoanResult, WriteWarning};
+use interlock_node::access::Caller;
+use interlock_node::sentences;
 use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{Diagnose as _, timestamp};
+use tonic::Status;
 
 use super::caveats::diagnostic;
 use crate::diagnostics::{Gap, not_achieved};
@@ -55,6 +58,7 @@ pub(super) fn of(
         imports: outcome.imports,
         standing_flag: outcome.standing_flag.map_or_default(|id| id.0.to_vec()),
         ends_refusal: outcome.ends_refusal,
+        routine: outcome.is_routine,
         already_signed: outcome.is_already_signed,
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),
@@ -71,6 +75,23 @@ pub(super) fn refused(cause: v1::Diagnostic) -> v1::LoanOutcome {
         diagnostics: vec![cause],
         ..Default::default()
     }
+}
+
+/// Explains why a call with `routine_only` has refused reports. A person's import is previewed whole, because
+/// it proves each item and may need an approval.
+pub(super) fn note_routine(
+    outcomes: &mut [v1::LoanOutcome],
+    is_routine_only: bool,
+) -> Result<(), Status> {
+    let is_person = Caller::require()?.person().is_some();
+    for outcome in outcomes {
+        if is_routine_only && !outcome.routine && outcome.diagnostics.is_empty() {
+            outcome.diagnostics.push(Code::LoanNotRoutine.into());
+            (outcome.why, outcome.why_diagnostic) = sentences::why(&outcome.diagnostics);
+        }
+        outcome.routine &= !is_person;
+    }
+    Ok(())
 }
 
 /// All remarks on a report, the most important first.

@@ -53,6 +53,7 @@ impl LoansService {
                 .collect()
         };
         let interval = self
+            .arrears
             .report_interval
             .unwrap_or(LoansConfig::NIGHTLY_INTERVAL);
         let refused = RefusedReports {

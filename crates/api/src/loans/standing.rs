@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanRow, LostActivity};
-use interlock_engine::replica::{LoanStanding, listed_loans};
+use interlock_engine::replica::{LoanIndex, LoanStanding};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
@@ -41,7 +41,7 @@ impl ReadContext {
     pub(crate) fn disputed_loans(&self) -> Result<Vec<v1::StaleLoan>, LedgerError> {
         // With each number go the tags of its entry, if a reinstatement would make that run again.
         let mut candidates = BTreeMap::new();
-        for row in listed_loans(&self.store)? {
+        for row in LoanIndex::Disputed.loans(&self.store, usize::MAX)? {
             candidates.extend(row.number.map(|number| (number, None)));
         }
         if let Ok(Some(counter)) = self.counter() {

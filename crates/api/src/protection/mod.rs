@@ -6,7 +6,7 @@ mod last_backup;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::RefusalsRow;
+use interlock_engine::ledger::rows::{LoanListRow, RefusalsRow};
 use interlock_record::Time;
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{GetNodeFactsRequest, NodeFacts};
@@ -65,9 +65,10 @@ impl ProtectionMonitor {
         let started_at = self.started_at;
         let store = context.store.clone();
         let now = context.now();
-        let (refusals, last_backup, unsaved_since) = read_for_stream(move || {
+        let (refusals, lists, last_backup, unsaved_since) = read_for_stream(move || {
             Ok((
                 RefusalsRow::read(&store, now)?,
+                LoanListRow::all(&store)?,
                 last_backup_at(&store)?,
                 unsaved_since(&store, started_at)?,
             ))
@@ -86,6 +87,7 @@ impl ProtectionMonitor {
             tokens: self.tokens(),
             customers: report.customers.total(),
             refusals,
+            lists,
             unsaved_since: Some(unsaved_since),
             nodes,
         };

@@ -1,5 +1,6 @@
 //! The reads that several services share. A query of only one service is in that service's folder.
 
+pub(crate) mod absent;
 pub(crate) mod arrears;
 pub(crate) mod disputable;
 pub(crate) mod disputes;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 
-use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow};
-use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, reference_of_key};
+use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow, PackedLoanRow};
+use interlock_engine::ledger::{CUSTOMERS, Column, LOANS, LedgerError, reference_of_key};
 use interlock_node::checks::recorded_check;
-use interlock_record::SubjectTag;
+use interlock_record::{Span, SubjectTag};
 use interlock_wire::{ErrorReason, refusal, time, v1};
 use prost_types::Timestamp;
 use tokio_stream::{Stream, StreamExt as _};
@@ -18,6 +18,7 @@ use super::Period;
 use super::audit_search::AuditSearch;
 use super::history::{flag_histories, involving_me};
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
+use crate::queries::absent::ReportSchedule;
 use crate::queries::arrears::ArrearsReader;
 use crate::responses;
 
@@ -81,33 +82,66 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
 pub(super) async fn stale_loans(
     scanner: Scanner<Part>,
     with_disputed: bool,
+    report_interval: Option<Span>,
 ) -> Result<Part, Status> {
     let Some(reader) = ArrearsReader::new(&scanner.context) else {
         return Ok(Part::default());
     };
 
-    let mut disputed = BTreeMap::new();
+    let context = scanner.context.clone();
+    let schedule = read_for_stream(move || ReportSchedule::read(&context, report_interval)).await?;
+
+    // The loans that are listed for other reasons than their flags' age. They may be listed for that too.
+    let loans = SubjectScan::prefixed(
+        &scanner.context.store,
+        Column::Retention,
+        LOANS,
+        ROWS_PER_STEP,
+    );
+    let found = scanner.rows(
+        loans,
+        (Vec::new(), schedule),
+        |context, (found, schedule), rows| {
+            for (_, value) in rows {
+                let PackedLoanRow(row) = decode_row(value)?;
+                found.extend(context.unreported_arrears(&row, schedule)?);
+            }
+            Ok(Vec::new())
+        },
+    );
+    let mut others = BTreeMap::new();
+    for (stale, flagged_at) in found.await?.0 {
+        others.insert(stale.loan.clone(), reader.with_dates(stale, flagged_at));
+    }
     if with_disputed {
         let context = scanner.context.clone();
-        let loans = read_for_stream(move || context.disputed_loans()).await?;
-        disputed.extend(loans.into_iter().map(|it| (it.loan.clone(), it)));
+        for disputed in read_for_stream(move || context.disputed_loans()).await? {
+            let standing = disputed.standing;
+            others
+                .entry(disputed.loan.clone())
+                .or_insert(disputed)
+                .standing = standing;
+        }
     }
 
     let sent = scanner.rows(
         reader.scan(),
-        (reader, BTreeSet::new(), disputed),
-        |_, (reader, seen, disputed), rows| {
+        (reader, BTreeSet::new(), others),
+        |_, (reader, seen, others), rows| {
             let mut found = reader.stale_loans(rows)?;
             found.retain(|it| seen.insert(it.loan.clone()));
             for stale in &mut found {
-                stale.standing = disputed.remove(&stale.loan).and_then(|it| it.standing);
+                let other = others.remove(&stale.loan).unwrap_or_default();
+                stale.standing = other.standing;
+                stale.absence = other.absence;
+                stale.report_due_at = other.report_due_at;
             }
             Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
         },
     );
-    let (_, _, disputed) = sent.await?;
+    let (_, _, others) = sent.await?;
 
-    let rest: Vec<_> = disputed.into_values().collect();
+    let rest: Vec<_> = others.into_values().collect();
     scanner
         .send(chunked(rest, |part: &mut Part| &mut part.stale_loans))
         .await?;

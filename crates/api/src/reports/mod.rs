@@ -122,7 +122,8 @@ impl Reports for ReportsService {
         self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned())
             .await?;
         let with_disputed = *with_disputed;
-        Ok(self.respond(move |scanner| export::stale_loans(scanner, with_disputed)))
+        let interval = self.arrears.report_interval;
+        Ok(self.respond(move |scanner| export::stale_loans(scanner, with_disputed, interval)))
     }
 
     async fn export_checks(

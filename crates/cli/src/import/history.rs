@@ -326,6 +326,9 @@ impl Render for ImportView {
         file.applied_measure
             .iter()
             .try_for_each(|it| write!(f, "measure {it}, "))?;
+        file.list
+            .iter()
+            .try_for_each(|it| write!(f, "complete list {}, ", printable(it)))?;
         f.write_str(if file.correction { "correction, " } else { "" })?;
         f.write_str(if file.backfill { "back-fill, " } else { "" })?;
         write!(

@@ -108,6 +108,11 @@ impl ImportArgs {
         Ok(map.unwrap_or_default())
     }
 
+    /// Whether a person at a terminal is asked before a change.
+    pub(crate) fn is_asked(&self) -> bool {
+        self.consent.is_asked()
+    }
+
     /// Shows the plan to a person at a terminal, and asks before a change.
     pub(crate) async fn confirm(
         &self,

@@ -2,7 +2,7 @@
 
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_bytes;
-use interlock_client::Client;
+use interlock_client::{Client, Measure};
 use interlock_import::loans::{Sharing, required_fields};
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, NodeContext, Source};
 
@@ -18,8 +18,8 @@ pub(crate) struct Reading<R, T> {
     pub as_of: Option<String>,
     pub read: R,
     pub input: fn(&T) -> &Input,
-    /// Whether the command line gives no applied measure, although loans may need one.
-    pub lacks_measure: bool,
+    /// The applied measure that the command line gives for a loan list. A new map remembers it.
+    pub applied_measure: Option<Measure>,
     /// What the command line says about the running loans of a loan list.
     pub sharing: Option<Sharing>,
     /// Whether the table was imported before, and is now read to undo that.
@@ -32,12 +32,17 @@ impl ImportArgs {
     pub(crate) async fn read<T>(
         &self,
         node: &NodeArgs,
-        map: Map,
+        mut map: Map,
         reading: Reading<impl Fn(Source, &Map) -> Result<T, Error>, T>,
         preview: impl AsyncFn(T, &Client) -> anyhow::Result<Vec<Example>>,
     ) -> anyhow::Result<(T, Client)> {
         let (source, node) = self.connect(node).await?;
         let kind = reading.kind;
+        if let Some(measure) = reading.applied_measure
+            && (self.confirm_map || !map.is_confirmed())
+        {
+            map.set_applied_measure(measure);
+        }
         let read = |map: &Map| (reading.read)(source.clone(), map);
         let result = read(&map);
         let is_certain = confirmation::is_certain(result.as_ref().map(reading.input));
@@ -56,7 +61,8 @@ impl ImportArgs {
             && (self.confirm_map || !draft.is_settled())
         {
             drop(result);
-            required.extend(reading.lacks_measure.then_some("applied_measure"));
+            let lacks_measure = kind == Kind::Loans && map.applied_measure().is_none();
+            required.extend(lacks_measure.then_some("applied_measure"));
             draft.require(&required);
 
             // This is only a warning, because a list that changes nothing needs no reason.

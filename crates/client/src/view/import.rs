@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::effect::measures;
-use super::{ChangeView, ImportKind, ImportState, Term, time};
+use super::{ChangeView, ImportKind, ImportState, Term, some, time};
 
 /// An import.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -57,6 +57,9 @@ pub struct ImportFileView {
     pub correction: bool,
     /// Whether it is a past list of loans.
     pub backfill: bool,
+    /// The name of the complete list of loans that it is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub list: Option<String>,
 }
 
 /// A step in an import's history.
@@ -123,6 +126,7 @@ impl From<v1::ImportFile> for ImportFileView {
             applied_measure: file.applied_measure.map(Term::from_wire),
             correction: file.correction,
             backfill: file.backfill,
+            list: some(file.list),
         }
     }
 }

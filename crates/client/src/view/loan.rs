@@ -5,8 +5,8 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::{
-    DerivedKind, DiagnosticView, FlagView, LoanResult, LoanStandingView, LoanStatus, Term, some,
-    time,
+    DerivedKind, DiagnosticView, FlagView, LoanAbsenceView, LoanResult, LoanStandingView,
+    LoanStatus, Term, some, time,
 };
 
 /// The outcome of one loan report.
@@ -80,6 +80,9 @@ pub struct LoanView {
     /// Set if a dispute keeps the loan from being flagged, or from counting as running.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub standing: Option<LoanStandingView>,
+    /// Set if its complete list lacks it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub absence: Option<LoanAbsenceView>,
 }
 
 /// One state in a loan's history.
@@ -150,6 +153,7 @@ impl From<v1::Loan> for LoanView {
             expires_at: time(loan.expires_at),
             history: loan.history.into_iter().map(Into::into).collect(),
             standing: loan.standing.map(Into::into),
+            absence: loan.absence.map(Into::into),
         }
     }
 }

@@ -19,6 +19,7 @@ mod hint;
 mod import;
 mod journal;
 mod loan;
+mod loan_list;
 mod loan_standing;
 mod lookup;
 mod notice;
@@ -75,6 +76,7 @@ pub use journal::{
     StatementKind,
 };
 pub use loan::{DerivedView, LoanOutcomeView, LoanStateView, LoanView};
+pub use loan_list::{AbsentLoanView, ListView, LoanAbsenceView};
 pub use loan_standing::{LoanBlockView, LoanStandingView, LoanUncountedView};
 pub use lookup::{ApplicantView, ApplicationView, LookupView};
 pub use notice::{

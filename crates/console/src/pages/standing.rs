@@ -1,9 +1,9 @@
-//! Loans that have lost a dispute: how pages find them, and word their standing.
+//! Loans that have lost a dispute or left their list: how pages find them, and word their standing.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use interlock_client::v1::Role;
-use interlock_client::view::{LoanStandingView, LoanView};
+use interlock_client::view::{LoanAbsenceView, LoanStandingView, LoanView};
 use interlock_i18n::{Message, msg};
 
 use super::action::Task;
@@ -23,10 +23,25 @@ pub(crate) struct StandingNote {
 impl StandingNote {
     /// `page` is the path of the Borrower page.
     pub(crate) fn of(staff: &Staff, loan: &LoanView, page: &str) -> Option<Self> {
-        let standing = loan.standing?;
+        let absence = loan.absence.as_ref().map(|it| {
+            let state = if it.ended { "ENDED" } else { "ABSENT" };
+            let text = it.explanation(|at| staff.locale.date(at));
+            (msg!(ui_absent_state, state), text)
+        });
+        let Some(standing) = loan.standing else {
+            return Some(Self {
+                states: vec![absence?],
+                remedy: LoanAbsenceView::remedy(),
+                form: None,
+            });
+        };
+
         let has_form = standing.can_reinstate() && staff.may(&[Role::Flag]);
         Some(Self {
-            states: states(staff, &standing),
+            states: states(staff, &standing)
+                .into_iter()
+                .chain(absence)
+                .collect(),
             remedy: standing.remedy(),
             form: has_form.then(|| task(&loan.loan).path(page)),
         })

@@ -143,7 +143,12 @@ fn badge(staff: &Staff, protection: Result<&v1::GetProtectionResponse, &Error>) 
 
 fn risks(staff: &Staff, conditions: Vec<v1::UnprotectedCondition>) -> Vec<Risk> {
     let risks = conditions.into_iter().map(|condition| Risk {
-        sentence: msg!(unprotected, code = condition.code, count = condition.count),
+        sentence: msg!(
+            unprotected,
+            code = condition.code,
+            count = condition.count,
+            deadline = time(condition.deadline).map(|at| staff.locale.date(at))
+        ),
         since: time(condition.since).map(|at| staff.locale.time(at)),
         code: condition.code,
     });

@@ -277,6 +277,12 @@ pub fn loan_key(loan: &str) -> Vec<u8> {
     [LOANS, &digest[..]].concat()
 }
 
+/// The key of a marker, which is a small row about one borrower's loan. It is a hash, so the marker
+/// is found only with both the tag and the loan number.
+pub(crate) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8> {
+    Sha256::digest([domain.as_bytes(), &tag.0, number.as_bytes()].concat()).to_vec()
+}
+
 /// What the keys of recalls that are being carried out begin with. In the column `revisits` they sort
 /// after every subject.
 pub const RECALL_TASKS: &[u8] = &[0xff; size_of::<SubjectTag>() + 1];

@@ -32,7 +32,7 @@ pub use keys::{
     reference_of_key, release_key, seen_key, sequence_of_key, target_key, target_prefix, timer_key,
     timer_of_key, timers_through,
 };
-pub(crate) use keys::{place_of_retained, retained_key, retained_prefix};
+pub(crate) use keys::{marker_key, place_of_retained, retained_key, retained_prefix};
 pub use layers::Layers;
 pub use memory::MemoryLedger;
 pub use origin::Origin;

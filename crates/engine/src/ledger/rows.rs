@@ -47,8 +47,9 @@ pub use imports::{ImportRow, ImportState, ImportedRecord};
 pub use journal::{CountersRow, JournalRow, MeasureCountsRow, OutcomeRow, RequestRow, WrongfulRow};
 pub use loan_checks::{LoanCheckRow, NamedApplicationRow};
 pub use loans::{
-    DatedState, DocumentRow, GrantRow, ImportMark, LoanIdentifierRow, LoanRow, LostActivity,
-    LostDispute, PackedLoanRow, RepeatedStates, SteadyRow, WaitingFlag,
+    Absence, DatedState, DocumentRow, GrantRow, ImportMark, ListEdition, ListMembership,
+    ListTotals, ListedLoanRow, LoanIdentifierRow, LoanListRow, LoanRow, LostActivity, LostDispute,
+    PackedLoanRow, RepeatedStates, SteadyRow, WaitingFlag, can_be_absent,
 };
 pub use local::{
     ActRow, CaseLinkRow, CaseRow, DisputeRow, LocalRow, NoticeRow, QueueRow, SealedRow, SettingsRow,
@@ -130,6 +131,8 @@ stored! {
     PendingChangeRow => Meta,
     ImportRow => Meta,
     RefusalsRow => Meta,
+    LoanListRow => Meta,
+    ListedLoanRow => Retention,
     LastBackupRow => Meta,
     AuditLinkRow => Meta,
     OutboxRow => Meta,

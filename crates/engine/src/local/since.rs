@@ -49,6 +49,27 @@ impl Profile {
         applied.max().unwrap_or(Measure::None)
     }
 
+    /// The most severe measure that has applied from the earlier time `then` until `at`.
+    pub(crate) fn most_severe_since(
+        &self,
+        settings: &LocalSettings,
+        policies: &Schedule,
+        then: Time,
+        at: Time,
+    ) -> Measure {
+        let mut most_severe = Measure::None;
+        for tag in self.histories(settings, policies, at) {
+            let changes = tag
+                .changes()
+                .into_iter()
+                .filter(|it| (then..at).contains(it));
+            for instant in changes.chain([then.min(at), at]) {
+                most_severe = most_severe.max(tag.applied(instant));
+            }
+        }
+        most_severe
+    }
+
     fn histories<'a>(
         &'a self,
         settings: &LocalSettings,

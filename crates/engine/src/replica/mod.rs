@@ -27,7 +27,7 @@ pub use evidence::voided::{VoidedRecord, voided_records};
 pub use evidence::voided_effect::{VoidedEffect, voided_effect};
 pub use evidence::wrongful::{MILDEST_RESTRICTION, REMEDY_WINDOW, Verdict, verdict};
 pub use member::loans::{
-    FeedActivity, LoanReplay, LoanStanding, ReplayError, StoredLoan, listed_loans,
+    FeedActivity, ListScan, LoanIndex, LoanReplay, LoanStanding, ReplayError, StoredLoan,
 };
 pub use member::outbox::deferred::{deferred_items, deferred_updates, is_replaying};
 pub use member::outbox::unreadable::unreadable_writes;
@@ -74,12 +74,12 @@ pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, ContentAnswer, CountedLoan,
     CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
     Destruction, Effect, EffectCount, EffectCountJob, EffectCountMode, EffectSummary,
-    EffectWarning, EndCause, Ending, FlagRefusal, IdempotencyKey, Input, LoanBatch, LoanCaveat,
-    LoanOutcome, LoanReport, LoanResult, LoansReported, MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect,
-    OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND, Preview, PublishOptions, PublishRefused,
-    Published, PullEnd, QuotaUse, REQUEST_MARK_BYTES, Repeated, RetentionMark, SaltedDraft, Seed,
-    StatementOutcome, Step, UnfinishedEffectCount, Write, WriteMode, WriteOutcome, WriteRequest,
-    WriteResponse, WriteWarning, WrongfulMeasure,
+    EffectWarning, EndCause, Ending, FinishedList, FlagRefusal, IdempotencyKey, Input, ListPart,
+    LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, LoansReported,
+    MAX_FLAGS_ON_SUBJECT_A_DAY, NoEffect, OBSERVED_WHEN_SIGNED, Oversight, PULLS_PER_SECOND,
+    Preview, PublishOptions, PublishRefused, Published, PullEnd, QuotaUse, REQUEST_MARK_BYTES,
+    Repeated, RetentionMark, SaltedDraft, Seed, StatementOutcome, Step, UnfinishedEffectCount,
+    Write, WriteMode, WriteOutcome, WriteRequest, WriteResponse, WriteWarning, WrongfulMeasure,
 };
 pub use step::journal::{
     DecidedMeasure, DisputeEnd, EntryFilter, JournalEntry, JournalEvent, JournalFloor, JournalPage,

@@ -71,6 +71,7 @@ ui_change_field =
     { $field ->
         [AMOUNT] Amount overdue: { $value }
         [BUYER] Buyer: { $value }
+        [LIST] Complete list { $value }
         [AS_OF] As of { $value }
         [MEASURE] Measure: { $value }
         [FROM] From { $value }
@@ -94,6 +95,7 @@ ui_change_act =
         [ERASE] Erase a record
         [LOAN_REPORTED] Report a loan
         [LOAN_REINSTATED] Reinstate a loan
+        [ABSENCES_CONFIRMED] Let the loans end that have left a list
         [CUSTOMER_REGISTERED] Register or change a customer
         [CUSTOMER_REMOVED] Remove a customer
         [EXEMPTED] Set an exemption

@@ -71,6 +71,7 @@ ui_change_field =
     { $field ->
         [AMOUNT] 逾期金额：{ $value }
         [BUYER] 受让方：{ $value }
+        [LIST] 完整清单 { $value }
         [AS_OF] 截至 { $value }
         [MEASURE] 措施：{ $value }
         [FROM] 自 { $value } 起
@@ -94,6 +95,7 @@ ui_change_act =
         [ERASE] 删除记录
         [LOAN_REPORTED] 报送借款
         [LOAN_REINSTATED] 恢复借款
+        [ABSENCES_CONFIRMED] 确认终止已不在清单中的借款
         [CUSTOMER_REGISTERED] 登记或变更客户
         [CUSTOMER_REMOVED] 移除客户
         [EXEMPTED] 本机构放宽

@@ -144,7 +144,7 @@ ui_import_as_of_hint = The day on which the loans were in this state. To continu
 ui_import_as_of_time = Time of day (optional)
 ui_import_as_of_time_hint = Needed only if you have already reported some of the loans on that day.
 ui_import_measure = Measure that you applied to overdue loans
-ui_import_measure_hint = It is shared with each flag, and holds for rows that name none.
+ui_import_measure_hint = What you do because of the loan alone, not because of Interlock. If you would lend nothing more, that is a lock. It holds for rows that name none.
 ui_import_measure_in_file = As stated in each row
 ui_import_wrong_identifiers = The earlier identifiers of these customers were wrong: release them from manual actions
 ui_import_correction = This list corrects an earlier one with the same date
@@ -243,7 +243,7 @@ ui_import_form_hint =
         [GRANTED_AT] When the loan was paid out. Other members can count a loan only with it.
         [CLOSED_AT] When the loan was repaid in full.
         [NOTICE_REF] The reference of your notice to the borrower. By default, a flag needs one.
-        [APPLIED_MEASURE] Needed if it differs between loans.
+        [APPLIED_MEASURE] Needed if it differs between loans. It must follow from the loan alone, not from the account.
         [SOLD] A mark, a date or an amount.
         [BUYER] A sold loan keeps its flag unless this is the id of a member, which may be your own.
         [WRITTEN_OFF] A mark, a date or, best, the amount. Such a loan is unpaid, even with 0 days overdue.
@@ -348,6 +348,8 @@ ui_import_setting =
         [AMOUNT_UNIT] Unit of amounts
         [DAYS_APPLY_TO] Days overdue apply to
         [RUNNING_LOANS] Running loans
+        [COMPLETE_LIST] Has every outstanding loan
+        [APPLIED_MEASURE] Measure you applied
         [DAYS_SINCE] Days overdue are counted from
         [CAPTION_DATE] The list's date in the caption
        *[other] { $setting }
@@ -441,6 +443,8 @@ ui_import_figure =
         [HISTORY] Flagged as history
         [EXEMPT] Below the minimum amount
         [SOLD] Sold to a member
+        [ABSENT] Absent from the list
+        [ENDED] Ended as absent
         [ADDED] New customers
         [CHANGED] Updated customers
         [UNCHANGED] Unchanged customers
@@ -488,6 +492,17 @@ ui_import_withheld =
     { $count ->
         [one] The arrears of { $count } loan are withheld, because this list dates from before the node lost data. The next list flags them. To flag them now, check that they are true, and import this list again as a correction.
        *[other] The arrears of { $count } loans are withheld, because this list dates from before the node lost data. The next list flags them. To flag them now, check that they are true, and import this list again as a correction.
+    }
+ui_import_partial = This file has only some loans of the list “{ $name }”
+ui_import_absent =
+    { $count ->
+        [one] { $count } overdue loan has left the list. Report its true status: otherwise it ends once the list has lacked it for seven days.
+       *[other] { $count } overdue loans have left the list. Report their true status: otherwise each ends once the list has lacked it for seven days.
+    }
+ui_import_ended =
+    { $count ->
+        [one] { $count } overdue loan ends with this list, which has lacked it for seven days.
+       *[other] { $count } overdue loans end with this list, which has lacked them for seven days.
     }
 ui_import_missing =
     { $count ->

@@ -140,7 +140,7 @@ ui_import_as_of_hint = 名单反映的是哪一天的状态。继续之前的导
 ui_import_as_of_time = 时间（选填）
 ui_import_as_of_time_hint = 仅当其中的借款当天已报送过时需要填写。
 ui_import_measure = 本机构对逾期借款已采取的措施
-ui_import_measure_hint = 随标记一同报送，适用于未填写措施的行。
+ui_import_measure_hint = 指仅因该笔借款本身（而非因联盟的决定）采取的措施。如不再放款，即为锁定。适用于未填写措施的行。
 ui_import_measure_in_file = 以文件中各行为准
 ui_import_wrong_identifiers = 这些客户原先登记的标识有误：解除原标识上的人工处理
 ui_import_correction = 本名单用于更正同一日期的旧名单
@@ -344,6 +344,8 @@ ui_import_setting =
         [AMOUNT_UNIT] 金额单位
         [DAYS_APPLY_TO] 逾期天数适用于
         [RUNNING_LOANS] 未结清的借款
+        [COMPLETE_LIST] 包含全部未结清的借款
+        [APPLIED_MEASURE] 本机构已采取的措施
         [DAYS_SINCE] 逾期天数的起算日
         [CAPTION_DATE] 标题中的数据日期
        *[other] { $setting }
@@ -437,6 +439,8 @@ ui_import_figure =
         [HISTORY] 补录为历史逾期
         [EXEMPT] 低于最低金额
         [SOLD] 已转让给成员机构
+        [ABSENT] 不在清单中
+        [ENDED] 因缺失而终止
         [ADDED] 新增客户
         [CHANGED] 更新客户
         [UNCHANGED] 无变化的客户
@@ -465,6 +469,9 @@ ui_import_how_to_continue = 可以在此继续，也可以稍后重新上传同�
 ui_import_continue = 继续导入
 ui_import_not_in_effect = 有 { $count } 笔借款已记录，但其标记或还款未生效。
 ui_import_withheld = 该名单的日期早于本节点丢失数据的时间，因此有 { $count } 笔借款的逾期暂未标记。导入下一期名单时会予以标记。如需立即标记，请核实逾期属实，再勾选“更正旧名单”重新导入。
+ui_import_partial = 本文件只包含清单“{ $name }”中的部分借款
+ui_import_absent = 有 { $count } 笔逾期借款已不在清单中。请报送其真实状态，否则连续七天不在清单中的借款即告终止。
+ui_import_ended = 有 { $count } 笔逾期借款已连续七天不在清单中，随本清单终止。
 ui_import_missing = 有 { $count } 笔已标记的借款不在本名单中。其标记目前仍然有效，但会随时间衰减直至失效。请按当前状态将其重新列入名单。
 ui_import_and_more = { $items } 等（另有 { $count } 项）
 ui_import_not_removed = 有 { $count } 位客户不在文件中，但因部分行被退回或未读取，本次不移除。

@@ -79,6 +79,8 @@ ui_audit_act =
         [LOSS_ACKNOWLEDGED] Data loss acknowledged
         [IMPORT] Import started
         [IMPORT_UNDONE] Import undone
+        [ABSENT_LOANS_ENDED] Absent loans ended
+        [ABSENCES_CONFIRMED] Absent loans confirmed
         [CHARTER_SUBMITTED] Charter version submitted
         [DRAFT_PUBLISHED] Charter draft published
         [DRAFT_VOTED] Signature submitted for a charter draft

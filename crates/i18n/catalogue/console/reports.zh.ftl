@@ -79,6 +79,8 @@ ui_audit_act =
         [LOSS_ACKNOWLEDGED] 确认数据丢失
         [IMPORT] 发起导入
         [IMPORT_UNDONE] 撤销导入
+        [ABSENT_LOANS_ENDED] 终止缺失的借款
+        [ABSENCES_CONFIRMED] 确认缺失的借款
         [CHARTER_SUBMITTED] 提交章程版本
         [DRAFT_PUBLISHED] 发布章程草案
         [DRAFT_VOTED] 提交章程草案签名

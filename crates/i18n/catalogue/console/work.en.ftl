@@ -173,7 +173,7 @@ ui_work_kind =
         [REMEDIES] Wrongful measure to remedy
         [REVIEWS] Proposed measure
         [TELL] Borrower to tell
-        [LOANS] Loan after a lost dispute
+        [LOANS] Loan to check
        *[ALL] All
     }
 ui_work_state =
@@ -211,6 +211,7 @@ ui_work_expiry =
     { $expiry ->
         [LAPSES] Then the record lapses
         [TAKES_EFFECT] Then it takes effect
+        [LOAN_ENDS] Then the next list ends the loan
        *[EXPIRES] Then it expires
     }
 ui_work_item = Item

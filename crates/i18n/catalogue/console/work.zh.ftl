@@ -173,7 +173,7 @@ ui_work_kind =
         [REMEDIES] 待补救
         [REVIEWS] 待人工确认
         [TELL] 待告知借款人
-        [LOANS] 异议后待核实的借款
+        [LOANS] 待核实的借款
        *[ALL] 全部
     }
 ui_work_state =
@@ -211,6 +211,7 @@ ui_work_expiry =
     { $expiry ->
         [LAPSES] 届时记录失效
         [TAKES_EFFECT] 届时自动生效
+        [LOAN_ENDS] 届时借款随下一份清单终止
        *[EXPIRES] 届时申请失效
     }
 ui_work_item = 事项

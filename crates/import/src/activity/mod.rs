@@ -94,8 +94,8 @@ impl Book {
         plan.find_other_borrowers(node).await?;
         plan.refuse_shared_numbers();
         plan.preview_without_refused(node, progress).await?;
-        plan.input.repeats_others =
-            plan.changes.known > plan.repeats && !is_imported(node, &plan.item_tree()).await?;
+        plan.input.repeats_others = plan.changes.known > plan.repeats
+            && !is_imported(node, &plan.item_tree(), None).await?;
         Ok(plan)
     }
 }

@@ -16,9 +16,7 @@ use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
 use crate::read::status::DAY;
 use crate::send::pipeline::{batch_timeout, send_together};
-use crate::send::session::{
-    BatchRequest as _, PendingImport, find_pending, import_states, item_tree,
-};
+use crate::send::session::{BatchRequest as _, PendingImport, find_pending, imports_of, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// How many reports are sent before the progress and the use of the quota are updated.
@@ -38,22 +36,25 @@ impl Plan {
         progress: OnProgress<'_>,
     ) -> Result<(), Error> {
         let is_first_pass = self.input.session.is_none();
-        if is_first_pass && !self.queue.is_empty() {
+        if is_first_pass && (self.unsent() > 0 || self.must_finish_list) {
             let is_change = |it: &&Queued| {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
             };
             let plan = v1::ImportFile {
-                changes: self.queue.iter().filter(is_change).count() as u64,
+                changes: (self.queue.iter().filter(is_change).count() + self.routine.len()) as u64,
                 as_of: Some(timestamp(self.options.as_of)),
                 applied_measure: self.options.applied_measure.map(wire),
                 correction: self.options.correction,
                 backfill: self.options.backfill,
+                list: self.options.complete_list.clone().unwrap_or_default(),
                 ..Default::default()
             };
             self.input
                 .start(node, self.item_tree(), plan, self.measures.as_ref())
                 .await?;
         }
+        let is_first_pass = is_first_pass || !self.routine.is_empty();
+        self.send_routine(node, now, progress).await?;
         if is_first_pass && !self.options.backfill {
             node.call(&self.refused_rows()).await?;
         }
@@ -145,11 +146,14 @@ impl Plan {
         self.queue.append(&mut postponed);
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
-        if result.is_ok() && self.queue.is_empty() {
-            self.input.close(node).await
-        } else {
-            result
+        result?;
+
+        // The loans that wait for the quota must not delay the end of those that are absent.
+        self.finish_list(node).await?;
+        if self.queue.is_empty() {
+            self.input.close(node).await?;
         }
+        Ok(())
     }
 
     /// The rows that are never sent, so that the node would not know of their refusal.
@@ -245,7 +249,8 @@ impl Plan {
             return Ok(false);
         }
 
-        let states = import_states(node, &self.item_tree()).await?;
+        let imports = imports_of(node, &self.item_tree()).await?;
+        let states: Vec<_> = imports.iter().map(v1::Import::state).collect();
         let is_under_way = states
             .iter()
             .any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open));
@@ -288,6 +293,9 @@ impl Plan {
             self.update_quota(&answer);
             match one_each(answer.outcomes, batch.len()) {
                 Ok(outcomes) => {
+                    for queued in batch {
+                        self.is_sent[queued.id as usize] = true;
+                    }
                     answered.extend(batch.iter().copied().zip(outcomes));
                     batches.retain(|it| *it != batch);
                 }
@@ -305,6 +313,7 @@ impl Plan {
     ) -> Result<v1::ReportLoansResponse, interlock_client::Error> {
         let request = v1::ReportLoansRequest {
             over_quota: v1::OverQuota::Refuse.into(),
+            list: self.list_part(),
             ..self.request(batch.iter().map(|it| it.id))
         };
         self.input.send(node, request).await

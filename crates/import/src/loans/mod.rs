@@ -4,7 +4,8 @@
 //!
 //! 1. [`LoanList::read`] turns rows into loan states, without a node (`read`).
 //! 2. [`LoanList::plan`] previews the reports at the node, and orders them (`plan`).
-//! 3. [`Plan::apply`] sends as many as the feed's flag quota allows (`apply`).
+//! 3. [`Plan::apply`] sends as many as the feed's flag quota allows (`apply`). It then finishes a complete
+//!    list (`complete`).
 //!
 //! To *ease* a flag is to end it or to make it milder. *Relief* is a cure, or the withdrawal of a
 //! mistake. A report's *details* are its amounts and its buyer. The *map* says what the file's
@@ -12,6 +13,7 @@
 
 mod agreement;
 mod apply;
+mod complete;
 mod days;
 mod details;
 mod doubts;
@@ -21,6 +23,7 @@ mod quota;
 mod read;
 mod relief;
 mod remainders;
+mod routine;
 mod signs;
 mod standing;
 mod states;
@@ -29,6 +32,7 @@ mod write_offs;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_client::term::wire;
+use interlock_client::view::ListView;
 use interlock_client::{Borrower, Client};
 use interlock_record::{Measure, Time};
 use interlock_tables::{Cause, cause};
@@ -42,6 +46,7 @@ pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use crate::examples::pick;
+use crate::map::NOT_COMPLETE;
 pub use crate::map::Sharing;
 use crate::map::field::Field;
 use crate::read::items::{ItemId, Items, subjects};
@@ -50,13 +55,19 @@ use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source
 
 /// The options of an import, which apply to all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct Options {
     /// When the loans were in the listed state.
     pub as_of: Time,
-    /// The measure that this member applied to loans in arrears whose rows give none.
+    /// The measure that this member applied to loans in arrears whose rows give none. Default: the map's.
     pub applied_measure: Option<Measure>,
     /// Whether other members should count the running loans. Default: what the map says.
     pub sharing: Option<Sharing>,
+    /// The name of the list if it has every outstanding loan of its kind, or `no`. Default: what the map says.
+    /// A correction or a past list is never complete.
+    pub complete_list: Option<String>,
+    /// Whether nobody reads the plan before it is applied, so that routine reports need no preview.
+    pub is_unattended: bool,
     /// Whether the list replaces different reports with the same `as_of`.
     pub correction: bool,
     /// Whether the list is a past one, which only adds to the loans' histories, and shares no loan.
@@ -121,8 +132,11 @@ pub struct Plan {
     /// How the announced measures change once the whole list is sent; `None` if the node cannot
     /// compute that, or hides measures from the caller.
     pub measures: Option<Measures>,
-    /// Loans with an unpaid OVERDUE flag that are not in the list. They are left as they are.
+    /// Loans with an unpaid OVERDUE flag that are not in the list, and do not belong to it. They are left as
+    /// they are.
     pub missing: Vec<String>,
+    /// What a complete list has shown. Until it is applied, this covers only the flagged loans.
+    pub list: Option<ListView>,
     /// The quota; `None` if there is none, or the node does not report it.
     pub quota: Option<Quota>,
     /// The node's feed, as `MEMBER/NUMBER`; empty if the node does not report it.
@@ -139,6 +153,12 @@ pub struct Plan {
     options: Options,
     /// The reports that are still to be sent, in order.
     queue: Vec<Queued>,
+    /// The loans that are still to be sent without a preview.
+    routine: Vec<ItemId>,
+    /// By item: whether the node has received its report.
+    is_sent: Vec<bool>,
+    /// Whether it is a complete list that the node does not have yet.
+    must_finish_list: bool,
 }
 
 /// A report to send. The queue is sorted by these fields, from first to last.
@@ -216,6 +236,11 @@ impl LoanList {
             .sharing
             .or(map.sharing())
             .filter(|_| !options.backfill);
+        options.applied_measure = options.applied_measure.or(map.applied_measure());
+        options.complete_list = options
+            .complete_list
+            .or_else(|| map.complete_list().map(str::to_owned))
+            .filter(|it| it != NOT_COMPLETE && !options.backfill && !options.correction);
         let mut reader = LoanReader {
             options: &options,
             end_of_day: source.zone(map).day_later(options.as_of).just_before(),
@@ -285,6 +310,11 @@ impl LoanList {
             skipped,
             ..
         } = reader;
+        // A file of refused rows is only part of a list.
+        if input.is_refused_rows() {
+            options.complete_list = None;
+            input.unread_loans = None;
+        }
         let mut list = Self {
             input,
             items,
@@ -362,12 +392,12 @@ impl Plan {
 
     /// Whether nothing would be sent.
     pub fn is_empty(&self) -> bool {
-        self.planned == Changes::default()
+        self.planned == Changes::default() && !self.must_finish_list
     }
 
     /// How many reports have not been sent yet.
     pub const fn unsent(&self) -> usize {
-        self.queue.len()
+        self.queue.len() + self.routine.len()
     }
 
     /// How many loans in arrears get no flag, because the list dates from before the node lost data.

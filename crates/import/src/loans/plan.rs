@@ -47,18 +47,23 @@ impl LoanList {
             sent: Changes::default(),
             measures: Some(Measures::default()),
             missing: Vec::new(),
+            list: None,
             quota: None,
             feed: String::new(),
             remaining: None,
             not_in_effect: 0,
             withheld: BTreeSet::new(),
             no_longer_refused: Vec::new(),
+            must_finish_list: options.complete_list.is_some(),
+            is_sent: items.ids().map(|_| false).collect(),
             items,
             options,
             queue: Vec::new(),
+            routine: Vec::new(),
         };
         let Options {
             as_of,
+            is_unattended,
             correction,
             backfill,
             ..
@@ -70,15 +75,11 @@ impl LoanList {
         }
 
         // A back-fill neither renews a flag nor says which loans are missing today.
-        let standing = async {
-            if backfill {
-                Ok(StandingFlags::default())
-            } else {
-                StandingFlags::read(node).await
-            }
+        let standing = if backfill {
+            Ok(StandingFlags::default())
+        } else {
+            StandingFlags::read(node).await
         };
-        let (previewed, standing) = tokio::join!(plan.preview(node, now, progress), standing);
-        previewed?;
         let lacks_flags = standing.is_err();
         let standing = match standing {
             // A long history of flags must not keep repayments from being sent.
@@ -89,14 +90,25 @@ impl LoanList {
             standing => standing?,
         };
 
+        let mut ids: Vec<_> = plan.items.ids().collect();
+        ids.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) == RowOutcome::Applied);
+        let listed = ids.len();
+        let may_ease = plan.input.mapping.check_easing(plan.input.name());
+        if is_unattended && may_ease.is_ok() && !(lacks_flags || backfill || correction) {
+            plan.set_aside_routine(node, &mut ids, &standing).await?;
+        }
+        let superseded = plan.preview(node, &ids, now, progress).await?;
+        plan.skip_if_imported(node).await?;
+        plan.warn_of_date_and_quota(superseded * 2 > listed, now);
+
         plan.check_leading_zeros(node, &standing).await?;
         plan.warn_of_unsent_arrears();
-        plan.order(&standing);
+        plan.order(0, &standing);
         plan.accept_known_repayments(node).await?;
 
         // Without the list of flags, milder flags are not recognised, so any report may ease one.
         if lacks_flags || plan.queue.iter().any(Queued::eases) {
-            plan.input.mapping.check_easing(plan.input.name())?;
+            may_ease?;
         }
 
         // A file of refused rows is only part of a list, so it cannot show which loans are missing.
@@ -109,7 +121,14 @@ impl LoanList {
             } else {
                 as_of
             };
-            plan.missing = standing.missing(node, before, is_listed).await?;
+            plan.missing = standing
+                .missing(
+                    node,
+                    before,
+                    plan.options.complete_list.as_deref(),
+                    is_listed,
+                )
+                .await?;
 
             // A flag whose loan number the node has lost is listed under a hash.
             let unnamed = plan
@@ -123,30 +142,34 @@ impl LoanList {
             }
         }
 
+        plan.preview_absent(node).await?;
+        // A list that reads differently must not end loans either.
+        if plan.list.as_ref().is_some_and(|it| it.ended > 0) && plan.must_finish_list {
+            plan.input.mapping.check_easing(plan.input.name())?;
+        }
+
         plan.defer(plan.fitting(), now, None);
         Ok(plan)
     }
 }
 
 impl Plan {
-    /// Previews every usable row at the node, sets its outcome, and queues the reports to send.
-    async fn preview(
+    /// Previews these rows at the node, sets their outcomes, and queues the reports to send. Returns how many
+    /// of them are superseded.
+    pub(super) async fn preview(
         &mut self,
         node: &Client,
+        ids: &[ItemId],
         now: Time,
         progress: OnProgress<'_>,
-    ) -> Result<(), Error> {
-        let ids = self
-            .items
-            .ids()
-            .filter(|id| self.input.rows.fate(self.items.get(*id).row) == RowOutcome::Applied);
-        let batches = self.items.batches_by_borrower(ids);
+    ) -> Result<usize, Error> {
+        let batches = self.items.batches_by_borrower(ids.iter().copied());
         let batches: Vec<_> = batches.iter().map(Vec::as_slice).collect();
         for batch in &batches {
             self.warn_of_many_loans(batch);
         }
 
-        let listed: usize = batches.iter().map(|it| it.len()).sum();
+        let listed = ids.len();
         let mut meter = Meter::start(Stage::Planning, listed, progress);
         let mut superseded = 0;
         let patient = &node.with_timeout(batch_timeout(node.timeout(), listed));
@@ -186,25 +209,34 @@ impl Plan {
                 self.add_preview(&kept, answer)?;
             }
         }
+        Ok(superseded)
+    }
 
+    /// Rows that other imports have sent need not be sent again if this file was imported before.
+    async fn skip_if_imported(&mut self, node: &Client) -> Result<(), Error> {
         let is_finished = self.match_stored_import(node).await?;
-        // Rows that other imports have sent need not be sent again if this file was imported before.
-        if self.input.repeats_others
-            && (is_finished || is_imported(node, &self.item_tree()).await?)
-        {
+        if !self.input.repeats_others {
+            return Ok(());
+        }
+
+        let list = self.options.complete_list.as_deref();
+        if (is_finished && list.is_none()) || is_imported(node, &self.item_tree(), list).await? {
             self.input.repeats_others = false;
+            self.must_finish_list = false;
             self.queue.retain(|it| {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
             });
         }
+        Ok(())
+    }
 
+    fn warn_of_date_and_quota(&mut self, is_mostly_superseded: bool, now: Time) {
         let Options {
             as_of,
             correction,
             backfill,
             ..
         } = self.options;
-        let is_mostly_superseded = superseded * 2 > listed;
         let is_past = as_of.plus(MAX_CURRENT_AGE) < now || is_mostly_superseded;
         if is_past && !(backfill || correction) {
             self.input.warnings.push(cause!(PastList));
@@ -214,7 +246,6 @@ impl Plan {
             let warning = cause!(UnknownQuota);
             self.input.warnings.push(warning);
         }
-        Ok(())
     }
 
     pub(super) async fn preview_batch(
@@ -372,6 +403,8 @@ impl Plan {
                 self.input.repeats_others = true;
                 Class::Other
             }
+            // The node must learn that the list has the loan.
+            LoanResult::Unchanged if self.options.complete_list.is_some() => Class::Other,
             // The row is unchanged, and sending it would write nothing.
             LoanResult::Unchanged => return,
             _ if is_in_arrears && code(outcome) == DiagnosticCode::LoanBelowMinimum => {
@@ -413,10 +446,10 @@ impl Plan {
         });
     }
 
-    /// Compares the queued reports with the loans' present flags, to find the milder flags and to
+    /// Compares the queued reports from `first` on with the loans' present flags, to find the milder flags and to
     /// separate changes from renewals. Then counts each class, and sorts the queue.
-    fn order(&mut self, standing: &StandingFlags) {
-        for queued in &mut self.queue {
+    pub(super) fn order(&mut self, first: usize, standing: &StandingFlags) {
+        for queued in &mut self.queue[first..] {
             let item = self.items.get(queued.id);
             let loan = self.items.key(queued.id);
             let applied = item.data.applied_measure.map_or(0, wire);

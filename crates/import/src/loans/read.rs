@@ -85,6 +85,10 @@ impl Reader for LoanReader<'_> {
         number(row).ok()
     }
 
+    fn is_complete_list(&self) -> bool {
+        self.options.complete_list.is_some()
+    }
+
     fn reset(&mut self) {
         self.negatives = NegativeAmounts::default();
         self.remainders.clear();

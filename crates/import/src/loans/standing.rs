@@ -82,11 +82,13 @@ impl StandingFlags {
             .is_some_and(|it| (it.severity, it.applied_measure) > (severity, applied_measure))
     }
 
-    /// The loans that were flagged before this time and are not listed.
+    /// The loans that were flagged before this time and are not listed. Those of other complete lists than
+    /// `own_list` are not expected.
     pub(super) async fn missing(
         self,
         node: &Client,
         before: Time,
+        own_list: Option<&str>,
         is_listed: impl Fn(&str) -> bool,
     ) -> Result<Vec<String>, Error> {
         let absent = self
@@ -108,7 +110,10 @@ impl StandingFlags {
             let is_accounted_for = |loan: &&v1::Loan| {
                 let is_in_arrears =
                     loan.days_overdue > 0 || loan.status() == v1::LoanStatus::WrittenOff;
+                let is_elsewhere = !loan.list.is_empty() && Some(&*loan.list) != own_list;
                 loan.status() == v1::LoanStatus::Sold
+                    || is_elsewhere
+                    || loan.absence.as_ref().is_some_and(|it| it.ended)
                     || (is_in_arrears && loan.as_of.and_then(|at| time(&at).ok()) >= Some(before))
             };
             let known: Vec<_> = stored.iter().filter(is_accounted_for).collect();

@@ -18,6 +18,7 @@ use sha2::{Digest as _, Sha256};
 pub(crate) use self::column::{ColumnMap, SheetMap, ValueGuess};
 pub use self::save::SavedMap;
 pub(crate) use self::save::ToDo;
+pub(crate) use self::setting::NOT_COMPLETE;
 pub use self::setting::{Setting, Sharing};
 pub use self::terms::TermKind;
 pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
@@ -178,6 +179,6 @@ impl Map {
 }
 
 /// Identifies a guess as it was drafted, so that an edit can be told from it.
-fn fingerprint(key: &str, value: &str) -> String {
+pub(crate) fn fingerprint(key: &str, value: &str) -> String {
     interlock_record::hex(&Sha256::digest(format!("{key}\n{value}"))[..3])
 }

@@ -34,6 +34,8 @@ struct Document {
     caption_date: Option<Spanned<Value>>,
     days_since: Option<Spanned<Value>>,
     running_loans: Option<Spanned<Value>>,
+    complete_list: Option<Spanned<Value>>,
+    applied_measure: Option<Spanned<Value>>,
     #[serde(deserialize_with = "names")]
     ignore: Vec<String>,
     columns: Entries,
@@ -126,6 +128,8 @@ impl Document {
             self.caption_date,
             self.days_since,
             self.running_loans,
+            self.complete_list,
+            self.applied_measure,
         ];
         for (setting, value) in Setting::ALL.into_iter().zip(settings) {
             if let Some(value) = value {

@@ -1,7 +1,14 @@
-//! The settings of a map that say how cells are written, and whether loans are shared.
+//! The settings of a map that say how cells are written, and what an import would otherwise be told each time.
+
+use interlock_record::Measure;
 
 use super::{Map, TermKind};
 use crate::map::notation::{DateOrder, Notation, Unit};
+
+/// In place of a list's name, says that the list is not complete.
+pub(crate) const NOT_COMPLETE: &str = "no";
+/// The node's limit for a list's name.
+const MAX_NAME_BYTES: usize = 64;
 
 /// A setting that a file cannot always settle by itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +27,10 @@ pub enum Setting {
     DaysSince,
     /// Whether other members count the running loans, unless the import says so itself.
     RunningLoans,
+    /// The name of a list that has every outstanding loan of its kind.
+    CompleteList,
+    /// The applied measure of the loans in arrears whose rows give none.
+    AppliedMeasure,
 }
 
 /// Whether other members count a lender's running loans.
@@ -32,7 +43,7 @@ pub enum Sharing {
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::DateFormat,
         Self::DecimalMark,
         Self::AmountUnit,
@@ -40,6 +51,8 @@ impl Setting {
         Self::CaptionDate,
         Self::DaysSince,
         Self::RunningLoans,
+        Self::CompleteList,
+        Self::AppliedMeasure,
     ];
 
     /// Its key in a map.
@@ -52,6 +65,8 @@ impl Setting {
             Self::CaptionDate => "caption_date",
             Self::DaysSince => "days_since",
             Self::RunningLoans => "running_loans",
+            Self::CompleteList => "complete_list",
+            Self::AppliedMeasure => "applied_measure",
         }
     }
 
@@ -67,6 +82,17 @@ impl Setting {
             Self::CaptionDate => &["none"],
             Self::DaysSince => &["due_date", "first_day"],
             Self::RunningLoans => &["shared", "private", "per_import"],
+            Self::CompleteList => &[NOT_COMPLETE],
+            Self::AppliedMeasure => &[
+                "NONE",
+                "OBSERVE",
+                "REVIEW",
+                "REDUCE_LIMIT",
+                "ZERO_LIMIT",
+                "FREEZE",
+                "LOCK",
+                "CLOSE",
+            ],
         }
     }
 
@@ -80,6 +106,10 @@ impl Setting {
             Self::AmountUnit | Self::CaptionDate if value.parse().is_ok_and(|it: u32| it > 0) => {
                 return Ok(());
             }
+            Self::CompleteList if is_list_name(value) => return Ok(()),
+            Self::CompleteList => {
+                "a name of its own, such as \"consumer-loans\", or \"no\"".to_owned()
+            }
             Self::AmountUnit => "a whole number above 0, 0.01 for cents, or \"unknown\"".to_owned(),
             Self::CaptionDate => "a whole number above 0, or \"none\"".to_owned(),
             _ => format!("one of {:?}", self.choices()),
@@ -91,7 +121,32 @@ impl Setting {
     }
 }
 
+/// Two lists that were both called "yes" would make each other's loans absent.
+fn is_list_name(text: &str) -> bool {
+    let is_answer = ["yes", "no", "true", "false", "none"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(text));
+    let is_plain = text.trim() == text && !text.contains(char::is_control);
+    !is_answer && is_plain && (1..=MAX_NAME_BYTES).contains(&text.len())
+}
+
 impl Map {
+    /// The applied measure of the loans in arrears whose rows give none.
+    pub fn applied_measure(&self) -> Option<Measure> {
+        self.setting(Setting::AppliedMeasure)?.parse().ok()
+    }
+
+    /// Remembers that measure.
+    pub fn set_applied_measure(&mut self, measure: Measure) {
+        self.set(Setting::AppliedMeasure, measure.name());
+    }
+
+    /// The name of its list, if that is complete.
+    pub fn complete_list(&self) -> Option<&str> {
+        self.setting(Setting::CompleteList)
+            .filter(|it| *it != NOT_COMPLETE)
+    }
+
     pub(crate) fn setting(&self, setting: Setting) -> Option<&str> {
         self.settings.get(&setting).map(String::as_str)
     }

@@ -129,7 +129,10 @@ impl Mapping {
             _ if self.map.setting(setting).is_some() => false,
             Setting::AmountUnit => self.has_sums_without_unit(),
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
-            Setting::DaysSince | Setting::RunningLoans => false,
+            Setting::DaysSince
+            | Setting::RunningLoans
+            | Setting::CompleteList
+            | Setting::AppliedMeasure => false,
             Setting::CaptionDate => {
                 self.kind == Kind::Loans
                     && self

@@ -16,6 +16,7 @@ pub(crate) mod rows;
 pub(crate) mod source;
 pub(crate) mod status;
 mod terms;
+pub(crate) mod unread;
 
 use interlock_record::Time;
 use interlock_tables::{ColumnUsage, Row, Skip, clean, is_rounded_id};

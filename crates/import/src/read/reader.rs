@@ -20,6 +20,11 @@ pub(crate) trait Reader {
     /// Forgets the rows so far, before the table is read again.
     fn reset(&mut self) {}
 
+    /// Whether the table has every outstanding loan of its kind.
+    fn is_complete_list(&self) -> bool {
+        false
+    }
+
     /// The date that captions are compared with, if the list has one.
     fn date(&self) -> Option<ImportDate> {
         None

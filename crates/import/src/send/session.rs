@@ -92,24 +92,27 @@ pub(crate) async fn find_pending(
         .map_or(PendingImport::Other, PendingImport::Same))
 }
 
-/// Whether a recent import of exactly these items has finished and is not undone.
-pub(crate) async fn is_imported(node: &Client, items: &ItemTree) -> Result<bool, Error> {
-    Ok(import_states(node, items)
-        .await?
-        .contains(&ImportState::Finished))
-}
-
-/// The states of the recent imports of exactly these items.
-pub(crate) async fn import_states(
+/// Whether a recent import of exactly these items has finished and is not undone. If they are a complete
+/// `list`, it must have been that list.
+pub(crate) async fn is_imported(
     node: &Client,
     items: &ItemTree,
-) -> Result<Vec<ImportState>, Error> {
+    list: Option<&str>,
+) -> Result<bool, Error> {
+    let is_same = |import: &v1::Import| {
+        let stored = import.file.as_ref().map(|it| it.list.as_str());
+        import.state() == ImportState::Finished && (list.is_none() || stored == list)
+    };
+    Ok(imports_of(node, items).await?.iter().any(is_same))
+}
+
+/// The recent imports of exactly these items.
+pub(crate) async fn imports_of(node: &Client, items: &ItemTree) -> Result<Vec<v1::Import>, Error> {
     let request = v1::ListImportsRequest {
         items_root: items.root().to_vec(),
         ..Default::default()
     };
-    let imports = node.call(&request).await?.imports;
-    Ok(imports.iter().map(v1::Import::state).collect())
+    Ok(node.call(&request).await?.imports)
 }
 
 impl Input {

@@ -4,10 +4,23 @@ use interlock_record::Country;
 
 use super::drafts::{confirmed, reports, written};
 use super::{source, source_in};
-use crate::{Draft, Kind, Map, Source};
+use crate::{Draft, Kind, Map, Setting, Source};
+
+fn call_incomplete(draft: &mut Draft) {
+    for found in &mut draft.settings {
+        if found.setting == Setting::CompleteList && found.value.is_none() {
+            found.value = Some("no".to_owned());
+        }
+    }
+    if draft.has_fields() && !draft.map.is_confirmed() && draft.map.complete_list().is_none() {
+        draft.map.set(Setting::CompleteList, "no");
+    }
+}
 
 /// Gives answers such as `overdue_amount:A+B`, chooses none for the other open fields, and accepts the form.
+/// The list is not a complete one.
 pub(super) fn fill(draft: &mut Draft, answers: &[&str]) {
+    call_incomplete(draft);
     let Some(form) = &mut draft.form else { return };
     let position = |title| {
         draft
@@ -110,6 +123,7 @@ fn guesses_that_could_cure_a_debt_or_flag_a_trifle_cannot_be_accepted() {
     ] {
         let mut draft = read(&source(&format!("loan,id_number,{titles}\nA,ID,{cells}\n")));
         assert_eq!(open_fields(&draft), expected, "{titles}");
+        call_incomplete(&mut draft);
         draft.accept_form();
         assert_eq!(draft.confirm().is_some(), expected.is_empty(), "{titles}");
     }

@@ -41,7 +41,10 @@ fn workbook_source(bytes: Vec<u8>) -> Source {
 
 /// Its time zone is China's in every country.
 fn node(country: Country) -> NodeContext {
-    NodeContext::without_counter(country, "Asia/Shanghai".parse().expect("a zone"))
+    NodeContext {
+        keeps_lists: true,
+        ..NodeContext::without_counter(country, "Asia/Shanghai".parse().expect("a zone"))
+    }
 }
 
 fn now() -> Time {
@@ -69,6 +72,8 @@ fn options() -> Options {
         as_of: now(),
         applied_measure: Some(Measure::Lock),
         sharing: None,
+        complete_list: None,
+        is_unattended: false,
         correction: false,
         backfill: false,
         trust_as_of: false,

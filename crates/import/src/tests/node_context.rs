@@ -16,6 +16,7 @@ fn source(zone: &str, text: &str) -> Source {
         country: Country::CHINA,
         zone: zone.parse().expect(zone),
         has_counter: true,
+        keeps_lists: true,
     };
     Source::bytes("f", text.replace("ID", ID).into_bytes(), node)
 }
@@ -100,6 +101,39 @@ fn only_a_new_map_must_say_whether_running_loans_are_shared() {
     ] {
         let draft = Draft::read(&source("UTC", text), Kind::Loans, &parsed(map));
         assert!(draft.expect(text).is_settled(), "{text}");
+    }
+}
+
+#[test]
+fn a_new_map_remembers_a_complete_list_and_the_measure_of_an_import_without_one() {
+    let file = source("UTC", "loan,id_number,dpd\nA,ID,9\n");
+    let mut draft = Draft::read(&file, Kind::Loans, &Map::default()).expect("a table");
+    draft.require(&["applied_measure"]);
+    form::fill(&mut draft, &[]);
+    draft.map.reopen(Setting::CompleteList);
+    draft.refresh(&file).expect("a table");
+    let questions = draft.questions();
+    assert_eq!(questions.len(), 3);
+    for question in &questions {
+        let answer = match question.id {
+            EntryId::Setting(Setting::CompleteList) => &question.choices[1].value,
+            EntryId::Setting(Setting::AppliedMeasure) => "LOCK",
+            _ => "private",
+        };
+        draft.choose(question.id, &[answer]).expect("it is offered");
+    }
+    draft.refresh(&file).expect("a table");
+
+    let saved = draft.confirm().expect("a map").save("map", "");
+    let map = parsed(&saved.expect("a map").text);
+    assert_eq!(map.applied_measure(), Some(interlock_record::Measure::Lock));
+    assert!(map.complete_list().is_some());
+    assert_eq!(parsed(CONFIRMED).complete_list(), None);
+    for answer in ["true", "'yes'", "''", "' a'"] {
+        assert!(
+            Map::parse("map", &format!("complete_list = {answer}")).is_err(),
+            "{answer}"
+        );
     }
 }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::RefusalsRow;
+use interlock_engine::ledger::rows::{LoanListRow, RefusalsRow};
 use interlock_record::{Span, Time};
 use interlock_rules::charter::{Charter, Charters, ProtectionGap};
 use interlock_wire::sibling::NodeFacts;
@@ -34,6 +34,8 @@ pub struct Facts {
     pub customers: u64,
     /// The refused loan reports that have not expired.
     pub refusals: RefusalsRow,
+    /// The complete lists of loans.
+    pub lists: Vec<LoanListRow>,
     /// The time of the last backup. Without one, since when the node has been running.
     pub unsaved_since: Option<Time>,
     /// One for each of the member's nodes.
@@ -46,19 +48,25 @@ struct Extent {
     count: u64,
     since: Option<Time>,
     tokens: Vec<String>,
+    deadline: Option<Time>,
 }
 
 type Rule = fn(&Facts, &Charters, Time) -> Extent;
 
 /// Every condition, the most urgent first. Its code is also its `check` in `doctor`, and needs a sentence
 /// in the catalogue and a remedy in the troubleshooting guide.
-const RULES: [(&str, Rule); 17] = [
+const RULES: [(&str, Rule); 20] = [
     ("COUNTER", |facts, _, _| unusable_counter(facts)),
     ("FAILING_CALLS", |facts, _, _| failing_calls(facts)),
     ("NO_CUSTOMERS", |facts, _, _| no_customers(facts)),
     ("BRAKE", |facts, _, _| brake(facts)),
     ("MISSING_REPORTS", |facts, _, _| missing_reports(facts)),
     ("REFUSED_REPORTS", |facts, _, _| refused_reports(facts)),
+    ("UNCONFIRMED_LIST", |facts, _, _| unconfirmed_lists(facts)),
+    ("ABSENT_LOANS", |facts, _, _| absent_loans(facts)),
+    ("UNREPORTED_ARREARS", |facts, _, _| {
+        unreported_arrears(facts)
+    }),
     ("COUNTER_BUDGET", |facts, _, _| budget(facts)),
     ("STALE_LOANS", |facts, _, _| {
         facts.reporting.stale_loans.into()
@@ -88,6 +96,7 @@ pub fn conditions(facts: &Facts, charters: &Charters, now: Time) -> Vec<v1::Unpr
             count: extent.count,
             since: extent.since.map(timestamp),
             tokens: extent.tokens,
+            deadline: extent.deadline.map(timestamp),
         })
     });
     holding.collect()
@@ -123,6 +132,7 @@ impl Extent {
             count,
             since,
             tokens: Vec::new(),
+            deadline: None,
         }
     }
 
@@ -139,6 +149,7 @@ impl Extent {
             count: names.len() as u64,
             since: starts.into_iter().flatten().min(),
             tokens: names.into_iter().cloned().collect(),
+            deadline: None,
         }
     }
 }
@@ -202,6 +213,28 @@ fn missing_reports(facts: &Facts) -> Extent {
 
 fn refused_reports(facts: &Facts) -> Extent {
     Extent::new(facts.refusals.count(), facts.refusals.since())
+}
+
+fn unconfirmed_lists(facts: &Facts) -> Extent {
+    let lists = facts.lists.iter().filter(|it| it.totals.unconfirmed > 0);
+    let since = lists.clone().filter_map(|it| it.shrunk_at).min();
+    let count = lists.map(|it| it.totals.unconfirmed).sum();
+    Extent::new(count, since.and_then(Time::from_micros))
+}
+
+fn absent_loans(facts: &Facts) -> Extent {
+    Extent {
+        deadline: time(facts.reporting.first_absence_deadline),
+        ..facts.reporting.absent_loans.into()
+    }
+}
+
+/// A job that has stopped is one condition, and `missing_reports` is that.
+fn unreported_arrears(facts: &Facts) -> Extent {
+    if are_too_many_unreported(&facts.reporting) {
+        return Extent::default();
+    }
+    facts.reporting.unreported_flagged_loans.into()
 }
 
 fn unshared_loans(facts: &Facts) -> Extent {

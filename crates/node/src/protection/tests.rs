@@ -101,7 +101,9 @@ fn the_facts_of_a_clusters_nodes_are_combined() {
 fn every_condition_has_its_own_sentence_and_a_remedy() {
     let guide = include_str!("../../../../docs/guides/troubleshooting.md");
     for language in [Language::English, Language::Chinese] {
-        let sentence = |code: &str| msg!(unprotected, code, count = 2).text(language);
+        let sentence = |code: &str| {
+            msg!(unprotected, code, count = 2, deadline = Some("8 January")).text(language)
+        };
         for code in codes() {
             assert!(
                 !sentence(code).contains(code),

@@ -3,8 +3,8 @@
 use std::fmt::Display;
 
 use interlock_client::view::{
-    self, AppliedBecause, AuditView, CustomerDecisionView, LoanStandingView, LoanStatus,
-    SubjectView, Term,
+    self, AppliedBecause, AuditView, CustomerDecisionView, LoanAbsenceView, LoanStandingView,
+    LoanStatus, SubjectView, Term,
 };
 use interlock_client::{Measure, Reason, Severity, Time, v1};
 use interlock_i18n::{Language, Message, msg};
@@ -154,6 +154,20 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
         time(standing(it).and_then(|it| it.since()))
     }),
     ("remedy", remedy),
+    ("list", |it| {
+        absence(it).map_or(Value::Absent, |it| text(it.list))
+    }),
+    ("absent_since", |it| {
+        time(absence(it).and_then(|it| it.since))
+    }),
+    ("deadline", |it| {
+        time(
+            absence(it)
+                .filter(|it| !it.unconfirmed)
+                .and_then(|it| it.deadline),
+        )
+    }),
+    ("report_due_at", |it| time(view::time(it.report_due_at))),
 ];
 
 pub(super) const CHECKS: &[Column<Check>] = &[
@@ -314,8 +328,13 @@ fn standing(loan: &v1::StaleLoan) -> Option<LoanStandingView> {
     loan.standing.map(Into::into)
 }
 
+fn absence(loan: &v1::StaleLoan) -> Option<LoanAbsenceView> {
+    loan.absence.clone().map(Into::into)
+}
+
 fn remedy(loan: &v1::StaleLoan) -> Value {
     let remedy = match standing(loan) {
+        None if loan.absence.is_some() || loan.report_due_at.is_some() => LoanAbsenceView::remedy(),
         None => return Value::Absent,
         Some(_) if loan.as_of.is_none() => LoanStandingView::remedy_without_report(),
         Some(standing) => standing.remedy(),

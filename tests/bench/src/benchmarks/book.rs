@@ -5,8 +5,6 @@ mod loans;
 mod recommended;
 mod table;
 
-use std::path::PathBuf;
-
 use clap::{Args, ValueEnum, value_parser};
 
 use self::lender::{Lender, RENEW_EVERY_DAYS, Sender, Sharing};
@@ -25,13 +23,10 @@ const MONTH: u32 = 2 * RENEW_EVERY_DAYS;
 pub(crate) struct Book {
     #[command(flatten)]
     site: Site,
-    /// The program whose imports the part `recommended` compares with.
-    #[arg(long, value_name = "FILE")]
-    reference: Option<PathBuf>,
-    /// The number of loans. Default: 2000 for `age`, 20000 for `shared`, otherwise 1000000.
+    /// The number of loans. Default: 2000 for `age`, 20000 for `shared`, 6000 for `crowded`, otherwise 1000000.
     #[arg(long, value_parser = value_parser!(u64).range(10..))]
     subjects: Option<u64>,
-    /// The number of nights after the first. Default: 730 for `age`, 28 for `shared`, otherwise 3.
+    /// The number of nights after the first. Default: 730 for `age`, 28 for `shared`, 15 for `recommended`, otherwise 3.
     #[arg(long, value_parser = value_parser!(u32).range(1..))]
     nights: Option<u32>,
     /// Measure only this part; may be repeated.
@@ -44,8 +39,10 @@ enum Part {
     Age,
     Shared,
     Large,
-    /// Shared loans, through the API and as a list.
+    /// A complete list of shared loans, through the API and as a file.
     Recommended,
+    /// Borrowers with many overdue loans.
+    Crowded,
 }
 
 impl Book {
@@ -61,6 +58,7 @@ impl Book {
                 Part::Shared => Box::pin(self.shared()).await?,
                 Part::Large => Box::pin(self.large(schedule)).await?,
                 Part::Recommended => Box::pin(self.recommended()).await?,
+                Part::Crowded => Box::pin(self.crowded()).await?,
             });
         }
         Ok(rows)
@@ -143,6 +141,37 @@ impl Book {
                 .over(unshared_cpu)
                 .aim("<= 1.2"),
         ])
+    }
+
+    /// Borrowers with 300 overdue loans each, in turns with borrowers who have 10.
+    async fn crowded(&self) -> anyhow::Result<Vec<Row>> {
+        let count = self.subjects.unwrap_or(6_000);
+        let server = self.database("crowded")?;
+        let lenders = [
+            self.lender(
+                "many",
+                &server,
+                Loans::overdue(count, 300),
+                Sharing::Private,
+            )
+            .await?,
+            self.lender("few", &server, Loans::overdue(count, 10), Sharing::Private)
+                .await?,
+        ];
+
+        // The first night creates the loans, and the second follows that change.
+        let mut cpu_micros: [Vec<f64>; 2] = Default::default();
+        for night in 0..self.nights.unwrap_or(3) + 2 {
+            for (lender, costs) in lenders.iter().zip(&mut cpu_micros) {
+                let cpu = lender.night_without_checks(Sender::Api).await?.cpu;
+                eprintln!("night {night}: CPU {cpu:.1?}");
+                costs.extend((night >= 2).then(|| cpu.as_secs_f64() * 1e6 / count as f64));
+            }
+        }
+
+        let name = "node CPU with 300 overdue loans per borrower, to 10";
+        let [many, few] = cpu_micros.map(|it| Row::rounds(name, it, "µs/report"));
+        Ok(vec![many.beside(&few).aim("<= 2")])
     }
 
     /// A large book, in turns with an idle node, PostgreSQL and a tenth of the book.

@@ -48,7 +48,8 @@ impl Driver<'_> {
                 continue;
             };
             let others = self.other_flagging_lenders(lender, report.borrower);
-            let has_ended = report.status.is_sale()
+            let has_ended = account.has_left_list
+                || report.status.is_sale()
                 || [Status::Settled, Status::InError].contains(&report.status);
             let has_current_tags = !report.by_phone && report.as_of > self.model.rotated_at;
             let has_measure = *self.model.decided(report.borrower).start() > Measure::None;

@@ -1,5 +1,6 @@
 //! Runs a history on a cluster and on the model, and compares them after every operation.
 
+mod absent;
 mod actions;
 mod alone;
 mod approvals;
@@ -258,6 +259,10 @@ impl Driver<'_> {
             Op::NewFacts(loan) => {
                 self.cluster.hire_clerks(loan.0);
                 return self.report(loan).await;
+            }
+            Op::DropFromList(loan) => {
+                self.cluster.hire_clerks(loan.0);
+                Box::pin(self.drop_from_list(loan)).await?;
             }
             Op::Grant(loan) => return self.grant(loan).await,
             Op::MistypeCure(loan) => return self.mistype_cure(loan).await,

@@ -41,7 +41,17 @@ impl Driver<'_> {
             .export_stale_loans(v1::ExportStaleLoansRequest::default())
             .await?)
         .await?;
-        let stale: Vec<_> = parts.into_iter().flat_map(|it| it.stale_loans).collect();
+        let mut stale: Vec<_> = parts.into_iter().flat_map(|it| it.stale_loans).collect();
+        let unreported = stale.iter().filter(|it| it.report_due_at.is_some());
+        self.compare(
+            Check::UnreportedArrears,
+            format!("the number of unreported flagged loans at {lender:?}"),
+            &status.unreported_flagged_loans,
+            &(unreported.count() as u64),
+        );
+
+        let age = |it: &v1::StaleLoan| time(status.checked_at) + FLAG_LIFE - time(it.expires_at);
+        stale.retain(|it| it.report_due_at.is_none() || age(it) >= STALE_AFTER);
         let what = format!("the number of stale loans at {lender:?}");
         self.compare(
             Check::UnreportedArrears,

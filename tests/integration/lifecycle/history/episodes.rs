@@ -33,12 +33,7 @@ pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -
 
 /// Ends a history with an upheld "I have paid", a stale report of the old arrears, and a new default.
 pub(super) fn add_upheld_repayment(ops: &mut Vec<Op>, wanted: impl Fn(Op) -> bool) {
-    let mut model = Model::default();
-    for op in &*ops {
-        if model.allows(*op) {
-            model.apply(*op);
-        }
-    }
+    let model = model_after(ops);
     let loan = model.accounts.keys().copied().find(|loan| {
         let claim = Op::ClaimRepaid(*loan, loan.0);
         model.api(loan.0) == Api::Reports && model.allows(claim) && wanted(claim)
@@ -50,6 +45,30 @@ pub(super) fn add_upheld_repayment(ops: &mut Vec<Op>, wanted: impl Fn(Op) -> boo
         ]);
         ops.extend([Current, Overdue(30), Current, WrittenOff].map(|it| Op::Report(loan, it)));
     }
+}
+
+/// Ends a history with a loan that has left its list, an overdue one if possible.
+pub(super) fn add_absent_loan(ops: &mut Vec<Op>, wanted: impl Fn(Op) -> bool) {
+    let wait = Op::WaitDays(8);
+    let model = model_after(&[ops, &[wait][..]].concat());
+    let can_drop = |op| model.allows(op) && wanted(op) && wanted(wait);
+    let loans = model
+        .accounts
+        .iter()
+        .filter(|it| can_drop(Op::DropFromList(*it.0)));
+    if let Some((loan, _)) = loans.max_by_key(|it| it.1.flag.is_some()) {
+        ops.extend([wait, Op::DropFromList(*loan)]);
+    }
+}
+
+fn model_after(ops: &[Op]) -> Model {
+    let mut model = Model::default();
+    for op in ops {
+        if model.allows(*op) {
+            model.apply(*op);
+        }
+    }
+    model
 }
 
 /// Every episode has one of these operations, which are never drawn alone.

@@ -115,6 +115,8 @@ pub(crate) enum Op {
     ByPhone(Loan, Status),
     /// A day passes, and a loan in arrears is reported again.
     NextDay(Loan),
+    /// A loan has been absent from a complete list for seven days, which a clerk confirms.
+    DropFromList(Loan),
     /// A late row names the other person by mistake.
     Stray(Loan, Status),
     /// A loan's status changes, and the report is delayed until `Deliver`.
@@ -254,6 +256,7 @@ impl Op {
             | Self::Report(loan, _)
             | Self::ByPhone(loan, _)
             | Self::NextDay(loan)
+            | Self::DropFromList(loan)
             | Self::Stray(loan, _)
             | Self::Delay(loan, _)
             | Self::Deliver(loan, _)

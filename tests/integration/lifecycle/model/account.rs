@@ -65,6 +65,7 @@ impl Flag {
 }
 
 #[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Account {
     /// The latest state in the lender's books, delivered or not.
     pub(crate) truth: Option<Report>,
@@ -87,6 +88,8 @@ pub(crate) struct Account {
     /// The borrower for whom other members count it as running.
     pub(crate) running: Option<Person>,
     pub(crate) activity_disputes: ActivityDisputes,
+    /// Whether it has ended because its list lacks it.
+    pub(crate) has_left_list: bool,
     /// Whether a dispute has ever covered one of its reports.
     pub(crate) was_disputed: bool,
     /// For each person, when the loan lost their dispute, unless it was reinstated since.

@@ -26,6 +26,11 @@ impl Model {
                 account.forget(account.flag.expect("the loan is flagged").observed_at);
                 account.end_flag();
             }
+            Op::DropFromList(_) => {
+                account.has_left_list = true;
+                account.flag = None;
+                account.set_running(None);
+            }
             Op::Erase(_) => account.erase(),
             Op::MistypeCure(_) => return Answer::Unmatched,
             Op::Dispute(..) => return self.open_dispute(loan, DisputeGround::Unspecified),

@@ -1,7 +1,7 @@
 //! When each operation can happen.
 
 use super::policy::{self, DAY};
-use super::{Api, KEY_RETENTION, Model, Sharing, TICK, ends_loan};
+use super::{Api, KEY_RETENTION, Model, Report, Sharing, TICK, ends_loan};
 use crate::lifecycle::cast::Loan;
 use crate::lifecycle::history::{Op, Status};
 
@@ -43,6 +43,27 @@ impl Model {
             _ => !is_sold,
         };
         match op {
+            // The model does not follow a loan that returns to its list.
+            _ if account.has_left_list => false,
+            Op::DropFromList(_) => {
+                let is_undisputed = !account.was_disputed
+                    && self.dispute_covering(loan).is_none()
+                    && account.lost_at == [None; 2]
+                    && account.activity_disputes.open.is_none();
+                let is_listable = |it: Report| {
+                    matches!(it.status, Status::Current | Status::Overdue(..90))
+                        && it.flag() == account.flag
+                        && it.as_of + 8 * DAY <= self.now
+                        && it.as_of > self.rotated_at
+                        && !it.by_phone
+                        && it.new_facts.is_none()
+                };
+                is_plain
+                    && is_undisputed
+                    && account.delayed.is_empty()
+                    && self.full_quota.is_none()
+                    && account.stored().is_some_and(is_listable)
+            }
             Op::Grant(loan) => {
                 let has_ended = account.delivered.iter().any(|it| ends_loan(it.status));
                 self.uses_counter() && !uses_reports && loan.is_shared() && !has_ended

@@ -7,10 +7,10 @@ use interlock_engine::ledger::{LedgerError, Row};
 use interlock_node::protection::are_too_many_unreported;
 use interlock_record::{Span, Time};
 use interlock_types::loans::LoanStatus;
-use interlock_wire::counter::time;
-use interlock_wire::{timestamp, v1};
+use interlock_wire::{time, timestamp, v1};
 
 use crate::ReadContext;
+use crate::queries::absent::ReportSchedule;
 use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader};
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
@@ -19,7 +19,7 @@ const HOUR: i64 = Span::from_secs(3_600).micros();
 pub(super) struct BookCounts {
     context: ReadContext,
     pub now: Time,
-    report_interval: Option<Span>,
+    schedule: ReportSchedule,
     /// The running loans, if the node uses a counter.
     running: u64,
     /// Those of them that are neither shared nor marked as private.
@@ -31,20 +31,29 @@ pub(super) struct BookCounts {
     borrowers: AssessedBorrowers,
     /// By the hour in which their reports fell due: how many are missing, and when the last fell due.
     unreported: BTreeMap<i64, (u64, Time)>,
+    /// Those of the unreported loans that are flagged.
+    unreported_flagged: u64,
+    /// The overdue loans that their list lacks.
+    absent: u64,
+    /// The earliest date from which one of them can end.
+    first_deadline: Option<Time>,
 }
 
 impl BookCounts {
-    pub(super) fn new(context: &ReadContext, report_interval: Option<Span>) -> Self {
+    pub(super) fn new(context: &ReadContext, schedule: ReportSchedule) -> Self {
         Self {
             context: context.clone(),
             now: context.now(),
-            report_interval,
+            schedule,
             running: 0,
             unshared: 0,
             open: 0,
             at_risk: 0,
             borrowers: AssessedBorrowers::default(),
             unreported: BTreeMap::new(),
+            unreported_flagged: 0,
+            absent: 0,
+            first_deadline: None,
         }
     }
 
@@ -74,16 +83,28 @@ impl BookCounts {
             self.at_risk += u64::from(found.is_some());
         }
 
-        if let Some(interval) = self.report_interval
-            && let due = time(loan.reported_at).plus(interval)
-            && due < self.now
-        {
+        let stale = self.context.unreported_arrears(&loan, &self.schedule)?;
+        match stale.map(|(it, _)| it.absence) {
+            Some(Some(absence)) => self.add_absent(&absence),
+            Some(None) => self.unreported_flagged += 1,
+            None => {}
+        }
+
+        if let Some(due) = self.schedule.missed_report(&loan) {
             let hour = self.unreported.entry(due.micros() / HOUR);
             let (count, last) = hour.or_insert((0, due));
             *count += 1;
             *last = due.max(*last);
         }
         Ok(())
+    }
+
+    fn add_absent(&mut self, absence: &v1::LoanAbsence) {
+        self.absent += 1;
+        if !absence.unconfirmed {
+            let deadline = absence.deadline.and_then(|at| time(&at).ok());
+            self.first_deadline = self.first_deadline.into_iter().chain(deadline).min();
+        }
     }
 
     /// Adds the totals to the scan's result.
@@ -94,6 +115,9 @@ impl BookCounts {
         }
 
         status.open_loans = self.open;
+        status.unreported_flagged_loans = self.unreported_flagged;
+        status.absent_loans = self.absent;
+        status.first_absence_deadline = self.first_deadline.map(timestamp);
         for (count, due) in self.unreported.into_values() {
             status.unreported_loans += count;
             if are_too_many_unreported(status) {

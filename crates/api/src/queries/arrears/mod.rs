@@ -158,6 +158,7 @@ impl ArrearsReader {
             as_of = Time::from_micros(row.latest.as_of).unwrap_or(as_of);
             let is_late = is_frequent || Time::from_micros(row.reported_at).is_none_or(is_due);
             if !row.latest.status().is_in_arrears()
+                || row.has_ended_as_absent()
                 || !is_late
                 || self.thresholds.is_recent(as_of, self.now)
             {
@@ -165,13 +166,21 @@ impl ArrearsReader {
             }
         }
 
-        Ok(Some(v1::StaleLoan {
+        let stale = v1::StaleLoan {
             loan,
             as_of: Some(timestamp(as_of)),
-            decays_at: Some(timestamp(flag.observed_at.plus(self.thresholds.decay))),
-            expires_at: Some(timestamp(flag.observed_at.plus(self.thresholds.max_life))),
-            standing: None,
-        }))
+            ..Default::default()
+        };
+        Ok(Some(self.with_dates(stale, flag.observed_at)))
+    }
+
+    /// Adds the dates of a flag that was observed at this time.
+    pub(crate) fn with_dates(&self, loan: v1::StaleLoan, observed_at: Time) -> v1::StaleLoan {
+        v1::StaleLoan {
+            decays_at: Some(timestamp(observed_at.plus(self.thresholds.decay))),
+            expires_at: Some(timestamp(observed_at.plus(self.thresholds.max_life))),
+            ..loan
+        }
     }
 }
 

@@ -1,9 +1,10 @@
 //! Scans flags and loans in the background when somebody asks for the result, and keeps the last one.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{Column, LOANS, LedgerError, Row};
+use interlock_engine::ledger::{Column, LOANS};
 use interlock_record::{Span, Time};
 use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
@@ -13,6 +14,7 @@ use super::book::BookCounts;
 use super::former_members::FlagsWithoutTrustee;
 use super::summary::Summary;
 use super::{ArrearsReader, ROWS_PER_STEP};
+use crate::queries::absent::ReportSchedule;
 use crate::{ReadContext, SubjectScan, read_for_stream};
 
 /// How long a call waits for a scan.
@@ -31,10 +33,12 @@ const MAX_KEEP: Duration = Duration::from_hours(12);
 /// The state that all scans of a node share.
 pub struct ArrearsMonitor {
     /// The setting `loans.report_interval`.
-    report_interval: Option<Span>,
+    pub(crate) report_interval: Option<Span>,
     /// Held by the one scan that is running.
     running: Arc<Mutex<()>>,
     last: watch::Sender<Option<FinishedScan>>,
+    /// Whether the last scan must be repeated, however recent it is.
+    is_outdated: AtomicBool,
     /// The loans at risk, and when they were counted by a scan or an export.
     exposure: watch::Sender<Option<(u64, Time)>>,
 }
@@ -76,6 +80,7 @@ impl ArrearsMonitor {
             report_interval,
             running: Arc::default(),
             last: watch::Sender::default(),
+            is_outdated: AtomicBool::new(false),
             exposure: watch::Sender::default(),
         }
     }
@@ -93,6 +98,11 @@ impl ArrearsMonitor {
         self.exposure.send_replace(Some((loans, counted_at)));
     }
 
+    /// Has the next caller scan again, because a list has changed which loans are absent.
+    pub(crate) fn invalidate(&self) {
+        self.is_outdated.store(true, Ordering::Relaxed);
+    }
+
     /// The result of the last scan.
     pub fn last_reporting_status(&self) -> Option<v1::ReportingStatus> {
         self.last_scan().map(|it| it.status)
@@ -102,7 +112,8 @@ impl ArrearsMonitor {
     pub async fn update(self: &Arc<Self>, context: &ReadContext) -> Option<v1::ReportingStatus> {
         let last = self.last_scan();
         let may_be_brief = last.as_ref().is_none_or(|it| it.took < BRIEF_WAIT);
-        if last.is_none_or(|it| it.age(context.now()) >= it.kept_for())
+        let is_old = last.is_none_or(|it| it.age(context.now()) >= it.kept_for());
+        if (is_old || self.is_outdated.load(Ordering::Relaxed))
             && let Ok(turn) = self.running.clone().try_lock_owned()
         {
             let scan = tokio::spawn(self.clone().refresh(context.clone(), turn));
@@ -150,6 +161,7 @@ impl ArrearsMonitor {
         _turn: OwnedMutexGuard<()>,
     ) -> Result<(), Status> {
         let started = Instant::now();
+        self.is_outdated.store(false, Ordering::Relaxed);
         let status = tokio::select! {
             status = self.scan_store(&context) => status?,
             () = context.shutdown.cancelled() => return Ok(()),
@@ -168,16 +180,17 @@ impl ArrearsMonitor {
         let mut status = scan_arrears(context).await?;
 
         let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
-        let book = BookCounts::new(context, self.report_interval);
-        let book = add_rows(loans, book, BookCounts::add).await?;
+        let (reader, interval) = (context.clone(), self.report_interval);
+        let schedule = read_for_stream(move || ReportSchedule::read(&reader, interval)).await?;
+        let book = BookCounts::new(context, schedule);
+        let book = loans.add_to(book, BookCounts::add).await?;
         self.note_exposure(book.at_risk, book.now);
         book.finish(&mut status);
 
         if let Some(flags) = FlagsWithoutTrustee::new(context) {
             let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
-            status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
-                .await?
-                .counts;
+            status.flags_without_trustee =
+                scan.add_to(flags, FlagsWithoutTrustee::add).await?.counts;
         }
         Ok(status)
     }
@@ -191,26 +204,9 @@ async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Stat
             ..Default::default()
         });
     };
-    let summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
-    Ok(summary.finish())
-}
-
-/// Adds all rows of a scan, a page at a time, so that other readers get their turn.
-async fn add_rows<T: Send + 'static>(
-    mut scan: SubjectScan,
-    mut summary: T,
-    add: fn(&mut T, &Row) -> Result<(), LedgerError>,
-) -> Result<T, Status> {
-    let mut has_more = true;
-    while has_more {
-        (scan, summary, has_more) = read_for_stream(move || {
-            let rows = scan.next()?;
-            rows.iter()
-                .flatten()
-                .try_for_each(|row| add(&mut summary, row))?;
-            Ok((scan, summary, rows.is_some()))
-        })
+    let summary = reader
+        .scan()
+        .add_to(Summary::new(reader), Summary::add)
         .await?;
-    }
-    Ok(summary)
+    Ok(summary.finish())
 }

@@ -46,15 +46,16 @@ Example:
         #[command(flatten)]
         common: ExportArgs,
     },
-    /// Export the unpaid loans that need a new report to keep their flags from decaying.
+    /// Export the unpaid loans that need a new report.
     ///
-    /// The last rows are the loans that a lost dispute keeps from being flagged or counted. They have
-    /// a state and a remedy, but `decays_at` and `expires_at` only if they need a new report too.
+    /// The first rows are the loans whose flags are about to decay. The others have a remedy: their complete
+    /// list lacks them, they are flagged and have missed a report, or a lost dispute keeps them from being
+    /// flagged or counted.
     #[command(after_help = "\
 Example:
   interlock export stale-loans --out stale.csv")]
     StaleLoans {
-        /// Leave out the loans that are listed only because of a dispute, so that every row has all dates.
+        /// Leave out the loans that are listed only because of a dispute, so that every row has `as_of`, `decays_at` and `expires_at`.
         #[arg(long)]
         without_disputed: bool,
         #[command(flatten)]

@@ -21,6 +21,7 @@ pub(crate) enum Request {
     Loan(v1::ReportLoansRequest),
     Recall(v1::RecallRequest, Replaced),
     Brake(v1::AnswerBrakeRequest),
+    ConfirmList(v1::CompleteList),
     /// With the message that reports its success.
     Release(v1::ReleaseRequest, Message),
 }

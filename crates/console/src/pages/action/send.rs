@@ -66,6 +66,14 @@ impl Request {
                 .call(&request)
                 .await
                 .map(|_| msg!(ui_done_rejected))?,
+            Self::ConfirmList(list) => {
+                let request = v1::ReportLoansRequest {
+                    list: Some(list),
+                    ..Default::default()
+                };
+                client.call(&request).await?;
+                msg!(ui_unconfirmed_done)
+            }
             Self::Remedy(id) => {
                 client
                     .call(&v1::MarkRemediedRequest { id, by, why })

@@ -165,6 +165,8 @@ pub(super) fn request(kind: Kind, fields: &Fields, zone: &Zone) -> Result<Reques
                 .at,
             applied_measure: fields.get("measure").parse().ok(),
             sharing: fields.sharing(),
+            complete_list: fields.has("partial").then(|| "no".to_owned()),
+            is_unattended: false,
             correction: fields.has("correction"),
             backfill: fields.has("backfill"),
             trust_as_of: fields.has("trust_as_of"),

@@ -3,7 +3,7 @@
 use askama::Template;
 use interlock_client::Measure;
 use interlock_i18n::{Message, msg};
-use interlock_import::{Draft, Entry, EntryId, Example, Kind};
+use interlock_import::{Draft, Entry, EntryId, Example, Kind, Setting};
 use jiff::tz::TimeZone;
 
 pub(super) use interlock_import::shown;
@@ -41,6 +41,8 @@ struct CheckPage<'a> {
     examples: Option<Vec<Message>>,
     cautions: Vec<Message>,
     measures: Vec<(&'static str, Message)>,
+    /// The person's answer, or else the map's.
+    measure: &'a str,
     has_measure_column: bool,
     /// The choices for the running loans; none without a counter.
     sharing: Vec<(&'static str, Message)>,
@@ -81,6 +83,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
     let sheets = take(EntryId::Sheets);
     let hidden_rows = take(EntryId::HiddenRows);
     let zone = take(EntryId::TimeZone);
+    // The import's own questions have it.
+    take(EntryId::Setting(Setting::AppliedMeasure));
     let form = draft
         .has_form()
         .then(|| FieldsForm::new(std::mem::take(&mut entries)));
@@ -117,6 +121,10 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         settled: tables(settled),
         examples,
         measures: Measure::ALL.iter().map(measure).collect(),
+        measure: match draft.map.applied_measure() {
+            Some(measure) if !answers.has("measure") => measure.name(),
+            _ => answers.get("measure"),
+        },
         sharing: sharing_choices(staff),
         has_measure_column: draft.reads("applied_measure"),
         form,

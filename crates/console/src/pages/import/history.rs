@@ -220,6 +220,9 @@ impl ImportDetails {
                 .map(|value| msg!(ui_change_field, field = "AS_OF", value)),
             file.applied_measure
                 .map(|measure| msg!(ui_approval_applied, measure = msg!(ui_measure, measure))),
+            file.list
+                .as_deref()
+                .map(|value| msg!(ui_change_field, field = "LIST", value)),
             file.correction.then(|| term("CORRECTION")),
             file.backfill.then(|| term("BACKFILL")),
         ];

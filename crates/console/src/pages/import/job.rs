@@ -351,8 +351,11 @@ impl State {
                 if matches!(self.stage, Stage::Confirming(_))
                     && !needs_loan_date
                     && self.answers.has("confirm")
-                    && let Some(map) = draft.confirm()
+                    && let Some(mut map) = draft.confirm()
                 {
+                    if let Ok(measure) = self.answers.get("measure").parse() {
+                        map.set_applied_measure(measure);
+                    }
                     self.map = Arc::new(map);
                     self.map_status = MapStatus::Confirmed;
                     self.draft = None;

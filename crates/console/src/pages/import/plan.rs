@@ -21,7 +21,7 @@ pub(super) enum List {
 }
 
 pub(super) enum Plan {
-    Loans(loans::Plan),
+    Loans(Box<loans::Plan>),
     Customers(customers::Plan),
     Activity(activity::Plan),
 }
@@ -59,7 +59,7 @@ impl List {
         progress: OnProgress<'_>,
     ) -> Result<Plan, Error> {
         Ok(match self {
-            Self::Loans(list) => Plan::Loans(list.plan(node, now, progress).await?),
+            Self::Loans(list) => Plan::Loans(Box::new(list.plan(node, now, progress).await?)),
             Self::Customers(list, others) => {
                 Plan::Customers(list.plan(node, others, progress).await?)
             }

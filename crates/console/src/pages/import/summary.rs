@@ -3,7 +3,7 @@
 use askama::Template;
 use interlock_client::explanation::duration;
 use interlock_client::v1::Role;
-use interlock_client::view::ChangeView;
+use interlock_client::view::{ChangeView, DiagnosticView, ListView};
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{self, Quota, Remaining};
 use interlock_import::{Counts, Kind, Measures, activity, customers};
@@ -49,6 +49,8 @@ pub(super) struct Summary {
     warnings: Vec<(Message, Option<Message>)>,
     /// What reading and the node remark on the whole file.
     notes: Vec<Cause>,
+    /// Why a complete list is not finished, or why its absent loans do not end.
+    list_remarks: Vec<DiagnosticView>,
     remarks: Vec<Remark>,
     /// The number of rows whose remarks are not listed.
     unlisted: usize,
@@ -107,6 +109,11 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         .collect();
     let zone = &staff.locale.zone;
     let notes = summary.notes.iter().filter_map(|it| causes::note(it, zone));
+    let list_remarks = summary
+        .list_remarks
+        .iter()
+        .map(interlock_client::Remark::from);
+    let notes = notes.chain(list_remarks.filter_map(|it| it.message(zone)));
     staff.locale.render(&SummaryPage {
         path: upload.path(),
         version: state.version,
@@ -242,10 +249,34 @@ impl Summary {
             self.warnings
                 .push((msg!(ui_import_withheld, count = plan.withheld()), None));
         }
+        if let Some(list) = &plan.list {
+            self.complete_list(list);
+        }
         if !plan.missing.is_empty() {
             let count = plan.missing.len();
             self.warnings
                 .push((msg!(ui_import_missing, count), named(plan.missing.iter())));
+        }
+    }
+
+    fn complete_list(&mut self, list: &ListView) {
+        // A plan knows only the flagged loans that the list lacks.
+        if list.finished && !self.is_plan {
+            self.figures
+                .extend([("ABSENT", list.absent), ("ENDED", list.ended)]);
+        }
+        self.list_remarks.clone_from(&list.diagnostics);
+
+        let (ended, absent): (Vec<_>, Vec<_>) = list.loans.iter().partition(|it| it.absence.ended);
+        let sentences = [
+            msg!(ui_import_absent, count = list.overdue),
+            msg!(ui_import_ended, count = ended.len()),
+        ];
+        for (sentence, loans) in sentences.into_iter().zip([absent, ended]) {
+            if !loans.is_empty() {
+                let numbers = named(loans.iter().map(|it| &it.loan));
+                self.warnings.push((sentence, numbers));
+            }
         }
     }
 
@@ -379,17 +410,35 @@ impl Remark {
 }
 
 /// The answers and the columns that the plan rests on.
-fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, Message)> {
+fn settings(
+    kind: Kind,
+    State {
+        answers,
+        draft,
+        map,
+        ..
+    }: &State,
+) -> Vec<(Message, Message)> {
     let text = |name| Message::verbatim(answers.get(name));
     let mut settings = Vec::new();
     match kind {
         Kind::Loans => {
             settings.push((msg!(ui_import_as_of), text("as_of")));
-            let measure = match answers.get("measure").parse::<interlock_record::Measure>() {
-                Ok(measure) => words::measure(measure),
-                Err(_) => msg!(ui_import_measure_in_file),
-            };
+            let measure = answers
+                .get("measure")
+                .parse()
+                .ok()
+                .or(map.applied_measure());
+            let measure = measure.map_or_else(|| msg!(ui_import_measure_in_file), words::measure);
             settings.push((field("applied_measure"), measure));
+            if map.complete_list().is_some() {
+                let is_part = ["partial", "correction", "backfill"]
+                    .iter()
+                    .any(|it| answers.has(it));
+                let name = map.complete_list().filter(|_| !is_part);
+                let setting = msg!(ui_import_setting, setting = "COMPLETE_LIST");
+                settings.push((setting, msg!(ui_import_complete_list, name)));
+            }
             let ticked = [
                 ("correction", msg!(ui_import_correction)),
                 ("backfill", msg!(ui_import_backfill)),

@@ -145,6 +145,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         country: staff.country,
         zone: staff.source.zone().clone().into(),
         has_counter: staff.uses_counter,
+        keeps_lists: true,
     };
     let source = Source::bytes(&name, bytes, node).with_limits(LIMITS);
 

@@ -88,6 +88,7 @@ pub(super) enum Expiry {
     RecordLapses,
     TakesEffect,
     RequestExpires,
+    LoanEnds,
 }
 
 impl WorkItem {

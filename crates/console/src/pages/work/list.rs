@@ -36,6 +36,8 @@ pub(crate) struct WorkList {
     pub incomplete: Vec<Kind>,
     /// How many of the person's recent requests were not approved.
     pub declined: usize,
+    /// The complete lists whose absent loans wait for a confirmation.
+    pub unconfirmed_lists: Vec<v1::ListOutcome>,
     pub(super) owners: Owners,
 }
 
@@ -166,6 +168,12 @@ impl ListReader<'_> {
         );
         items.extend(ResultGroup::all(&untold.results).map(|it| WorkItem::untold(staff, &it)));
         items.extend(loans.loans.into_iter().map(|it| WorkItem::loan(staff, it)));
+        items.extend(
+            loans
+                .absent
+                .into_iter()
+                .map(|it| WorkItem::absent_loan(staff, it)),
+        );
 
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
@@ -187,6 +195,7 @@ impl ListReader<'_> {
             overview,
             incomplete,
             declined,
+            unconfirmed_lists: loans.unconfirmed_lists,
             owners,
         })
     }

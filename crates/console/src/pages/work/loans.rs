@@ -1,12 +1,12 @@
-//! The items for loans that a lost dispute keeps from being flagged or counted.
+//! The items for loans that a lost dispute keeps from being flagged or counted, or that their list lacks.
 
 use interlock_client::v1::{self, Role};
-use interlock_client::view::LoanStandingView;
+use interlock_client::view::{LoanAbsenceView, LoanStandingView};
 use interlock_i18n::{Message, msg};
 
 use super::Kind;
 use super::effect::EffectSource;
-use super::item::{ItemState, WorkItem};
+use super::item::{Expiry, ItemState, WorkItem};
 use crate::pages::borrower::subject::{Subject, masked};
 use crate::pages::standing;
 use crate::staff::Staff;
@@ -20,33 +20,58 @@ impl WorkItem {
         let states = words::items(names).unwrap_or_else(|| Message::verbatim(""));
         let what = msg!(ui_standing_item, loan = masked(&listed.loan), states);
 
-        let customer = listed.borrower.as_ref().map(|it| it.customer.clone());
-        let customers: Vec<_> = customer.into_iter().filter(|it| !it.is_empty()).collect();
-        let purpose = msg!(ui_purpose_standing);
-        let subject = listed
-            .borrower
-            .map(|it| Subject::listed(staff, it, &customers, &purpose));
-        let remedy = if subject.is_some() {
+        let item = Self::of_loan(staff, listed.borrower, &msg!(ui_purpose_standing), what);
+        let remedy = if item.subject.is_some() {
             standing.remedy()
         } else {
             LoanStandingView::remedy_without_report()
         };
 
-        let state = if listed.pending_request != 0 {
-            ItemState::Reinstating
-        } else if staff.may(&[Role::Flag]) {
-            ItemState::Open
-        } else {
-            ItemState::ForReporter
+        let state = match listed.pending_request {
+            0 => item.state,
+            _ => ItemState::Reinstating,
         };
         let has_form =
-            matches!(state, ItemState::Open) && subject.is_some() && standing.can_reinstate();
+            matches!(state, ItemState::Open) && item.subject.is_some() && standing.can_reinstate();
         Self {
             state,
             details,
             since: standing.since(),
             effect_source: EffectSource::Note(remedy),
             task: has_form.then(|| standing::task(&listed.loan)),
+            ..item
+        }
+    }
+
+    /// Staff answer it on the borrower's page, by reporting the loan's true status.
+    pub(super) fn absent_loan(staff: &Staff, listed: v1::AbsentLoan) -> Self {
+        let absence = LoanAbsenceView::from(listed.absence.unwrap_or_default());
+        let what = msg!(ui_absent_item, loan = masked(&listed.loan));
+        let deadline = absence.deadline.filter(|_| !absence.unconfirmed);
+        Self {
+            details: vec![absence.explanation(|at| staff.locale.date(at))],
+            since: absence.since,
+            deadline: deadline.map(|at| (at, Expiry::LoanEnds)),
+            effect_source: EffectSource::Note(LoanAbsenceView::remedy()),
+            ..Self::of_loan(staff, listed.borrower, &msg!(ui_purpose_absent), what)
+        }
+    }
+
+    fn of_loan(
+        staff: &Staff,
+        borrower: Option<v1::Borrower>,
+        purpose: &Message,
+        what: Message,
+    ) -> Self {
+        let customer = borrower.as_ref().map(|it| it.customer.clone());
+        let customers: Vec<_> = customer.into_iter().filter(|it| !it.is_empty()).collect();
+        let subject = borrower.map(|it| Subject::listed(staff, it, &customers, purpose));
+        Self {
+            state: if staff.may(&[Role::Flag]) {
+                ItemState::Open
+            } else {
+                ItemState::ForReporter
+            },
             ..Self::new(Kind::Loans, subject, &customers, what)
         }
     }

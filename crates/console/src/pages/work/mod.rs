@@ -14,6 +14,7 @@ mod rank;
 mod restrictions;
 mod table;
 mod together;
+mod unconfirmed;
 
 use std::sync::Mutex;
 
@@ -22,7 +23,7 @@ use axum::extract::Query;
 use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
-use interlock_client::v1::Role;
+use interlock_client::v1::{self, Role};
 use interlock_client::{Measure, Reason};
 use interlock_i18n::msg;
 use serde::Deserialize;
@@ -59,6 +60,7 @@ pub(super) fn routes() -> Router {
         .route("/decide", post(together::decide))
         .route("/owner/{key}", get(assign::show).post(assign::submit))
         .nest("/complaint/{reference}", complaint::routes())
+        .route("/lists", get(unconfirmed::show).post(unconfirmed::confirm))
         .route("/brake", get(brake::show).post(brake::answer));
     Router::new().nest(PATH, pages)
 }
@@ -82,6 +84,7 @@ struct WorkPage {
     /// The decisions that the page's routine items allow.
     choices: Vec<&'static str>,
     braked: u64,
+    unconfirmed_lists: Vec<v1::ListOutcome>,
     is_incomplete: bool,
     are_owners_incomplete: bool,
     whose_options: Vec<Whose>,
@@ -112,6 +115,7 @@ async fn show(
         items,
         overview,
         incomplete,
+        unconfirmed_lists,
         owners,
         ..
     } = WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
@@ -152,6 +156,7 @@ async fn show(
         table,
         choices,
         braked: overview.braked,
+        unconfirmed_lists,
         is_incomplete: !incomplete.is_empty(),
         start,
         first_page,

@@ -126,6 +126,7 @@ impl Row {
             Expiry::RecordLapses => "LAPSES",
             Expiry::TakesEffect => "TAKES_EFFECT",
             Expiry::RequestExpires => "EXPIRES",
+            Expiry::LoanEnds => "LOAN_ENDS",
         };
         Some((
             at,

@@ -81,6 +81,9 @@ pub struct ChangeRow {
     /// A confirmation. A measure in `answer` is a refusal.
     #[prost(message, optional, tag = "12")]
     pub confirmation: Option<AnswerRow>,
+    /// The list whose absent loans to confirm, up to this edition.
+    #[prost(message, optional, tag = "13")]
+    pub confirmed_list: Option<super::ListEdition>,
 }
 
 /// A statement to publish. It gets its salt when it is signed.

@@ -1,13 +1,17 @@
 //! The reported state of this member's loans. Times are in µs.
 
 mod disputes;
+mod lists;
 mod repeats;
 
-use interlock_record::{IdType, Span, StatementId, SubjectTag, Time};
+use interlock_record::{IdType, Measure, Span, StatementId, SubjectTag, Time};
 use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message;
 
 pub use self::disputes::{LostActivity, LostDispute};
+pub use self::lists::{
+    Absence, ListEdition, ListMembership, ListTotals, ListedLoanRow, LoanListRow, can_be_absent,
+};
 pub use self::repeats::{PackedLoanRow, RepeatedStates};
 use crate::local::IdentifierTags;
 
@@ -44,6 +48,9 @@ pub struct DatedState {
     /// The similar states that follow it. Only a [`PackedLoanRow`] has them.
     #[prost(message, optional, tag = "10")]
     pub repeats: Option<RepeatedStates>,
+    /// The milder applied measure that its flag keeps, because the reported one may only echo the node's own.
+    #[prost(uint32, optional, tag = "11")]
+    pub kept_measure: Option<u32>,
 }
 
 /// A flag that the node signs by itself once there is room.
@@ -86,6 +93,11 @@ impl DatedState {
         self.imported
             .iter()
             .flat_map(|it| [it.id].into_iter().chain(it.repeated_by.iter().copied()))
+    }
+
+    /// The applied measure of its flags.
+    pub fn flagged_measure(&self) -> Measure {
+        super::measure(self.kept_measure.unwrap_or(self.state.applied_measure))
     }
 
     /// The observation time of its flags. A flag from the future would be inert.
@@ -210,6 +222,12 @@ pub struct LoanRow {
     /// Set if planning its latest report found nothing to sign or to warn of.
     #[prost(message, optional, tag = "52")]
     pub steady: Option<SteadyRow>,
+    /// The complete list that last had it.
+    #[prost(message, optional, tag = "55")]
+    pub list: Option<ListMembership>,
+    /// Its last absence from that list. [`Self::absence`] says whether that still holds.
+    #[prost(message, optional, tag = "56")]
+    pub absence: Option<Absence>,
 }
 
 /// Lets the next similar report on a loan skip the planning.
@@ -328,9 +346,14 @@ impl LoanRow {
         self.latest.as_of != i64::MIN
     }
 
-    /// Whether the loan has a current state, and that does not end it.
+    /// Whether its latest state, or its absence from its list, has ended the loan.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.latest.status().has_ended() || self.has_ended_as_absent()
+    }
+
+    /// Whether the loan has a current state, and has not ended.
     pub fn is_running(&self) -> bool {
-        self.has_latest() && !self.latest.status().has_ended()
+        self.has_latest() && !self.has_ended()
     }
 
     /// The latest time at which the loan can have begun to run with its present tags.

@@ -125,7 +125,7 @@ pub struct CountedLoanRow {
     /// Whether its entry was erased, and no correction has shared it since.
     #[prost(bool, tag = "4")]
     pub is_unshared: bool,
-    /// With `renew_every`: the last report that was queued, unless the entry is known to differ from it.
+    /// The last report that was queued, unless the entry is known to differ from it.
     #[prost(message, optional, tag = "9")]
     pub sent: Option<SentReportRow>,
 }

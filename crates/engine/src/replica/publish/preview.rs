@@ -10,7 +10,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::evidence::{PositionedStatement, assemble, recalls};
 use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
-use crate::ledger::rows::{DatedState, measure};
+use crate::ledger::rows::DatedState;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
     RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,
@@ -361,23 +361,19 @@ fn has_milder_report(
     old: &Flag,
 ) -> Result<bool, LedgerError> {
     let row = reader.packed_loan_row(number)?.unwrap_or_default();
-    let Some(DatedState {
-        state,
-        waiting: Some(waiting),
-        ..
-    }) = row.dated_payment()
-    else {
+    let Some(dated) = row.dated_payment() else {
         return Ok(false);
     };
+    let Some(waiting) = dated.waiting else {
+        return Ok(false);
+    };
+    let state = &dated.state;
     let delay = DelayedReport {
         since: waiting.since,
         rule_version: state.rule_version.clone(),
         ..DelayedReport::default()
     };
-    let facts = (
-        state.severity(reader.policy()),
-        measure(state.applied_measure),
-    );
+    let facts = (state.severity(reader.policy()), dated.flagged_measure());
     Ok(facts < (Some(old.severity), old.applied_measure)
         && !delay.matches(recall)
         && !reader.has_recalled(&delay)?)
@@ -415,7 +411,7 @@ fn with_true_easing(
         let severity = dated.state.severity(reader.policy())?;
         Some(Flag {
             severity,
-            applied_measure: measure(dated.state.applied_measure),
+            applied_measure: dated.flagged_measure(),
             observed_at: Time::from_micros(dated.observed_at())?,
             rule_version: dated.state.rule_version.clone(),
             ..flag

@@ -7,7 +7,7 @@ use interlock_record::{Dispute, MemberId, Position, SALT_BYTES, StatementId, Sub
 use interlock_rules::evidence::PositionedStatement;
 use interlock_types::claims::SignedHead;
 
-use crate::ledger::rows::{CountersRow, ImportRow, StatementRow, WrongfulRow};
+use crate::ledger::rows::{CountersRow, ImportRow, LoanRow, StatementRow, WrongfulRow};
 use crate::ledger::{Column, Draft, Ledger};
 use crate::local::Mode;
 use crate::replica::step::interface::{
@@ -74,8 +74,8 @@ pub(crate) struct Work<'a> {
     pub rematch: TagPrefixes,
     /// With a counter: the statements that this step's withdrawals, disputes and answers name.
     pub contested: BTreeSet<StatementId>,
-    /// With a counter: the keys of the reported loans that have a default.
-    pub defaulted: Vec<Vec<u8>>,
+    /// With a counter: the reported loans that have a default.
+    pub defaulted: Vec<DefaultedLoan>,
     /// Whether a loan with waiting flags has been queued.
     pub has_queued_flags: bool,
     /// The import whose batch is being applied.
@@ -201,5 +201,21 @@ impl<'a> Work<'a> {
         let timers = std::mem::take(&mut self.timers);
         let now = self.horizon();
         self.draft.put_timers(timers, now);
+    }
+}
+
+/// A loan in default. They sort by borrower, so that a pass reads each borrower's evidence once.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct DefaultedLoan {
+    /// The start of the borrower's first tag.
+    borrower: Option<[u8; 4]>,
+    pub key: Vec<u8>,
+}
+
+impl DefaultedLoan {
+    pub(crate) fn new(key: Vec<u8>, row: &LoanRow) -> Self {
+        let tag = row.identifiers.first().and_then(|it| it.tags.first());
+        let borrower = tag.and_then(|it| it.first_chunk().copied());
+        Self { borrower, key }
     }
 }

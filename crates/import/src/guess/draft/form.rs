@@ -11,10 +11,10 @@ use interlock_tables::{Concern, usual_name};
 
 use super::profile::ValueType;
 use super::wording::shown;
-use super::{ColumnDoubt, Draft, DraftColumn};
+use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting};
 use crate::map::field::Qualifier;
 use crate::map::{IGNORE, Sharing};
-use crate::{Kind, Status};
+use crate::{Kind, Setting, Status};
 
 const LOAN: &str = "loan";
 const ID_NUMBER: &str = "id_number";
@@ -24,6 +24,7 @@ const STATUS: &str = "status";
 pub(super) const AMOUNT: &str = "overdue_amount";
 const BALANCE: &str = "balance";
 const GRANTED_AT: &str = "granted_at";
+const MEASURE: &str = "applied_measure";
 const SOLD: &str = "sold";
 const BUYER: &str = "buyer";
 const WRITTEN_OFF: &str = "written_off";
@@ -45,7 +46,7 @@ const FIELDS: [&str; 20] = [
     GRANTED_AT,
     "closed_at",
     "notice_ref",
-    "applied_measure",
+    MEASURE,
     SOLD,
     BUYER,
     WRITTEN_OFF,
@@ -301,6 +302,15 @@ impl Draft {
         let mut needed = self.required.clone();
         needed.extend((self.map.sharing() == Some(Sharing::Shared)).then_some(GRANTED_AT));
         needed.retain(|it| !self.reads(it));
+        // Without a column, the map remembers one measure for all rows.
+        if needed.contains(MEASURE)
+            && self
+                .settings
+                .iter()
+                .all(|it| it.setting != Setting::AppliedMeasure)
+        {
+            self.settings.push(DraftSetting::open_measure());
+        }
         needed.extend(self.fields_of_ended_loans());
         needed.retain(|it| !self.asked.contains(it));
         if needed.is_empty() {

@@ -3,11 +3,14 @@
 use super::profile::Profiles;
 use super::survey::{mask_cell, mask_figure};
 use crate::map::field::Field;
+use crate::map::fingerprint;
 use crate::read::{Column, Mapping};
-use crate::{Kind, Setting};
+use crate::{Kind, NodeContext, Setting};
 
 /// In hundredths. A list without any such amount may well be in thousands or more.
 const LARGE_AMOUNT: u64 = 100_000;
+/// How much of a file's name goes into the name of its list.
+const MAX_STEM_BYTES: usize = 30;
 
 /// A setting that matters for a file.
 #[derive(Debug, Clone)]
@@ -27,7 +30,43 @@ pub(crate) struct DraftSetting {
 /// A guess if there is a safe one, and the cells that it rests on.
 type Finding = (Option<&'static str>, Vec<String>);
 
-pub(super) fn find(mapping: &Mapping, profiles: &Profiles, has_counter: bool) -> Vec<DraftSetting> {
+impl DraftSetting {
+    /// The question for a new map whose import has no applied measure.
+    pub(super) fn open_measure() -> Self {
+        let setting = Setting::AppliedMeasure;
+        Self {
+            setting,
+            value: None,
+            choices: setting.choices().iter().map(ToString::to_string).collect(),
+            samples: Vec::new(),
+            is_new: false,
+        }
+    }
+}
+
+/// A name for the complete list that a new map reads: the letters of the file's name, and a suffix
+/// that tells it from other lists with such a file name.
+pub(super) fn list_name(path: &str, rows: u64) -> String {
+    let file = path.rsplit(['/', '\\']).next().unwrap_or(path);
+    let stem = file.rsplit_once('.').map_or(file, |it| it.0);
+    let words = stem.split(|it: char| !it.is_alphabetic());
+    let words: Vec<_> = words.filter(|it| !it.is_empty()).collect();
+    let letters = words.join("-");
+    let letters = &letters[..letters.floor_char_boundary(MAX_STEM_BYTES)];
+    let suffix = fingerprint(path, &rows.to_string());
+    format!(
+        "{}-{suffix}",
+        if letters.is_empty() { "list" } else { letters }
+    )
+}
+
+/// `new_list` is the name that the map's list gets if it is complete.
+pub(super) fn find(
+    mapping: &Mapping,
+    profiles: &Profiles,
+    node: &NodeContext,
+    new_list: &str,
+) -> Vec<DraftSetting> {
     let is_confirmed = mapping.map.is_confirmed();
     let needs_no_map =
         !is_confirmed && mapping.guesses().is_none() && mapping.captions.samples.is_empty();
@@ -65,6 +104,9 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles, has_counter: bool) ->
             _ => mask_figure(sample),
         };
 
+        let list = mapping.map.complete_list().unwrap_or(new_list);
+        let name = (setting == Setting::CompleteList).then(|| list.to_owned());
+
         Some(DraftSetting {
             setting,
             is_new: is_confirmed && value.is_none(),
@@ -72,13 +114,15 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles, has_counter: bool) ->
             choices: (1..=date_count)
                 .map(|it| it.to_string())
                 .chain(usual.iter().map(ToString::to_string))
+                .chain(name)
                 .collect(),
             samples: samples.iter().map(masked).collect(),
         })
     };
     let settings = Setting::ALL.into_iter();
     settings
-        .filter(|it| has_counter || *it != Setting::RunningLoans)
+        .filter(|it| node.has_counter || *it != Setting::RunningLoans)
+        .filter(|it| node.keeps_lists || *it != Setting::CompleteList)
         .filter_map(draft)
         .collect()
 }
@@ -121,11 +165,13 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
         Setting::DaysSince => return days_since(mapping, profiles),
-        Setting::RunningLoans => {
+        Setting::RunningLoans | Setting::CompleteList => {
             // Only a new map has to answer this.
-            let guess = mapping.guesses().is_none().then_some("per_import");
+            let default = setting.choices().last().copied();
+            let guess = default.filter(|_| mapping.guesses().is_none());
             return (mapping.kind == Kind::Loans).then(|| (guess, Vec::new()));
         }
+        Setting::AppliedMeasure => return mapping.map.setting(setting).map(|_| Finding::default()),
         Setting::CaptionDate => {
             if mapping.kind != Kind::Loans {
                 return None;

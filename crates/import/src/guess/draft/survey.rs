@@ -68,7 +68,7 @@ impl Draft {
         match outline.table {
             Ok(table) => {
                 let sheets = guess::complete(map, &table, proposed);
-                draft.add_rows(table, Mapping::new(kind, map, sheets))?;
+                draft.add_rows(&source.name, table, Mapping::new(kind, map, sheets))?;
             }
             Err(problem) if problem.remedy.is_none() => return Err(problem.error.into()),
             Err(problem) => {
@@ -150,7 +150,12 @@ impl Draft {
             .collect();
     }
 
-    fn add_rows(&mut self, mut table: Table<'_>, mut mapping: Mapping) -> Result<(), Error> {
+    fn add_rows(
+        &mut self,
+        file: &str,
+        mut table: Table<'_>,
+        mut mapping: Mapping,
+    ) -> Result<(), Error> {
         /// An item, its place in the indexes, and a cause of its own.
         const BYTES_PER_ROW: u64 = 320;
 
@@ -185,7 +190,8 @@ impl Draft {
             self.add_doubts(&mapping, &profiles);
         }
 
-        self.settings = settings::find(&mapping, &profiles, self.node.has_counter);
+        let new_list = settings::list_name(file, summary.data);
+        self.settings = settings::find(&mapping, &profiles, &self.node, &new_list);
         self.data_rows = summary.data;
         self.captions = mapping.captions.samples;
         Ok(())

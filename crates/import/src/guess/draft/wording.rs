@@ -6,8 +6,8 @@ use interlock_tables::{Concern, identifier_column, mask_identifiers};
 
 use super::entries::COMMON_UNIT;
 use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting};
-use crate::map::IGNORE;
 use crate::map::code::BLANK;
+use crate::map::{IGNORE, NOT_COMPLETE};
 use crate::{Setting, Status};
 
 /// The most characters of a title or a code that are shown. Long titles often differ only at the end.
@@ -132,6 +132,13 @@ pub(super) fn setting_value(found: &DraftSetting, value: &str) -> Message {
         (Setting::CaptionDate, _, Some(date)) => {
             Message::verbatim(shortened(date, MAX_TITLE_CHARS))
         }
+        (Setting::CompleteList, name, _) => {
+            msg!(
+                ui_import_complete_list,
+                name = (name != NOT_COMPLETE).then_some(name)
+            )
+        }
+        (Setting::AppliedMeasure, ..) => code_meaning(value),
         (_, ".", _) => msg!(ui_import_setting_value, value = "POINT"),
         (_, ",", _) => msg!(ui_import_setting_value, value = "COMMA"),
         _ => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),

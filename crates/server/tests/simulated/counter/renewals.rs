@@ -1,4 +1,4 @@
-//! Only news and renewals change the counter's database.
+//! Only news changes the counter's database.
 
 use std::time::Duration;
 
@@ -66,11 +66,11 @@ impl Loan {
 }
 
 #[test]
-fn unchanged_nights_are_sent_once_per_interval() {
+fn unchanged_nights_of_a_loan_without_a_default_are_sent_once() {
     let mut loan = Loan::new();
     assert_eq!(
         [5, 4, 3, 2, 1].map(|age_days| loan.report(age_days)),
-        [true, false, true, false, true]
+        [true, false, false, false, false]
     );
 }
 

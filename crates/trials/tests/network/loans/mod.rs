@@ -2,10 +2,12 @@
 
 mod disputes;
 mod documents;
+mod echoes;
 mod grant_dates;
 mod history;
 mod import_undo;
 mod intent;
+mod lists;
 mod numbers;
 mod packing;
 mod quota;

@@ -2,7 +2,7 @@
 
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult, listed_loans,
+    LoanBatch, LoanCaveat, LoanIndex, LoanOutcome, LoanReport, LoanResult,
 };
 use interlock_record::DisputeGround::{self, NotMine, Repaid};
 use interlock_record::Severity::Critical;
@@ -43,7 +43,9 @@ pub(super) fn by_person(lender: &mut Lender, report: LoanReport) -> LoanOutcome 
 }
 
 fn is_listed(lender: &Lender) -> bool {
-    let rows = listed_loans(lender.reader().ledger).expect("memory does not fail");
+    let rows = LoanIndex::Disputed
+        .loans(lender.reader().ledger, usize::MAX)
+        .expect("memory does not fail");
     !rows.is_empty()
 }
 

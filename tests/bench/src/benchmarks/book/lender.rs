@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use interlock_node_transport::system::clock;
 use interlock_record::{Span, Time};
 use interlock_test_support::process::{self, Process};
-use interlock_test_support::program::{self, without_section};
+use interlock_test_support::program;
 use interlock_torture::consortium::settled;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::loans_client::LoansClient;
@@ -28,8 +28,7 @@ use crate::harness::own_node::{OwnNode, Tcp, found_with_counter};
 
 /// The default of `[loans] renew_every`.
 pub(super) const RENEW_EVERY_DAYS: u32 = 14;
-/// How old the first imported list is.
-const FIRST_LIST_AGE_DAYS: u16 = 20;
+const LIST: &str = "nightly";
 const DAY: Duration = Duration::from_secs(86_400);
 /// A check starts this often, whether or not the last one has been answered.
 const CHECK_EVERY: Duration = Duration::from_millis(10);
@@ -49,7 +48,9 @@ pub(super) enum Sharing {
 #[derive(Clone, Copy)]
 pub(super) enum Sender {
     Api,
-    /// A CSV file, through `interlock loan import`.
+    /// The API, as a complete list.
+    List,
+    /// A CSV file with a complete list, through `interlock loan import`.
     Import,
 }
 
@@ -71,7 +72,6 @@ pub(super) struct Lender {
     reports: Reports,
     /// Checks and the clock do not share the nightly job's connection.
     online: Link,
-    started_at: Time,
     night: Cell<u32>,
     now: Cell<SystemTime>,
 }
@@ -80,7 +80,8 @@ pub(super) struct Lender {
 struct Reports {
     link: Link,
     /// The grant date, if the loans are shared.
-    shared_since: Option<SystemTime>,
+    shared_since: Option<Time>,
+    list: Option<v1::CompleteList>,
 }
 
 impl Lender {
@@ -97,12 +98,10 @@ impl Lender {
 
         let file = consortium.nodes[0].home.join("node.toml");
         let started_at = clock::now();
-        // 0.6.0, as the reference program, has no such default.
-        let settings = format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n");
-        let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
+        let config = std::fs::read_to_string(&file)?;
         std::fs::write(
             file,
-            format!("{config}\n[clock]\nstands_at = \"{started_at}\"\n{settings}"),
+            format!("{config}\n[clock]\nstands_at = \"{started_at}\"\n"),
         )?;
 
         let node = OwnNode::start(consortium, Tcp::Tls).await?;
@@ -111,9 +110,12 @@ impl Lender {
             .await?;
         let online = Link::with_token(node.tcp.connect().await?, &token)?;
         let now: SystemTime = timestamp(started_at).try_into()?;
+        let year_ago = started_at.minus(Span::from_days(365)).to_string();
+        let granted_at = format!("{}T00:00:00Z", &year_ago[..10]).parse()?;
         let reports = Reports {
             link: Link::with_token(node.tcp.connect().await?, &token)?,
-            shared_since: (sharing == Sharing::Shared).then_some(now),
+            shared_since: (sharing == Sharing::Shared).then_some(granted_at),
+            list: None,
         };
 
         let this = Self {
@@ -124,7 +126,6 @@ impl Lender {
             loans,
             reports,
             online,
-            started_at,
             night: Cell::new(0),
             now: Cell::new(now),
         };
@@ -137,7 +138,8 @@ impl Lender {
         let cpu_before = self.node.process().cpu_time()?;
         let send = async {
             match sender {
-                Sender::Api => Ok(self.send_book().await?.took),
+                Sender::Api => Ok(self.send_book(None).await?.took),
+                Sender::List => self.send_list().await,
                 Sender::Import => self.import_book().await,
             }
         };
@@ -151,24 +153,49 @@ impl Lender {
         Ok(NightCost { took, cpu })
     }
 
-    /// Lets days pass without reports, until the first night's flags and entries are due for renewal.
-    pub(super) async fn skip_to_renewal(&self) -> anyhow::Result<()> {
-        let skipped = RENEW_EVERY_DAYS.saturating_sub(self.night.get());
-        self.night.set(self.night.get() + skipped);
-        self.advance(DAY * skipped).await?;
-        self.settle().await
+    /// Sends the book as a complete list.
+    async fn send_list(&self) -> anyhow::Result<Duration> {
+        let begun = Instant::now();
+        let list = v1::CompleteList {
+            name: LIST.to_owned(),
+            as_of: Some(self.now.get().into()),
+            ..Default::default()
+        };
+        self.send_book(Some(list.clone())).await?;
+
+        let last = v1::ReportLoansRequest {
+            list: Some(v1::CompleteList {
+                size: Some(self.loans.count),
+                ..list
+            }),
+            ..Default::default()
+        };
+        let link = &self.reports.link;
+        let mut client = LoansClient::new(link.channel.clone());
+        let list = client
+            .report_loans(link.request(last))
+            .await?
+            .into_inner()
+            .list;
+        ensure!(
+            list.as_ref()
+                .is_some_and(|it| it.finished && it.absent == 0),
+            "the list is not complete: {list:?}"
+        );
+        Ok(begun.elapsed())
     }
 
-    /// Imports the night's list. The command refuses a date after the system's, so the lists begin in the past.
+    /// Imports the night's list.
     async fn import_book(&self) -> anyhow::Result<Duration> {
         let night = self.night.replace(self.night.get() + 1);
-        let date = |days_ago: u16| {
-            self.started_at.minus(Span::from_days(days_ago)).to_string()[..10].to_owned()
-        };
-        let days_ago = FIRST_LIST_AGE_DAYS.checked_sub(night.try_into()?);
-        let as_of = date(days_ago.context("too many nights for an import")?);
+        let as_of = interlock_wire::time(&self.now.get().into())?.to_string();
         let list = self.node.home().join("loans.csv");
-        self.loans.write_list(&list, night, &date(365))?;
+        let granted_at = self
+            .reports
+            .shared_since
+            .context("an import shares its loans")?;
+        self.loans
+            .write_list(&list, night, &granted_at.to_string())?;
 
         let mut command = program::command(&self.program);
         command
@@ -182,7 +209,14 @@ impl Lender {
                 "--yes",
                 "--output=json",
             ])
-            .args(["--as-of", &as_of, "--node", &self.node.url()])
+            .args([
+                "--complete-list",
+                LIST,
+                "--as-of",
+                &as_of,
+                "--node",
+                &self.node.url(),
+            ])
             .arg(list);
         let begun = Instant::now();
         let output = tokio::task::spawn_blocking(move || process::run(&mut command)).await??;
@@ -250,14 +284,20 @@ impl Lender {
 
     /// Reports every loan, and lets a day's timers fire.
     async fn report_book(&self) -> anyhow::Result<Turn> {
-        let turn = self.with_checks(self.send_book()).await?;
+        let turn = self.with_checks(self.send_book(None)).await?;
         self.advance(DAY).await?;
         Ok(turn)
     }
 
-    async fn send_book(&self) -> anyhow::Result<Turn> {
+    async fn send_book(&self, list: Option<v1::CompleteList>) -> anyhow::Result<Turn> {
         let night = self.night.replace(self.night.get() + 1);
-        let callers = vec![self.reports.clone(); BATCH_CALLERS];
+        let callers = vec![
+            Reports {
+                list,
+                ..self.reports.clone()
+            };
+            BATCH_CALLERS
+        ];
         self.loans.send(&callers, night, self.now.get()).await
     }
 
@@ -320,11 +360,12 @@ impl LoanSink for Reports {
         let reports = loans.iter().map(|it| v1::LoanReport {
             record_activity: self.shared_since.is_some(),
             keep_private: self.shared_since.is_none(),
-            granted_at: self.shared_since.map(Into::into),
+            granted_at: self.shared_since.map(timestamp),
             ..report(it, as_of)
         });
         let request = v1::ReportLoansRequest {
             loans: reports.collect(),
+            list: self.list.clone(),
             ..Default::default()
         };
         let mut client = LoansClient::new(self.link.channel.clone());
@@ -347,6 +388,7 @@ impl LoanSink for Reports {
 
 fn report(loan: &Loan, as_of: SystemTime) -> v1::LoanReport {
     let mut report = v1::LoanReport {
+        loan: loan.number.clone(),
         as_of: Some(as_of.into()),
         days_overdue: loan.days_overdue,
         balance: loan.balance.to_string(),

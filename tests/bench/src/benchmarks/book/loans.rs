@@ -14,15 +14,20 @@ use crate::harness::measurement::Turn;
 
 /// One loan in this many is in arrears.
 const OVERDUE_EVERY: u64 = 20;
+/// From here on, more days do not change a flag's severity.
+const LONG_OVERDUE_DAYS: u32 = 200;
 
-/// A book with one loan per borrower. Loans in arrears stay so, which gives the longest histories.
+/// A book of loans. Those in arrears stay so, which gives the longest histories.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Loans {
     pub count: u64,
+    /// Set if all are long overdue, and each borrower has this many.
+    per_borrower: Option<u64>,
 }
 
 /// A loan's state on one night. Amounts are whole yuan.
 pub(super) struct Loan {
+    pub number: String,
     pub borrower: Borrower,
     pub days_overdue: u32,
     pub balance: u32,
@@ -40,9 +45,19 @@ pub(super) trait LoanSink: Clone + Send + 'static {
 }
 
 impl Loans {
-    /// A book with 5% in arrears.
+    /// A book with one loan per borrower, and 5% in arrears.
     pub(super) const fn mixed(count: u64) -> Self {
-        Self { count }
+        Self {
+            count,
+            per_borrower: None,
+        }
+    }
+
+    pub(super) const fn overdue(count: u64, per_borrower: u64) -> Self {
+        Self {
+            count,
+            per_borrower: Some(per_borrower),
+        }
     }
 
     /// Sends every loan, with one batch in flight on each connection.
@@ -59,7 +74,7 @@ impl Loans {
             callers.spawn(async move {
                 for batch in batches {
                     let numbers = batch * BATCH..self.count.min((batch + 1) * BATCH);
-                    sink.store(numbers.map(|it| Self::loan(it, night)).collect(), as_of)
+                    sink.store(numbers.map(|it| self.loan(it, night)).collect(), as_of)
                         .await?;
                 }
                 anyhow::Ok(())
@@ -83,14 +98,14 @@ impl Loans {
             file,
             "loan,id_number,days_overdue,balance,overdue_amount,granted_at,notice_ref"
         )?;
-        for loan in (0..self.count).map(|number| Self::loan(number, night)) {
+        for loan in (0..self.count).map(|number| self.loan(number, night)) {
             let Loan {
+                number,
                 borrower,
                 days_overdue,
                 balance,
                 overdue_amount,
             } = loan;
-            let number = borrower.case_ref();
             let id_number = borrower.id_number();
             writeln!(
                 file,
@@ -101,11 +116,14 @@ impl Loans {
     }
 
     /// Arrears start at 1 to 113 days and grow daily. Other loans pay an instalment every 30 days.
-    fn loan(number: u64, night: u32) -> Loan {
-        let borrower = Borrower(number);
-        let days = 1 + (number * 37 % 113) as u32 + night;
-        if number.is_multiple_of(OVERDUE_EVERY) {
+    fn loan(self, index: u64, night: u32) -> Loan {
+        let number = Borrower(index).case_ref();
+        let borrower = Borrower(index / self.per_borrower.unwrap_or(1));
+        let first_day = self.per_borrower.map_or(1, |_| LONG_OVERDUE_DAYS);
+        let days = first_day + (index * 37 % 113) as u32 + night;
+        if index.is_multiple_of(OVERDUE_EVERY) || self.per_borrower.is_some() {
             Loan {
+                number,
                 borrower,
                 days_overdue: days,
                 balance: 60_000 + days,
@@ -114,6 +132,7 @@ impl Loans {
         } else {
             let balance = 500 + 60_000_u32.saturating_sub(days / 30 * 500);
             Loan {
+                number,
                 borrower,
                 days_overdue: 0,
                 balance,

@@ -64,7 +64,7 @@ impl LoanSink for Upserts {
     async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
         let (numbers, borrowers): (Vec<_>, Vec<_>) = loans
             .iter()
-            .map(|it| (it.borrower.case_ref(), it.borrower.id_number()))
+            .map(|it| (it.number.as_str(), it.borrower.id_number()))
             .unzip();
         let column = |of: fn(&Loan) -> u32| loans.iter().map(of).map(i64::from).collect::<Vec<_>>();
         let days = column(|it| it.days_overdue);

@@ -72,7 +72,7 @@ impl Import {
                 Book::read(source, map, self.kind, now(), &Bar::new().callback())
             },
             input: |book: &Book| &book.input,
-            lacks_measure: false,
+            applied_measure: None,
             sharing: None,
             is_undo: self.undo,
         };

@@ -63,7 +63,7 @@ impl Import {
             as_of: None,
             read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
             input: |list: &CustomerList| &list.input,
-            lacks_measure: false,
+            applied_measure: None,
             sharing: None,
             is_undo: false,
         };

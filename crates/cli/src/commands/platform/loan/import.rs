@@ -1,5 +1,6 @@
 //! `interlock loan import`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use clap::Args;
@@ -8,8 +9,9 @@ use interlock_admin::exit::Exit;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::Client;
+use interlock_client::view::{AbsentLoanView, ListView};
 use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining, Sharing};
-use interlock_import::{Error, Kind, Map, Source};
+use interlock_import::{Error, Kind, Map, Setting, Source};
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Zone, moment};
 use serde::Serialize;
@@ -30,15 +32,15 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 /// Each row has this platform's loan number, a borrower identifier, and the days overdue, a status
 /// or both. A row whose other cells contradict these is refused. Repayments and withdrawals are sent first, then
 /// changes by severity, then renewals, and a fifth of the quota stays free. Flagged loans that are
-/// missing from the list are shown and left as they are.
+/// missing from the list are shown. If it is a complete list, a loan that it still lacks after seven days ends.
 ///
-/// Exits with code 1 if loans still wait for the quota, or if a flag or cure does not count. To
-/// continue, run the same command again.
+/// Exits with code 1 if loans still wait for the quota, if a flag or cure does not count, or if a complete
+/// list is unfinished or needs a confirmation. To continue, run the same command again.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --dry-run
-  interlock loan import overdue.xlsx --as-of 2026-11-30 --applied-measure FREEZE --map loans-map.toml
+  interlock loan import overdue.xlsx --as-of 2026-11-30 --map loans-map.toml
   interlock loan import 2025-01.xlsx --as-of 2025-01-31 --applied-measure FREEZE --backfill --wait")]
 #[expect(clippy::struct_excessive_bools, reason = "command-line switches")]
 pub(crate) struct Import {
@@ -48,7 +50,8 @@ pub(crate) struct Import {
     /// it is in the map's time zone, else in the node's.
     #[arg(long, value_name = "DATE")]
     as_of: String,
-    /// The measure that this member applied to overdue loans whose rows give none.
+    /// What this member does because of an overdue loan alone, for the rows that give no measure. Default:
+    /// the map's `applied_measure`.
     #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
     applied_measure: Option<Measure>,
     /// Let other members count the running loans; needs their loan dates. Default: the map's
@@ -59,6 +62,10 @@ pub(crate) struct Import {
     /// this, --record-activity, or the map's answer.
     #[arg(long, conflicts_with = "record_activity")]
     keep_private: bool,
+    /// The name of the list, if it has every outstanding loan of its kind; `no` if this file has only some.
+    /// Default: the map's `complete_list`.
+    #[arg(long, value_name = "NAME", value_parser = list_name, conflicts_with_all = ["correction", "backfill"])]
+    complete_list: Option<String>,
     /// Replace different reports with the same --as-of.
     #[arg(long)]
     correction: bool,
@@ -88,6 +95,8 @@ struct Imported<'a> {
     not_in_effect: u64,
     withheld: u64,
     missing: &'a [String],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    list: Option<&'a ListView>,
     quota: Option<Quota>,
     remaining: Option<Remaining>,
     /// The command that proposes a sufficient quota.
@@ -115,6 +124,8 @@ impl Import {
                     as_of: date(source.zone(map))?,
                     applied_measure: self.applied_measure,
                     sharing,
+                    complete_list: self.complete_list.clone(),
+                    is_unattended: !self.table.dry_run && !self.table.is_asked(),
                     correction: self.correction,
                     backfill: self.backfill,
                     trust_as_of: self.trust_as_of,
@@ -123,7 +134,7 @@ impl Import {
                 LoanList::read(source, map, options, &Bar::new().callback())
             },
             input: |list: &LoanList| &list.input,
-            lacks_measure: self.applied_measure.is_none(),
+            applied_measure: self.applied_measure,
             sharing,
             is_undo: false,
         };
@@ -158,13 +169,18 @@ impl Import {
 
         let exit = self.table.finish(output, &summary(&plan, plan.sent))?;
         warn_of_withheld(&plan);
-        let is_incomplete = plan.remaining.is_some() || plan.not_in_effect > 0;
+        let is_incomplete =
+            plan.remaining.is_some() || plan.not_in_effect > 0 || plan.list_needs_attention();
         Ok(if exit == Exit::Done && is_incomplete {
             Exit::No
         } else {
             exit
         })
     }
+}
+
+fn list_name(text: &str) -> Result<String, String> {
+    Setting::CompleteList.check(text).map(|()| text.to_owned())
 }
 
 fn warn_of_withheld(plan: &Plan) {
@@ -226,6 +242,7 @@ fn summary(plan: &Plan, changes: Changes) -> Summary<'_, Imported<'_>> {
         not_in_effect: *not_in_effect,
         withheld: plan.withheld(),
         missing,
+        list: plan.list.as_ref(),
         quota: *quota,
         remaining: *remaining,
         propose: plan.quota_to_propose().map(propose),
@@ -235,6 +252,51 @@ fn summary(plan: &Plan, changes: Changes) -> Summary<'_, Imported<'_>> {
         measures: measures.as_ref(),
         changes,
     }
+}
+
+fn write_list(f: &mut fmt::Formatter<'_>, list: &ListView) -> fmt::Result {
+    write!(f, "\nComplete list {}", printable(&list.name))?;
+    let is_plan = list.finished && list.received == 0 && list.unconfirmed == 0;
+    if is_plan {
+        write!(
+            f,
+            ": a plan shows only its flagged loans, and not whether a person must confirm it"
+        )?;
+    } else if list.finished {
+        let absent = counted(list.absent, "loan");
+        write!(f, ": {absent} absent, {} ended", list.ended)?;
+    }
+
+    let mut by_fate: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for AbsentLoanView { loan, absence, .. } in &list.loans {
+        let fate = match absence.deadline {
+            _ if absence.ended && is_plan => "ending with this list".to_owned(),
+            _ if absence.ended => "ended with this list".to_owned(),
+            Some(at) if !absence.unconfirmed => {
+                format!("ending from {} unless you report them", LocalTime(at))
+            }
+            _ => "waiting for a confirmation".to_owned(),
+        };
+        by_fate.entry(fate).or_default().push(loan);
+    }
+    for (fate, loans) in by_fate {
+        write!(
+            f,
+            "\n  Overdue and absent, {fate}: {}",
+            named(loans.into_iter())
+        )?;
+    }
+    list.why.iter().try_for_each(|why| write!(f, "\n  {why}"))
+}
+
+fn named<'a>(loans: impl ExactSizeIterator<Item = &'a String>) -> String {
+    let more = if loans.len() > MAX_NAMED {
+        ", ... (-o json lists all)"
+    } else {
+        ""
+    };
+    let first: Vec<_> = loans.take(MAX_NAMED).map(|it| printable(it)).collect();
+    first.join(", ") + more
 }
 
 impl fmt::Display for Imported<'_> {
@@ -274,24 +336,16 @@ impl fmt::Display for Imported<'_> {
             write!(f, "; {} not in effect", self.not_in_effect)?;
         }
 
+        if let Some(list) = self.list {
+            write_list(f, list)?;
+        }
         if !self.missing.is_empty() {
-            let named: Vec<_> = self
-                .missing
-                .iter()
-                .take(MAX_NAMED)
-                .map(|it| printable(it))
-                .collect();
-            let more = if self.missing.len() > MAX_NAMED {
-                ", ... (-o json lists all)"
-            } else {
-                ""
-            };
             let count = counted(self.missing.len(), "flagged loan");
             write!(
                 f,
-                "\nMissing from the list, and not treated as repaid: {count}: {}{more}\n\
+                "\nMissing from the list, and not treated as repaid: {count}: {}\n\
                  Their flags count for now, but decay and expire unless you list them again with their current status",
-                named.join(", ")
+                named(self.missing.iter())
             )?;
         }
 

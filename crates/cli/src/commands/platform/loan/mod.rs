@@ -1,6 +1,7 @@
 //! `interlock loan`: reporting the state of this member's loans.
 
 mod check;
+mod confirm_absent;
 mod import;
 mod records;
 mod reinstate;
@@ -22,6 +23,7 @@ pub(crate) enum LoanCommand {
     Records(records::Records),
     Check(Box<check::Check>),
     Reinstate(reinstate::Reinstate),
+    ConfirmAbsent(confirm_absent::ConfirmAbsent),
 }
 
 impl LoanCommand {
@@ -33,6 +35,7 @@ impl LoanCommand {
             Self::Records(command) => command.run(output).await,
             Self::Check(command) => command.run(output).await,
             Self::Reinstate(command) => command.run(output).await,
+            Self::ConfirmAbsent(command) => command.run(output).await,
         }
     }
 }

@@ -4,8 +4,10 @@ use std::fmt;
 
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::times::LocalTime;
 use interlock_admin::wording::printable;
 use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
+use interlock_i18n::Language;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -118,6 +120,10 @@ impl fmt::Display for Found {
             write!(f, "activity      {activity}")?;
             if let Some(standing) = &loan.standing {
                 write!(f, "{}{}", state_lines(standing), remedy_lines(standing))?;
+            }
+            if let Some(absence) = &loan.absence {
+                let text = absence.explanation(|at| LocalTime(at).to_string());
+                write!(f, "\nabsent        {}", text.text(Language::English))?;
             }
             writeln!(f, "\nreported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;

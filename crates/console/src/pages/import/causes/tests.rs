@@ -28,6 +28,8 @@ fn read_with(text: String, map: &Map) -> Result<LoanList, Error> {
         as_of: "2026-11-30T00:00:00Z".parse().expect("a time"),
         applied_measure: Some(Measure::Freeze),
         sharing: None,
+        complete_list: None,
+        is_unattended: false,
         correction: false,
         backfill: false,
         trust_as_of: false,

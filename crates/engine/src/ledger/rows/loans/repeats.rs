@@ -216,6 +216,7 @@ impl DatedState {
             waiting,
             is_withheld,
             repeats: _,
+            kept_measure,
         } = self;
         let LoanState {
             as_of: _,
@@ -257,6 +258,7 @@ impl DatedState {
                 mark,
                 waiting,
                 is_withheld,
+                kept_measure,
             ),
         )
     }

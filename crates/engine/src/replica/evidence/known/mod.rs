@@ -16,7 +16,7 @@ use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::{CureScope, Policy};
 use interlock_rules::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
-    closed_disputes, dispute_state, explain, moot_dispute,
+    closed_disputes, dispute_state, explain, moot_dispute, scored_arrears,
 };
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow};
@@ -276,6 +276,8 @@ pub(crate) struct TagHistory<'a> {
     /// When the evidence is evaluated. Records can be dated slightly ahead of the clock.
     pub at: Time,
     accounts: OnceCell<Vec<FlagScore>>,
+    /// The flags that are in the history of arrears.
+    scored: OnceCell<BTreeSet<Position>>,
     digests: DigestCache,
 }
 
@@ -291,6 +293,7 @@ impl<'a> TagHistory<'a> {
             known,
             at,
             accounts: OnceCell::new(),
+            scored: OnceCell::new(),
             digests: DigestCache::default(),
         }
     }
@@ -404,6 +407,16 @@ impl<'a> KnownFlag<'a> {
             ..
         } = self.on;
         &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
+    }
+
+    /// Whether attributes count it as past or present arrears.
+    pub(crate) fn is_scored(&self) -> bool {
+        let on = self.on;
+        let scored = on.scored.get_or_init(|| {
+            let flags = scored_arrears(&on.reader.setting(), &on.known.evidence, on.at);
+            flags.iter().map(|it| it.position).collect()
+        });
+        scored.contains(&self.placed.position)
     }
 
     pub(crate) fn is_own(&self) -> bool {

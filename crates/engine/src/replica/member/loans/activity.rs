@@ -127,6 +127,7 @@ impl<'a> Derivation<'a> {
     fn end_of_activity(&self) -> Option<WithdrawCause> {
         match self.loan.row.latest.status() {
             LoanStatus::Settled => Some(WithdrawCause::Repaid),
+            _ if self.loan.row.has_ended_as_absent() => Some(WithdrawCause::Other),
             LoanStatus::Sold => Some(WithdrawCause::Other),
             _ => {
                 let is_disowned = self.all_flags().iter().any(KnownFlag::is_disowned);

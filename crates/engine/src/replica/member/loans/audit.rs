@@ -1,4 +1,5 @@
-//! Audits corrections and reinstatements of loans by anyone, and all reports by people.
+//! Audits corrections and reinstatements of loans by anyone, all reports by people, and the end of an absent
+//! loan's flags.
 
 use interlock_types::audit::AuditFacts;
 use interlock_types::loans::LoanStatus;
@@ -18,8 +19,7 @@ pub(super) fn audit(
     outcomes: &[LoanOutcome],
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let has_reports = batch.undo.is_none() && !batch.signs_waiting;
-    if !has_reports {
+    if batch.undo.is_some() || batch.signs_waiting {
         return Ok(());
     }
 
@@ -29,6 +29,8 @@ pub(super) fn audit(
         let report = &batch.reports[*index];
         let outcome = &outcomes[*index];
         let act = match report.state.status() {
+            _ if batch.absent_from.is_some() && outcome.ids.is_empty() => continue,
+            _ if batch.absent_from.is_some() => "ABSENT_LOAN_ENDED",
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
             _ if outcome.is_reinstatement => "LOAN_REINSTATED",
             // An import marks all of its rows as corrections, or none, so its mark alone means

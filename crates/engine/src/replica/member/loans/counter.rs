@@ -8,15 +8,13 @@ use interlock_record::{
     WithdrawCause,
 };
 use interlock_rules::limits::activity_kept;
-use interlock_rules::timeline::scored_arrears;
 use interlock_types::loans::LoanStatus;
-use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{
     CountedLoanRow, LoanRow, LostDispute, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
     SentReportRow,
 };
-use crate::ledger::{Feature, Ledger, LedgerError, loan_key, row};
+use crate::ledger::{Feature, Ledger, LedgerError, loan_key, marker_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::merge::{MergedLoan, time};
@@ -36,12 +34,9 @@ pub(super) const UPHELD: &str = "interlock/upheld/v1\0";
 const NOT_DENIED: &str = "interlock/upheld-as-repaid/v1\0";
 
 impl LoanRow {
-    /// The date of the latest state, if that ends the loan.
+    /// The date of the latest state, if the loan has ended.
     fn ended_at(&self) -> Option<i64> {
-        self.latest
-            .status()
-            .has_ended()
-            .then_some(self.latest.as_of)
+        self.has_ended().then_some(self.latest.as_of)
     }
 
     /// Whether another call has closed its entry, and no report has resumed it.
@@ -96,7 +91,7 @@ impl LoanRow {
                 _ if is_disowned => Some(WithdrawCause::DisputeUpheld),
                 LoanStatus::Settled => Some(WithdrawCause::Repaid),
                 LoanStatus::Sold => Some(WithdrawCause::Other),
-                _ => None,
+                _ => self.has_ended_as_absent().then_some(WithdrawCause::Other),
             },
             has_defaulted: has_defaulted && grant.is_some(),
             defaulted_at: grant.and(defaulted_at).map(time),
@@ -198,7 +193,10 @@ impl MergedLoan {
 
     /// Whether these reports correct, void or undo states that the counter may have.
     fn overrules_states(&self, row: &LoanRow) -> bool {
+        // After a restore, the counter may have a later state than the last report that the node knows.
+        let ends_as_absent = row.has_ended_as_absent() && !self.stored.has_ended_as_absent();
         self.changes.is_correction
+            || (ends_as_absent && row.grant.is_some())
             || !self.undone.states.is_empty()
             || row.voided_at != self.stored.voided_at
             || (self.stored.grant.is_some() && row.grant.is_none())
@@ -241,7 +239,7 @@ pub(super) fn queue(
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
     let stored = &loan.stored;
-    let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.latest.status().has_ended();
+    let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.has_ended();
     let is_reinstated = row.reinstated_at > stored.reinstated_at;
     if loan.findings.retracted.is_empty()
         && !is_reinstated
@@ -251,8 +249,11 @@ pub(super) fn queue(
         return Ok(false);
     }
 
-    loan.lift_bar(number, row, work)?;
-    let counted = loan.note_closes(row, reader(feeds, work).assess_default(number, row)?);
+    loan.lift_bar((feeds.own.member, number), row, work)?;
+    let assessed = reader(feeds, work)
+        .borrower_history(row)?
+        .assess_default(number, row);
+    let counted = loan.note_closes(row, assessed);
     row.counted = Some(counted);
     row.number = Some(number.to_owned());
 
@@ -362,12 +363,6 @@ pub(super) fn latest_marker(
     Ok(latest)
 }
 
-/// The key of a marker, which is a small row about one borrower's loan. It is a hash, so the marker
-/// is found only with both the tag and the loan number.
-pub(super) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8> {
-    Sha256::digest([domain.as_bytes(), &tag.0, number.as_bytes()].concat()).to_vec()
-}
-
 /// Updates the counter's entries after changes to their flags and activity in the feeds.
 #[derive(Debug, Default)]
 pub(crate) struct DefaultWatch {
@@ -406,10 +401,10 @@ impl DefaultWatch {
         if !ticks {
             return Ok(());
         }
-        for row in self.pass.next_page(work)? {
-            if row.counted.is_some() {
-                reassess(row, feeds, work)?;
-            }
+        let mut rows = self.pass.next_page(work)?;
+        rows.retain(|it| it.counted.is_some());
+        for loans in rows.chunk_by(|one, next| one.identifiers == next.identifiers) {
+            reassess(loans, feeds, work)?;
         }
         Ok(())
     }
@@ -451,22 +446,31 @@ fn follow_flag(
     }
 
     row.filter(|it| it.counted.is_some())
-        .map_or(Ok(()), |row| reassess(row, feeds, work))
+        .map_or(Ok(()), |row| reassess(&[row], feeds, work))
 }
 
-/// Assesses a loan again, and queues it if the result has changed.
+/// Assesses loans of one borrower again, and queues those whose result has changed.
 pub(super) fn reassess(
-    row: LoanRow,
+    loans: &[LoanRow],
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let key = loan_key(row.number());
-    let counted = Some(reader(feeds, work).assess_default(row.number(), &row)?);
-    if counted == row.counted {
-        return Ok(());
+    let history = reader(feeds, work).borrower_history(&loans[0])?;
+    let assess = |row: &LoanRow| Some(history.assess_default(row.number(), row));
+    let assessed: Vec<_> = loans.iter().map(assess).collect();
+
+    for (row, counted) in loans.iter().zip(assessed) {
+        if counted != row.counted {
+            let key = loan_key(row.number());
+            let row = LoanRow {
+                counted,
+                ..row.clone()
+            };
+            work.draft.put(key.clone(), &row);
+            enqueue(QueuedWrite::loan(key), work)?;
+        }
     }
-    work.draft.put(key.clone(), &LoanRow { counted, ..row });
-    enqueue(QueuedWrite::loan(key), work)
+    Ok(())
 }
 
 impl EvidenceReader<'_> {
@@ -486,37 +490,34 @@ impl EvidenceReader<'_> {
             .history(tags)?
             .disproved_activity(activity.kind, number))
     }
+}
 
+impl History<'_> {
     /// Finds from a loan's flags whether it has a default that counts, and whether this member has
     /// agreed that it is not the borrower's.
-    fn assess_default(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
-        let history = self.history(row.borrower().into_iter().flat_map(|it| it.all))?;
-        let flags =
-            history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
+    fn assess_default(&self, number: &str, row: &LoanRow) -> CountedLoanRow {
+        let flags = self.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
 
-        let defaults: Vec<_> = row.defaults(self.now).collect();
+        let defaults: Vec<_> = row.defaults(self.reader.now).collect();
         let scored_default = |it: &KnownFlag<'_>| {
             let dated = defaults
                 .iter()
                 .rfind(|dated| dated.is_flagged_by(it.flag.observed_at))?;
-            scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
-                .iter()
-                .any(|scored| scored.position == it.placed.position)
-                .then_some(dated.state.as_of)
+            it.is_scored().then_some(dated.state.as_of)
         };
         let mut newest_first: Vec<_> = flags.iter().collect();
         newest_first.sort_by_key(|it| std::cmp::Reverse(it.flag.observed_at));
         let latest = newest_first.into_iter().find_map(scored_default);
 
-        Ok(CountedLoanRow {
+        CountedLoanRow {
             has_defaulted: latest.is_some(),
             defaulted_at: latest.and_then(|as_of| row.default_began(as_of)),
             is_disowned: flags.iter().any(KnownFlag::is_disowned)
-                || history
+                || self
                     .disproved_activity(ActivityKind::Granted, number)
                     .is_some(),
             ..row.counted.unwrap_or_default()
-        })
+        }
     }
 }
 

@@ -199,6 +199,12 @@ impl<'a> Derivation<'a> {
             return CurrentState::default();
         }
 
+        if let Some(absence) = self.loan.row.absence().filter(|it| it.has_ended) {
+            let current = self.follow_absence(absence);
+            self.follow_activity();
+            return current;
+        }
+
         let latest = &self.loan.row.latest;
         let current = if latest.status() == LoanStatus::Sold {
             self.follow_sale()
@@ -265,7 +271,8 @@ impl<'a> Derivation<'a> {
             reason: Reason::Overdue,
             severity,
             confidence: 100,
-            applied_measure: measure(state.applied_measure),
+            applied_measure: dated
+                .map_or(measure(state.applied_measure), DatedState::flagged_measure),
             observed_at: time(dated.map_or(state.as_of, DatedState::observed_at)),
             expires_at: None,
             evidence_digest: None,

@@ -4,7 +4,6 @@
 use interlock_record::{Flag, StatementId};
 use interlock_rules::timeline::FlagStatus;
 
-use crate::ledger::rows::measure;
 use crate::local::IdentifierTags;
 use crate::replica::member::loans::derive::Derivation;
 
@@ -60,7 +59,7 @@ impl Derivation<'_> {
         let waiting = waiting.and_then(|dated| {
             let flag = Flag {
                 severity: self.severity(&dated.state)?,
-                applied_measure: measure(dated.state.applied_measure),
+                applied_measure: dated.flagged_measure(),
                 ..new.clone()
             };
             Some(match compare(&flag) {

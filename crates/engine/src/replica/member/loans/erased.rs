@@ -1,13 +1,14 @@
 //! Bars a loan whose entry was erased from being sent to the counter again, until a correction with
 //! a later `as_of` shares it.
 
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{MemberId, SubjectTag, Time};
 
 use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
-use crate::ledger::{Column, Ledger, LedgerError, loan_key, row};
-use crate::replica::member::loans::consent::{WITHDRAWN, forget_erasures};
-use crate::replica::member::loans::counter::{keep_marker, latest_marker, marker_key};
+use crate::ledger::{Column, Ledger, LedgerError, loan_key, marker_key, row};
+use crate::replica::member::loans::consent::forget_ground;
+use crate::replica::member::loans::counter::{keep_marker, latest_marker};
 use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::replication::erasure::WithdrawnConsent;
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
 
@@ -91,7 +92,7 @@ impl MergedLoan {
     /// Removes the bar and a withdrawal of consent, if the latest report in `row` shares the loan again.
     pub(super) fn lift_bar(
         &self,
-        number: &str,
+        (member, number): (MemberId, &str),
         row: &LoanRow,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
@@ -100,11 +101,12 @@ impl MergedLoan {
         }
 
         let erased_at = ErasedLoan::barred_since(&work.draft, number, self.tags())?;
-        let withdrawn_at = latest_marker(&work.draft, WITHDRAWN, number, self.tags())?;
-        let latest = erased_at.max(withdrawn_at.map(Time::micros));
+        let consent = WithdrawnConsent::of(member, number, self.tags());
+        let latest = erased_at.max(consent.latest(&work.draft)?);
         if latest.is_some_and(|at| self.shares_again(row, at)) {
+            consent.forget(work);
             for tag in self.tags() {
-                forget_erasures(number, tag, work);
+                forget_ground(number, tag, work);
             }
         }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use interlock_record::{Flag, Outcome, Severity, Statement, SubjectTag};
 use interlock_rules::timeline::FlagStatus;
 
-use crate::ledger::rows::{DatedState, measure};
+use crate::ledger::rows::DatedState;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
 use crate::replica::member::loans::derive::Derivation;
@@ -54,13 +54,14 @@ impl<'a> Derivation<'a> {
     /// Withdraws the flags that contradict a corrected state.
     pub(super) fn withdraw_corrected_states(&mut self) {
         let loan = self.loan;
-        for DatedState { state, .. } in loan
+        for dated in loan
             .changes
             .corrected
             .iter()
             .filter_map(|it| loan.row.state_at(*it))
         {
-            let facts = (self.severity(state), measure(state.applied_measure));
+            let state = &dated.state;
+            let facts = (self.severity(state), dated.flagged_measure());
             for it in self.all_flags() {
                 if self.is_as_of(&it, state)
                     && (Some(it.flag.severity), it.flag.applied_measure) != facts

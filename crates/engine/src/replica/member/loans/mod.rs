@@ -30,6 +30,8 @@
 //!   report with `new_facts` can **reinstate** it.
 //! - A loan's **entry** is what the counter has of it. Each report says what the node knows of that
 //!   entry, so the outcome that the planner gives the report is final.
+//! - A **complete list** has all outstanding loans of one kind. A loan that its list lacks is **absent**,
+//!   and later **ends** without a report (`lists`).
 //! - A **caveat** tells the sender why a report was refused, or has less effect than expected.
 //!
 //! # Steps
@@ -62,6 +64,7 @@
 //! A shared loan is also queued for the counter, where it stays a running loan. It becomes a default
 //! there only from 90 days overdue or when written off, and only while its flag counts.
 
+mod absent;
 mod activity;
 mod audit;
 mod consent;
@@ -76,8 +79,9 @@ mod easing;
 mod erased;
 mod flags;
 mod history;
+mod index;
 mod limits;
-mod listed;
+mod lists;
 mod lost;
 mod merge;
 mod outcome;
@@ -96,12 +100,14 @@ mod switch;
 mod undo;
 mod waiting;
 
-pub(crate) use consent::{note_entry_erasure, note_flag_erasure};
+pub(crate) use consent::note_entry_erasure;
 pub(crate) use copies::store_copies;
 pub(crate) use counter::{DefaultWatch, keep_upheld};
 pub(crate) use drawdowns::forget_mistaken_drawdowns;
 pub(crate) use erased::bar_loan;
-pub use listed::listed_loans;
+pub use index::LoanIndex;
+pub use lists::ListScan;
+pub(crate) use lists::confirm_absences;
 pub(crate) use recovery::LossRecovery;
 pub use replay::{LoanReplay, ReplayError};
 pub use standing::LoanStanding;
@@ -114,7 +120,7 @@ use interlock_record::{Reason, Statement, StatementId, Time};
 use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
-use crate::replica::evidence::known::EvidenceReader;
+use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::member::loans::activity::{grants, is_disproved};
 use crate::replica::member::loans::merge::upgrade;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
@@ -125,7 +131,7 @@ use crate::replica::replication::erasure::destroy_loan;
 use crate::replica::step::interface::{
     LoanBatch, LoanCaveat, LoansReported, PublishRefused, SaltedDraft, Seed,
 };
-use crate::replica::step::work::Work;
+use crate::replica::step::work::{DefaultedLoan, Work};
 
 /// A loan's row, and the current state of its statements.
 #[derive(Debug, Clone)]
@@ -147,7 +153,12 @@ impl StoredLoan {
     }
 }
 
-impl EvidenceReader<'_> {
+impl<'a> EvidenceReader<'a> {
+    /// The evidence on all tags of a loan's borrower.
+    pub(crate) fn borrower_history(self, row: &LoanRow) -> Result<History<'a>, LedgerError> {
+        self.history(row.borrower().into_iter().flat_map(|it| it.all))
+    }
+
     /// The loan with this number, unless it was never reported or has expired.
     ///
     /// # Errors
@@ -185,6 +196,17 @@ impl EvidenceReader<'_> {
             flag: flags.last().map(|it| it.placed.id),
             is_running,
         }))
+    }
+
+    /// When the loan's latest flag was observed, of those that count and that no cure has lowered.
+    ///
+    /// # Errors
+    /// [`LedgerError`].
+    pub fn flagged_at(self, row: &LoanRow) -> Result<Option<Time>, LedgerError> {
+        let history = self.borrower_history(row)?;
+        let flags = history.own_flags(|it| it.has_case(Some(row.number())));
+        let open = flags.iter().filter(|it| it.is_live() && !it.is_cured());
+        Ok(open.map(|it| it.flag.observed_at).max())
     }
 
     /// Whether a report after `since` says that the loan has caught up, or was sold to a member.
@@ -271,9 +293,22 @@ pub(crate) fn report_loans(
     }
     let mut answer = executor.answer;
 
+    let mut is_marked = vec![false; batch.reports.len()];
     for (report, mut row) in continued {
+        is_marked[report] = batch.list.as_ref().is_some_and(|it| it.mark(&mut row));
         row.pack();
-        work.draft.put(std::mem::take(&mut keys[report]), &row);
+        let key = std::mem::take(&mut keys[report]);
+        LoanIndex::Absent.update(&key, false, &row, work)?;
+        work.draft.put(key, &row);
+    }
+
+    if let Some(list) = &batch.list {
+        let reports = batch.reports.iter().zip(is_marked);
+        let others = reports.filter_map(|(it, is_marked)| (!is_marked).then_some(&it.loan));
+        list.mark_all(others, &settings.loans, work)?;
+    }
+    if let Some(list) = &batch.absent_from {
+        list.store(&batch.author, work)?;
     }
 
     if batch.has_current_reports() {
@@ -288,7 +323,10 @@ pub(crate) fn report_loans(
 /// Reads ahead the rows that planning, signing and deciding each read.
 fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<(), LedgerError> {
     let identifiers = batch.reports.iter().flat_map(|it| &it.borrower);
-    let tags: Vec<_> = identifiers.flat_map(|it| it.all.iter().copied()).collect();
+    let mut tags: Vec<_> = identifiers.flat_map(|it| it.all.iter().copied()).collect();
+    // A borrower's evidence grows with their loans, so it must not be read once for each.
+    tags.sort_unstable();
+    tags.dedup();
     for column in [Column::Evidence, Column::Decisions, Column::Local] {
         work.draft.prefetch(column, &tags)?;
     }
@@ -482,16 +520,17 @@ impl PlanExecutor<'_, '_> {
             }
         }
         if self.work.uses_counter && row.has_default(self.work.now) {
-            self.work.defaulted.push(key.clone());
+            self.work
+                .defaulted
+                .push(DefaultedLoan::new(key.clone(), &row));
         }
         self.work.rematch.note_loan_change(&loan.stored, &row);
         waiting::enqueue(&key, &row, self.work);
 
-        let changed_listing = (row.is_listed != loan.stored.is_listed).then(|| key.clone());
         row.pack();
-        self.work.draft.put(key, &row);
-        if let Some(key) = changed_listing {
-            listed::update_index(&key, self.work)?;
+        self.work.draft.put(key.clone(), &row);
+        for index in [LoanIndex::Disputed, LoanIndex::Absent] {
+            index.update(&key, index.contains(&loan.stored), &row, self.work)?;
         }
         derived.links.store(self.work)?;
         self.work.draft.add_feature(Feature::Loans)

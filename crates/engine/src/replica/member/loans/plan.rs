@@ -1,19 +1,24 @@
 //! Plans a batch of loan reports without writing. `Planner::add` has the steps for one loan.
 
+mod echo;
 mod row;
 mod sharing;
 mod statements;
 mod steady;
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::timeline;
 use sha2::Sha256;
 
+use self::steady::SteadyBorrower;
 use crate::ledger::LedgerError;
-use crate::ledger::rows::{ImportRow, LoanRow};
+use crate::ledger::rows::{Absence, ImportRow, LoanListRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::member::loans::derive::Derived;
@@ -33,7 +38,8 @@ use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanRe
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
     pub writes: Vec<LoanWrite>,
-    /// The new rows of the steady loans, each with the index of its report.
+    /// The new rows of the loans that need no statement, each with the index of its report. They are steady,
+    /// or have just become absent.
     pub continued: Vec<(usize, LoanRow)>,
     /// Earlier statements whose loan number the node may have lost, each with the index of a report
     /// that has the number.
@@ -88,6 +94,7 @@ pub(super) fn plan(
         after: Measure::None,
         borrower_corrected: false,
         ends_refusal: false,
+        is_routine: false,
         is_change: false,
         is_correction: false,
         is_reinstatement: false,
@@ -97,6 +104,7 @@ pub(super) fn plan(
         standing_flag: None,
         is_already_signed: false,
         running: None,
+        absence: None,
     };
 
     let undo = batch
@@ -104,7 +112,15 @@ pub(super) fn plan(
         .map(|id| ImportRow::find(reader.ledger, id))
         .transpose()?
         .flatten();
+    let list = batch
+        .absent_from
+        .as_ref()
+        .map(|it| LoanListRow::read(reader.ledger, &it.edition.name))
+        .transpose()?;
     let mut planner = Planner {
+        list,
+        own_policies: OnceCell::new(),
+        steady_borrowers: BTreeMap::new(),
         batch,
         reports: batch.reports.iter().map(Cow::Borrowed).collect(),
         feeds,
@@ -147,6 +163,12 @@ struct Planner<'a> {
     reader: EvidenceReader<'a>,
     /// The import that the batch undoes.
     undo: Option<UndoScope<'a>>,
+    /// The list that lacks the batch's loans.
+    list: Option<LoanListRow>,
+    /// The policies with this member's overlay. Few batches need them.
+    own_policies: OnceCell<Schedule>,
+    /// The borrowers of steady loans in arrears, who may have many, by their tags.
+    steady_borrowers: BTreeMap<Vec<SubjectTag>, Rc<SteadyBorrower>>,
     plan: Plan,
     /// The planned statements that will count, by tag.
     planned: BTreeMap<SubjectTag, Vec<Statement>>,
@@ -217,8 +239,20 @@ impl<'a> Planner<'a> {
             self.plan.continued.extend(stored.map(|row| (index, row)));
             return Ok(());
         }
+        if self.batch.is_routine_only {
+            return Ok(());
+        }
+
+        let mut end = None;
+        if self.batch.absent_from.is_some() {
+            end = self.note_absence(indexes[0], stored.as_ref());
+            if end.is_none() {
+                return Ok(());
+            }
+        }
 
         let mut loan = MergedLoan::new(stored, self.reader.now, self.batch.is_backfill);
+        loan.row.absence = end.or(loan.row.absence);
         let accepted = self.merge(&mut loan, indexes)?;
         let highest = accepted.iter().max_by_key(|(_, merged)| rank(*merged));
         let main = highest.map_or(indexes[0], |(index, _)| *index);
@@ -279,6 +313,23 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
+    /// Notes that the batch's list lacks a loan. Returns its absence if that ends it, which needs a full plan.
+    fn note_absence(&mut self, index: usize, stored: Option<&LoanRow>) -> Option<Absence> {
+        let outcome = &mut self.plan.outcomes[index];
+        outcome.result = LoanResult::Unchanged;
+        let row = stored?;
+        let finished = self.batch.absent_from.as_ref()?;
+        outcome.absence = finished.absence_of(row, self.list.as_ref()?);
+
+        let absence = outcome.absence?;
+        if !absence.has_ended && row.absence().is_none() {
+            let mut row = row.clone();
+            row.absence = Some(absence);
+            self.plan.continued.push((index, row));
+        }
+        absence.has_ended.then_some(absence)
+    }
+
     /// Applies the batch to a loan's row, and returns the accepted reports with their indexes.
     fn merge(
         &mut self,
@@ -296,11 +347,14 @@ impl<'a> Planner<'a> {
 
         Ok(if let Some(scope) = &mut self.undo {
             loan.undone = loan.undo(scope.import, &scope.states(&loan.row)?);
+            loan.leave_list_of(&scope.import.file);
             vec![(indexes[0], Merged::past(LoanResult::Stored))]
         } else if self.batch.signs_waiting {
             let waiting = loan.row.history.iter().filter(|it| it.waiting.is_some());
             loan.due = waiting.map(|it| it.state.as_of).collect();
             vec![(indexes[0], Merged::past(LoanResult::Unchanged))]
+        } else if self.batch.absent_from.is_some() {
+            vec![(indexes[0], Merged::past(LoanResult::Stored))]
         } else {
             loan.merge_all(
                 indexes,

@@ -7,7 +7,7 @@ use interlock_record::{Span, Time};
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, Row, end_of_prefix};
-use crate::replica::step::work::Work;
+use crate::replica::step::work::{DefaultedLoan, Work};
 
 const INTERVAL: Span = Span::from_secs(3_600);
 const LOANS_PER_TICK: usize = 512;
@@ -17,10 +17,10 @@ pub(super) struct DefaultPass {
     began_at: Option<Time>,
     /// Where a pass over all loans continues.
     scan_from: Option<Vec<u8>>,
-    /// The keys that any other pass has yet to read.
-    due: Vec<Vec<u8>>,
-    /// The keys for the next pass.
-    pub defaulted: BTreeSet<Vec<u8>>,
+    /// The loans that any other pass has yet to read.
+    due: Vec<DefaultedLoan>,
+    /// The loans for the next pass.
+    pub defaulted: BTreeSet<DefaultedLoan>,
 }
 
 impl DefaultPass {
@@ -45,7 +45,7 @@ impl DefaultPass {
         for (key, value) in self.next_rows(work)? {
             let PackedLoanRow(loan) = PackedLoanRow::decode(&value)?;
             if loan.has_default(work.now) {
-                self.defaulted.insert(key);
+                self.defaulted.insert(DefaultedLoan::new(key, &loan));
                 loans.push(loan);
             }
         }
@@ -65,7 +65,7 @@ impl DefaultPass {
         }
 
         let mut rows = Vec::new();
-        for key in self
+        for DefaultedLoan { key, .. } in self
             .due
             .split_off(self.due.len().saturating_sub(LOANS_PER_TICK))
         {

@@ -7,7 +7,7 @@
 use interlock_record::{Flag, Span, Time};
 use interlock_rules::timeline::FlagStatus;
 
-use crate::ledger::rows::{DatedState, measure};
+use crate::ledger::rows::DatedState;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::derive::{Derivation, Derived, derive};
@@ -163,13 +163,11 @@ impl Derivation<'_> {
             return Vec::new();
         }
 
-        let is_uncovered = |DatedState {
-                                state, covered_by, ..
-                            }: &DatedState| {
+        let is_uncovered = |dated: &DatedState| {
             let facts = (
-                *covered_by,
-                self.severity(state),
-                measure(state.applied_measure),
+                dated.covered_by,
+                self.severity(&dated.state),
+                dated.flagged_measure(),
             );
             let mut covering = self.signed.iter().filter(|KnownFlag { flag, .. }| {
                 (

@@ -1,4 +1,5 @@
-//! Keeps a report from the counter if it only repeats what the counter has, unless a renewal is due.
+//! Keeps a report from the counter if it only repeats what the counter has. Only a default is renewed, because
+//! that moves it under the documents that the lender has checked since.
 //!
 //! Later reports are skipped only once the counter has applied the earlier one. The node checks
 //! that in its copy of the entry, before it acknowledges the outbox's item.
@@ -52,11 +53,14 @@ impl RepeatFilter {
 
     /// Whether the counter has the stored loan, and needs no renewal by `as_of`.
     pub(super) fn is_recently_sent(&self, stored: &LoanRow, as_of: i64) -> bool {
-        let Some(sent) = stored.counted.and_then(|it| it.sent) else {
+        let counted = stored.counted.unwrap_or_default();
+        let Some(sent) = counted.sent else {
             return false;
         };
+        let is_renewal_due =
+            counted.has_defaulted && as_of.saturating_sub(sent.as_of) >= self.interval.micros();
         self.delivered.contains(&sent.item)
-            && as_of.saturating_sub(sent.as_of) < self.interval.micros()
+            && !is_renewal_due
             && Some(stored.reported_at) > self.loss_acknowledged_at
     }
 }

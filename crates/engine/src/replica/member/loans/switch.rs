@@ -221,10 +221,7 @@ pub(crate) fn move_activity(
 
         let closed_loan = state.closed_loan();
         let is_followed = state.end.is_some() || state.is_disputed();
-        if let Some(row) = state
-            .loan
-            .filter(|it| it.grant.is_some() || it.latest.status().has_ended())
-        {
+        if let Some(row) = state.loan.filter(|it| it.grant.is_some() || it.has_ended()) {
             let row = LoanRow {
                 number: named.number.clone(),
                 ..row
@@ -233,7 +230,7 @@ pub(crate) fn move_activity(
             if row.counted.is_some() {
                 enqueue(QueuedWrite::loan(loan_key(row.number())), work)?;
             }
-            reassess(row, feeds, work)?;
+            reassess(&[row], feeds, work)?;
         }
 
         if is_followed {
@@ -274,7 +271,7 @@ pub(super) fn follow_activity(
         enqueue(QueuedWrite::Follow(named), work)?;
         let closed_loan = state.closed_loan();
         if let Some(row) = state.loan.filter(|it| it.counted.is_some()) {
-            reassess(row, feeds, work)?;
+            reassess(&[row], feeds, work)?;
         }
         note_close(closed_loan, work)?;
     }

@@ -7,7 +7,7 @@ use crate::ledger::LedgerError;
 use crate::local::{ActionError, Actor};
 use crate::replica::member::acts::{self, ApprovalExpiry};
 use crate::replica::member::customers::change_customers;
-use crate::replica::member::loans::report_loans;
+use crate::replica::member::loans::{confirm_absences, report_loans};
 use crate::replica::publish::{PublishRequest, reader};
 use crate::replica::step::interface::{
     ActRequest, IdempotencyKey, PublishRefused, SaltedDraft, Seed, Write, WriteOutcome,
@@ -46,6 +46,9 @@ impl WriteExecutor<'_, '_> {
                 }
                 reported.map(WriteOutcome::Loans).map_err(Into::into)
             }
+            Write::ConfirmAbsences(edition) => Ok(WriteOutcome::LoanList(confirm_absences(
+                &edition, author, work,
+            )?)),
             Write::Customers(change) => Ok(WriteOutcome::Customers(change_customers(
                 change, decisions, feeds, work,
             )?)),

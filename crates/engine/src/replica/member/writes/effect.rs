@@ -155,7 +155,10 @@ impl EffectNotes {
                 (changed.added + changed.changed + changed.removed) as usize
                     + changed.warnings.len()
             }
-            WriteOutcome::Action(_) | WriteOutcome::Brake(_) | WriteOutcome::Import(_) => return,
+            WriteOutcome::Action(_)
+            | WriteOutcome::Brake(_)
+            | WriteOutcome::Import(_)
+            | WriteOutcome::LoanList(_) => return,
         };
         *self.effective.get_or_insert(0) += effective;
     }

@@ -34,6 +34,7 @@ impl WriteExecutor<'_, '_> {
         let latest = ImportRow::list(&self.work.draft, u64::MAX, MAX_SEARCHED)?;
         let unfinished = latest.into_iter().find(|import| {
             (import.file.kind, &import.file.items_digest) == (file.kind, &file.items_digest)
+                && import.file.list == file.list
                 && import.owner == owner(author)
                 && match import.state() {
                     ImportState::Pending => needs_approval,
@@ -316,7 +317,9 @@ impl ImportRow {
                 };
                 (
                     outcomes().filter(|it| it.is_change).count(),
-                    outcomes().filter(|it| it.is_correction).count(),
+                    outcomes()
+                        .filter(|it| it.is_correction || it.absence.is_some_and(|it| it.has_ended))
+                        .count(),
                 )
             }
             WriteOutcome::Statements(published) if published.repeated == Repeated::No => {

@@ -39,6 +39,7 @@ impl Write {
             }
             Self::Counter(write) => &write.act,
             Self::Loans(_) => "LOAN_REPORTED",
+            Self::ConfirmAbsences(_) => "ABSENCES_CONFIRMED",
             Self::Customers(CustomersChange::Add { .. }) => "CUSTOMER_REGISTERED",
             Self::Customers(CustomersChange::Remove(..)) => "CUSTOMER_REMOVED",
             Self::Action {

@@ -95,6 +95,7 @@ impl ChangeRow {
                 }
             }
             Write::Counter(write) => row.counter = Some(write.clone()),
+            Write::ConfirmAbsences(edition) => row.confirmed_list = Some(edition.clone()),
             Write::KeepBraked => row.keeps_braked = true,
             Write::AdmitImport(id) => row.import = Some(*id),
             Write::UndoImport(id) => row.undo = Some(*id),
@@ -192,6 +193,8 @@ impl ChangeRow {
             }
         } else if let Some(write) = &self.counter {
             Write::Counter(write.clone())
+        } else if let Some(edition) = &self.confirmed_list {
+            Write::ConfirmAbsences(edition.clone())
         } else if self.keeps_braked {
             Write::KeepBraked
         } else {

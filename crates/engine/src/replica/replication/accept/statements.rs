@@ -18,9 +18,8 @@ use crate::ledger::{
 use crate::replica::evidence::index::{
     TargetKind, add_evidence, put_target, subjects_flagged_in, target, touch_later_disputes,
 };
-use crate::replica::member::loans::note_flag_erasure;
 use crate::replica::replication::accept::Feeds;
-use crate::replica::replication::erasure::{note_expiry, update_erased};
+use crate::replica::replication::erasure::{WithdrawnConsent, note_expiry, update_erased};
 use crate::replica::replication::forks::Urgency;
 use crate::replica::replication::recalls::begin_recall;
 use crate::replica::step::journal::{JournalEvent, LogPlace};
@@ -134,7 +133,7 @@ impl Feeds {
                 }
                 Statement::Erase(erase) => {
                     if feed.member == self.own.member {
-                        note_flag_erasure(erase, feed.member, position.time, work)?;
+                        WithdrawnConsent::note_erasure(erase, feed.member, position.time, work)?;
                     }
                     self.erasures
                         .apply_erase(erase.statement, &row, &charters, work)?

@@ -23,6 +23,7 @@ use crate::replica::step::work::Work;
 
 mod aged;
 mod checks;
+mod consent;
 mod destroy;
 mod holes;
 mod loans;
@@ -33,6 +34,7 @@ mod revival;
 
 pub(crate) use aged::note_expiry;
 pub(crate) use checks::{forget_checks, is_reported};
+pub(crate) use consent::WithdrawnConsent;
 pub(crate) use holes::{Hole, Witnesses, close_hole, holes_of, note_holes};
 pub(crate) use loans::destroy_loan;
 pub use queue::{destruction_begun, has_unqueued_destruction};

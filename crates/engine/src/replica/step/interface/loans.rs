@@ -3,12 +3,13 @@
 use interlock_record::{Measure, Statement, StatementId, Time, WithdrawCause};
 use interlock_types::loans::LoanState;
 
-use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
+use crate::ledger::rows::{Absence, ListEdition, ListTotals, LoanRow, LostActivity, LostDispute};
 use crate::local::{Actor, IdentifierTags};
 use crate::replica::step::interface::publishing::Seed;
 
 /// A batch of loan reports.
 #[derive(Debug, Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct LoanBatch {
     /// The reports, in any order.
     pub reports: Vec<LoanReport>,
@@ -16,6 +17,8 @@ pub struct LoanBatch {
     pub is_backfill: bool,
     /// Whether to refuse a report whose flag the breaker would hold.
     pub within_quota: bool,
+    /// Whether to refuse every report that does not continue a steady loan.
+    pub is_routine_only: bool,
     /// The source of salts and content ids.
     pub seed: Seed,
     /// Who reports, for the audit log.
@@ -24,6 +27,34 @@ pub struct LoanBatch {
     pub undo: Option<u64>,
     /// Whether to sign the waiting flags of these loans, instead of storing the reports.
     pub signs_waiting: bool,
+    /// Set if the reports are part of a complete list.
+    pub list: Option<ListPart>,
+    /// Set if a complete list lacks these loans. The reports are then not stored.
+    pub absent_from: Option<FinishedList>,
+}
+
+/// What a batch adds to a complete list, beside its reports.
+#[derive(Debug, Clone)]
+pub struct ListPart {
+    /// The list.
+    pub edition: ListEdition,
+    /// The loan numbers in its invalid reports.
+    pub invalid: Vec<String>,
+    /// The numbers of the loans that it has without a report.
+    pub unreported: Vec<String>,
+}
+
+/// A complete list whose loans have all arrived.
+#[derive(Debug, Clone)]
+pub struct FinishedList {
+    /// The list.
+    pub edition: ListEdition,
+    /// Whether too many loans have vanished from it at once.
+    pub has_shrunk: bool,
+    /// Whether the node is ready, so that loans may end.
+    pub may_end: bool,
+    /// Set in the batch that follows all of its absent loans.
+    pub totals: Option<ListTotals>,
 }
 
 impl LoanBatch {
@@ -33,16 +64,24 @@ impl LoanBatch {
             reports,
             is_backfill: false,
             within_quota: false,
+            is_routine_only: false,
             seed,
             author,
             undo: None,
             signs_waiting: false,
+            list: None,
+            absent_from: None,
         }
+    }
+
+    /// Whether the lender has sent its reports. Otherwise they only name stored loans.
+    pub(crate) const fn has_reports(&self) -> bool {
+        self.undo.is_none() && !self.signs_waiting && self.absent_from.is_none()
     }
 
     /// Whether the lender reports the loans' current states with it.
     pub(crate) const fn has_current_reports(&self) -> bool {
-        !self.is_backfill && self.undo.is_none() && !self.signs_waiting
+        self.has_reports() && !self.is_backfill
     }
 }
 
@@ -75,7 +114,7 @@ pub struct LoanReport {
 
 impl LoanReport {
     /// Names a stored loan in a batch that merges no reports; `None` if the row lacks its number.
-    pub(crate) fn of_row(row: &LoanRow, state: &LoanState) -> Option<Self> {
+    pub fn of_row(row: &LoanRow, state: &LoanState) -> Option<Self> {
         Some(Self::repeating(row.number.clone()?, row, state.clone()))
     }
 
@@ -160,6 +199,8 @@ pub struct LoanOutcome {
     pub after: Measure,
     /// Whether the loan had been reported for a different borrower.
     pub borrower_corrected: bool,
+    /// Whether the report has only continued a steady loan.
+    pub is_routine: bool,
     /// Whether the report has changed the loan.
     pub is_change: bool,
     /// Whether it has replaced or voided an earlier report.
@@ -182,6 +223,8 @@ pub struct LoanOutcome {
     /// The running loan that the report sends to the counter, which may yet refuse it. Its borrower and
     /// default are not yet updated.
     pub running: Option<Box<CountedLoan>>,
+    /// In a batch of absent loans: the loan's absence afterwards, if it has one.
+    pub absence: Option<Absence>,
 }
 
 impl LoanOutcome {

@@ -24,8 +24,8 @@ pub use input::{ContentAnswer, Input, PullEnd};
 pub(crate) use limits::CONTENT_PULL_INTERVAL;
 pub use limits::{BatchLimits, PULLS_PER_SECOND};
 pub use loans::{
-    CountedLoan, CounterEntry, LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult,
-    LoansReported,
+    CountedLoan, CounterEntry, FinishedList, ListPart, LoanBatch, LoanCaveat, LoanOutcome,
+    LoanReport, LoanResult, LoansReported,
 };
 pub use outcome::{FlagRefusal, NoEffect, StatementOutcome, WriteWarning};
 pub use publishing::{

@@ -6,7 +6,7 @@ use interlock_record::{Statement, Time};
 use interlock_types::effects::{EffectRow, ImportFile};
 
 use crate::ledger::Changes;
-use crate::ledger::rows::{CounterWrite, EffectLimit};
+use crate::ledger::rows::{CounterWrite, EffectLimit, ListEdition, LoanListRow};
 use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
 use crate::replica::step::interface::counting::{EffectCountMode, UnfinishedEffectCount};
@@ -181,6 +181,8 @@ pub enum Write {
     Counter(CounterWrite),
     /// Reports loans.
     Loans(LoanBatch),
+    /// Confirms that the loans which this list and its earlier editions lack are no longer outstanding.
+    ConfirmAbsences(ListEdition),
     /// Registers or removes customers.
     Customers(CustomersChange),
     /// Takes a manual action, or answers a request for approval.
@@ -225,6 +227,8 @@ pub enum WriteOutcome {
     Statements(Published),
     /// The loans are reported.
     Loans(LoansReported),
+    /// The absences are confirmed, and this is the list now.
+    LoanList(LoanListRow),
     /// The customers are changed.
     Customers(CustomersChanged),
     /// The action is taken.
@@ -250,6 +254,7 @@ macro_rules! outcomes {
 outcomes!(
     Statements(Published),
     Loans(LoansReported),
+    LoanList(LoanListRow),
     Customers(CustomersChanged),
     Action(ActionOutcome),
     Brake(BrakeAnswered),

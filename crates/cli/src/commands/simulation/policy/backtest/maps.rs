@@ -272,6 +272,8 @@ impl ListReader {
             as_of,
             applied_measure: self.applied_measure,
             sharing: Some(Sharing::Private),
+            complete_list: None,
+            is_unattended: false,
             correction: false,
             backfill: false,
             // A back-test changes nothing, so a caption with another date is only a warning.

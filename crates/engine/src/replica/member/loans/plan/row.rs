@@ -21,7 +21,7 @@ impl Planner<'_> {
         let has_current_tags = loan.has_current_tags();
         let now = self.reader.now;
         let row = &mut loan.row;
-        if !self.batch.signs_waiting {
+        if !self.batch.signs_waiting && self.batch.absent_from.is_none() {
             row.reported_at = now.micros();
         }
         if has_current_tags {

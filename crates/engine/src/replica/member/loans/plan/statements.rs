@@ -31,6 +31,7 @@ impl Planner<'_> {
 
         loan.resent = self.screen_resent(number, loan, accepted, history)?;
         let is_changed = loan.is_changed();
+        self.ignore_echo(number, loan, history)?;
 
         loan.cancel_waiting(history)?;
         let is_waiting = loan.is_current() && loan.row.has_waiting_flag();
@@ -49,7 +50,10 @@ impl Planner<'_> {
             restrict_to_trustee(number, loan, history, &mut derived)?;
         }
         let simulated = self.remove_unsigned(&mut derived);
-        loan.withhold_resent(history, &mut derived);
+        // The flag of a loan that has ended as absent only eases an earlier one.
+        if !loan.row.has_ended_as_absent() || loan.resent.is_possible {
+            loan.withhold_resent(history, &mut derived);
+        }
         if !is_changed && !is_waiting {
             self.restrict_repeat(&mut derived);
         }
@@ -72,7 +76,7 @@ impl Planner<'_> {
             loan.claim_returned(number, history)?;
             return Ok(ResentReports::default());
         }
-        if self.batch.signs_waiting {
+        if !self.batch.has_reports() {
             return Ok(ResentReports::default());
         }
         let reports = accepted.iter().map(|(index, _)| &*self.reports[*index]);
@@ -190,7 +194,7 @@ impl Planner<'_> {
     fn reserve_for(&self, trend: FlagTrend) -> Option<WaitingQueue> {
         let is_renewal = trend == FlagTrend::Renewal;
         let is_routine =
-            is_renewal || self.batch.signs_waiting || self.batch.author.import.is_some();
+            is_renewal || !self.batch.has_reports() || self.batch.author.import.is_some();
         let queue = if is_renewal && self.batch.signs_waiting {
             WaitingQueue::Renewals
         } else {

@@ -4,6 +4,8 @@
 //! hash of the evidence and the context that the plan was made from. While that hash is the same, a
 //! similar report would get the same plan, so it is only recorded. Anything in doubt is planned in full.
 
+use std::rc::Rc;
+
 use interlock_record::{ActivityKind, Measure, Reason, StatementId, SubjectTag};
 use interlock_rules::limits::activity_kept;
 use interlock_types::loans::{LoanState, LoanStatus};
@@ -39,6 +41,13 @@ pub(super) fn hash_context(reader: EvidenceReader<'_>) -> Result<Sha256, LedgerE
         hash.update(format!("{feed} {from};"));
     }
     Ok(hash)
+}
+
+/// What the shortcut reads about a borrower. It is the same for all of their loans.
+pub(super) struct SteadyBorrower {
+    profile: Profile,
+    /// See [`SteadyRow::inputs`].
+    inputs: u64,
 }
 
 impl Planner<'_> {
@@ -82,9 +91,8 @@ impl Planner<'_> {
             return Ok(None);
         }
 
-        let inputs = self.hash_inputs(history.tags.iter().map(|on| on.tag))?;
-        Ok(inputs.map(|inputs| SteadyRow {
-            inputs,
+        Ok(Some(SteadyRow {
+            inputs: self.hash_inputs(history.tags.iter().map(|on| on.tag))?,
             standing_flag: derived
                 .current
                 .standing_flag
@@ -108,32 +116,54 @@ impl Planner<'_> {
             return Ok(false);
         }
 
-        let ledger = self.reader.ledger;
-        let borrower = row.borrower();
-        let profile = Profile::read(ledger, &borrower, None, row.epoch)?;
-        let tags = profile.subjects();
-        let is_unchanged = tags.iter().all(|tag| !self.planned.contains_key(tag))
-            && self.hash_inputs(tags.iter().copied())? == Some(steady.inputs);
+        let borrower = self.steady_borrower(row)?;
+        let profile = &borrower.profile;
+        let tags = || profile.tags.iter().map(|it| it.tag);
+        let is_unchanged = borrower.inputs == steady.inputs
+            && tags().all(|tag| !self.planned.contains_key(&tag))
+            && (next.kept_measure.is_none() || self.may_be_echo(&report.state, profile));
         // The answer to a dispute at the counter leaves a marker, but no evidence.
-        let upheld = || latest_marker(ledger, UPHELD, &report.loan, tags.iter().copied());
+        let upheld = || latest_marker(self.reader.ledger, UPHELD, &report.loan, tags());
         if !is_unchanged || (self.settings.uses_counter && upheld()?.is_some()) {
             return Ok(false);
         }
 
         // The report changes no evidence, so its measure is the stored one.
-        let is_borrowers = |tag| borrower.iter().any(|it| it.all.contains(&tag));
-        let own = profile.tags.iter().filter(|it| is_borrowers(it.tag));
+        let tags_of_loan = || row.identifiers.iter().flat_map(|it| &it.tags);
+        let own = profile
+            .tags
+            .iter()
+            .filter(|it| tags_of_loan().any(|tag| *tag == it.tag.0));
         let scopes = own.filter_map(|it| it.decision.as_ref()?.consortium.as_ref());
         let measure = scopes.map(|it| it.announced(self.reader.now)).max();
 
         let outcome = &mut self.plan.outcomes[index];
         outcome.result = LoanResult::Stored;
+        outcome.is_routine = true;
         outcome.is_change = true;
         outcome.before = measure.unwrap_or(Measure::None);
         outcome.after = outcome.before;
         outcome.standing_flag = StatementId::from_slice(&steady.standing_flag);
         self.record(row, report, next);
         Ok(true)
+    }
+
+    /// Reads a loan's borrower. One with evidence is read once for all of their loans in the batch.
+    fn steady_borrower(&mut self, row: &LoanRow) -> Result<Rc<SteadyBorrower>, LedgerError> {
+        let identifiers = row.borrower();
+        let key: Vec<_> = identifiers.iter().flat_map(|it| &it.all).copied().collect();
+        if let Some(known) = self.steady_borrowers.get(&key) {
+            return Ok(known.clone());
+        }
+
+        let profile = Profile::read(self.reader.ledger, &identifiers, None, row.epoch)?;
+        let inputs = self.hash_inputs(profile.subjects().into_iter())?;
+        let has_evidence = profile.tags.iter().any(|it| it.decision.is_some());
+        let borrower = Rc::new(SteadyBorrower { profile, inputs });
+        if has_evidence {
+            self.steady_borrowers.insert(key, borrower.clone());
+        }
+        Ok(borrower)
     }
 
     /// Whether a report says what the `last` one did, a little later.
@@ -166,6 +196,9 @@ impl Planner<'_> {
         let follows_loss = self.recovery.is_pending() || self.recovery.may_be_resent(as_of);
         let is_simulated = self.settings.simulates(Reason::Overdue) || row.simulated;
         if !is_routine || says_more || follows_loss || is_simulated || self.reader.is_trustee() {
+            return false;
+        }
+        if row.absence().is_some() {
             return false;
         }
 
@@ -245,26 +278,25 @@ impl Planner<'_> {
         row.trim(self.reader.charters.limits_at(now).retention, now);
     }
 
-    /// Hashes the context and the stored evidence on these tags. `None` if that is too large for one row.
-    fn hash_inputs(
-        &self,
-        tags: impl Iterator<Item = SubjectTag>,
-    ) -> Result<Option<u64>, LedgerError> {
+    /// Hashes the context and the stored evidence on these tags.
+    fn hash_inputs(&self, tags: impl Iterator<Item = SubjectTag>) -> Result<u64, LedgerError> {
+        let ledger = self.reader.ledger;
         let mut hash = self.context.clone();
         for tag in tags {
-            let evidence = self.reader.ledger.get(Column::Evidence, &tag.0)?;
-            let evidence = evidence.unwrap_or_default();
-            if is_divided(&evidence) {
-                return Ok(None);
-            }
+            let evidence = ledger.get(Column::Evidence, &tag.0)?.unwrap_or_default();
             hash.update(tag.0);
-            hash.update(evidence);
+            if is_divided(&evidence) {
+                for (_, part) in ledger.prefix(Column::Evidence, &tag.0)? {
+                    hash.update(part);
+                }
+            } else {
+                hash.update(evidence);
+            }
         }
-        Ok(hash
-            .finalize()
-            .first_chunk()
-            .copied()
-            .map(u64::from_be_bytes))
+        let hash = hash.finalize();
+        Ok(u64::from_be_bytes(
+            *hash.first_chunk().expect("a hash has 32 bytes"),
+        ))
     }
 }
 
@@ -284,6 +316,7 @@ fn next_state(last: &DatedState, state: &LoanState, import: Option<u64>) -> Date
         state: state.clone(),
         flagged: last.flagged.clone(),
         covered_by: last.covered_by,
+        kept_measure: last.kept_measure,
         imported: import.map(|id| ImportMark {
             id,
             documents: last.imported.clone().unwrap_or_default().documents,

@@ -1,0 +1,116 @@
+//! Spares a nightly list most of its preview, if nobody reads the plan.
+//!
+//! A current loan of a borrower without arrears or flags is nearly always *routine*: its report only repeats
+//! the last one. Such reports are sent without a preview, and the node stores only those that it finds routine.
+//! The others are then previewed and checked like any row.
+
+use std::collections::HashSet;
+
+use interlock_client::Client;
+use interlock_record::Time;
+use interlock_tables::Cause;
+use interlock_wire::v1::{self, LoanStatus};
+
+use super::Plan;
+use super::standing::StandingFlags;
+use crate::node::{MAX_BATCH, one_each};
+use crate::progress::Meter;
+use crate::read::items::{ItemId, hash};
+use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
+use crate::{Error, OnProgress, RowOutcome, Stage};
+
+impl Plan {
+    /// Moves the loans that seem routine out of `ids`, if a sample of them mostly is.
+    pub(super) async fn set_aside_routine(
+        &mut self,
+        node: &Client,
+        ids: &mut Vec<ItemId>,
+        standing: &StandingFlags,
+    ) -> Result<(), Error> {
+        let needs_preview = |id: ItemId| {
+            self.items.get(id).data.status != LoanStatus::Current
+                || standing.has(self.items.key(id))
+        };
+        let borrower = |id: ItemId| hash(&self.items.text(id).borrower());
+        let previewed = ids.iter().copied().filter(|id| needs_preview(*id));
+        let previewed: HashSet<_> = previewed.map(borrower).collect();
+        let (others, routine): (Vec<_>, Vec<_>) = ids
+            .iter()
+            .partition(|id| previewed.contains(&borrower(**id)));
+        if routine.len() <= MAX_BATCH {
+            return Ok(());
+        }
+
+        let step = routine.len().div_ceil(MAX_BATCH);
+        let sample: Vec<_> = routine.iter().copied().step_by(step).collect();
+        let outcomes = self.preview_batch(node, &sample).await?.outcomes;
+        if outcomes.iter().filter(|it| it.routine).count() * 2 > sample.len() {
+            self.planned.others += routine.len() as u64;
+            self.routine = routine;
+            *ids = others;
+        }
+        Ok(())
+    }
+
+    /// Sends the loans that were set aside, and queues those that turn out not to be routine.
+    pub(super) async fn send_routine(
+        &mut self,
+        node: &Client,
+        now: Time,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        if self.routine.is_empty() {
+            return Ok(());
+        }
+
+        let ids = self.routine.clone();
+        let batches: Vec<_> = ids.chunks(MAX_BATCH).collect();
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), ids.len()));
+        let mut meter = Meter::start(Stage::Applying, ids.len(), progress);
+        let mut result = Ok(());
+        for batches in batches.chunks(MAX_GROUP) {
+            let this = &*self;
+            let (answers, failure) =
+                send_together(batches, |batch| this.send_if_routine(patient, batch)).await;
+            for (batch, is_routine) in answers {
+                meter.advance(batch.len());
+                for (id, _) in batch.iter().zip(is_routine).filter(|it| it.1) {
+                    self.is_sent[*id as usize] = true;
+                    self.sent.others += 1;
+                    let row = self.items.get(*id).row;
+                    self.input
+                        .rows
+                        .confirm(row, RowOutcome::Applied, &Cause::NONE);
+                }
+            }
+            if let Some(error) = failure {
+                result = Err(self.input.send_error(node, error).await);
+                break;
+            }
+        }
+        self.routine.retain(|id| !self.is_sent[*id as usize]);
+        result?;
+
+        let others = std::mem::take(&mut self.routine);
+        self.planned.others -= others.len() as u64;
+        let queued = self.queue.len();
+        self.preview(node, &others, now, &|_| ()).await?;
+        self.order(queued, &StandingFlags::default());
+        Ok(())
+    }
+
+    /// Returns whether each report was routine, and is stored.
+    async fn send_if_routine(
+        &self,
+        node: &Client,
+        batch: &[ItemId],
+    ) -> Result<Vec<bool>, interlock_client::Error> {
+        let request = v1::ReportLoansRequest {
+            routine_only: true,
+            list: self.list_part(),
+            ..self.request(batch.iter().copied())
+        };
+        let outcomes = one_each(self.input.send(node, request).await?.outcomes, batch.len())?;
+        Ok(outcomes.iter().map(|it| it.routine).collect())
+    }
+}

@@ -36,6 +36,8 @@ async function requestImport(clerk, n) {
   await clerk.locator("#measure").selectOption("LOCK");
   for (const select of await clerk.locator("#fields .undecided select").all()) await select.selectOption("none");
   await press(clerk, "Accept the fields");
+  await clerk.locator("#complete_list").selectOption("no");
+  await press(clerk, "Show example rows");
   await press(clerk, "Confirm the map");
   await press(clerk, "Apply", "Monthly list");
   assert.match(await clerk.locator("#pending").innerText(), /needs a second person/);

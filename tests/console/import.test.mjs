@@ -230,6 +230,7 @@ test("sheets and hidden rows are chosen", async (t) => {
   await page.getByLabel("South").check();
   await press(page, "Read only these sheets");
   await acceptFields(page);
+  await planLoans(page);
   assert.match(await text(page), /XLSX · 2 rows/);
   await page.getByLabel("Also read hidden").check();
   await press(page, "Confirm the map");
@@ -275,6 +276,7 @@ test("the form asks for the overdue amount, warns without one, and adds up its p
     "Overdue amount",
   ]);
   await acceptFields(page);
+  await planLoans(page);
   assert.match(await page.locator("#examples").innerText(), /even trivial arrears are flagged/);
 
   await press(page, "Change the fields");
@@ -387,6 +389,7 @@ test("a list is read in the node's time zone, which its map keeps", async (t) =>
   await upload(page, "LOANS", "loan,id_number,dpd,notice_ref\nK-1,99000002,95,N-1\n");
   assert.match(await text(page), /time zone Africa\/Nairobi/);
   await acceptFields(page);
+  await planLoans(page);
   await press(page, "Confirm the map");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the map").click()]);
   assert.match(readFileSync(await download.path(), "utf8"), /time_zone = "Africa\/Nairobi"/);

@@ -189,7 +189,8 @@ impl LoansService {
         self.submit_absent(numbers, &finished, Action::Preview, &mut absences)
             .await?;
 
-        let (store, name) = (self.store.clone(), finished.edition.name.clone());
+        let store = self.store.clone();
+        let name = finished.edition.name.clone();
         let stored = read_store(move || LoanListRow::read(&store, &name)).await?;
         if stored.edition == finished.edition {
             absences.totals = stored.totals;

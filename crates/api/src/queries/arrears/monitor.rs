@@ -180,7 +180,8 @@ impl ArrearsMonitor {
         let mut status = scan_arrears(context).await?;
 
         let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
-        let (reader, interval) = (context.clone(), self.report_interval);
+        let reader = context.clone();
+        let interval = self.report_interval;
         let schedule = read_for_stream(move || ReportSchedule::read(&reader, interval)).await?;
         let book = BookCounts::new(context, schedule);
         let book = loans.add_to(book, BookCounts::add).await?;

@@ -431,11 +431,11 @@ fn settings(
                 .or(map.applied_measure());
             let measure = measure.map_or_else(|| msg!(ui_import_measure_in_file), words::measure);
             settings.push((field("applied_measure"), measure));
-            if map.complete_list().is_some() {
+            if let Some(list) = map.complete_list() {
                 let is_part = ["partial", "correction", "backfill"]
                     .iter()
                     .any(|it| answers.has(it));
-                let name = map.complete_list().filter(|_| !is_part);
+                let name = if is_part { None } else { Some(list) };
                 let setting = msg!(ui_import_setting, setting = "COMPLETE_LIST");
                 settings.push((setting, msg!(ui_import_complete_list, name)));
             }

@@ -47,7 +47,11 @@ impl WorkItem {
     pub(super) fn absent_loan(staff: &Staff, listed: v1::AbsentLoan) -> Self {
         let absence = LoanAbsenceView::from(listed.absence.unwrap_or_default());
         let what = msg!(ui_absent_item, loan = masked(&listed.loan));
-        let deadline = absence.deadline.filter(|_| !absence.unconfirmed);
+        let deadline = if absence.unconfirmed {
+            None
+        } else {
+            absence.deadline
+        };
         Self {
             details: vec![absence.explanation(|at| staff.locale.date(at))],
             since: absence.since,

@@ -167,8 +167,11 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
         Setting::DaysSince => return days_since(mapping, profiles),
         Setting::RunningLoans | Setting::CompleteList => {
             // Only a new map has to answer this.
-            let default = setting.choices().last().copied();
-            let guess = default.filter(|_| mapping.guesses().is_none());
+            let guess = if mapping.guesses().is_none() {
+                setting.choices().last().copied()
+            } else {
+                None
+            };
             return (mapping.kind == Kind::Loans).then(|| (guess, Vec::new()));
         }
         Setting::AppliedMeasure => return mapping.map.setting(setting).map(|_| Finding::default()),

@@ -267,6 +267,28 @@ fn an_unchanged_report_after_a_year() {
     }
 }
 
+/// The night after their flags were signed, so each is planned in full.
+#[test]
+fn the_overdue_loans_of_one_borrower_share_its_evidence() {
+    let night = |night| {
+        let mut batch = loan_batch(300, night, LoanStatus::Overdue);
+        for report in &mut batch.reports {
+            report.borrower = borrower(0);
+        }
+        Input::write(1, batch)
+    };
+    assert_work_after(
+        vec![night(0)],
+        (night(1), 300),
+        Work {
+            reads: 2,
+            writes: 1,
+            decisions: 0,
+            allocations: 145,
+        },
+    );
+}
+
 #[test]
 fn an_overdue_loan() {
     assert_work(
@@ -275,7 +297,7 @@ fn an_overdue_loan() {
             reads: 9,
             writes: 6,
             decisions: 2,
-            allocations: 202,
+            allocations: 206,
         },
     );
 }

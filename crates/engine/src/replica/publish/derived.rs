@@ -139,11 +139,11 @@ fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerError
         let Some(tag) = SubjectTag::from_slice(&row.subject) else {
             continue;
         };
-        for placed in reader.tag(tag)?.known.statements {
-            if let Statement::Dispute(dispute) = placed.statement
+        for placed in &reader.tag(tag)?.known.statements {
+            if let Statement::Dispute(dispute) = &placed.statement
                 && placed.position.time.micros() >= row.since
             {
-                disputes.push(dispute);
+                disputes.push(dispute.clone());
             }
         }
     }

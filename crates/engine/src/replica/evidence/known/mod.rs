@@ -1,14 +1,15 @@
 //! A borrower's evidence across all their tags, as the writer consults it before signing.
 
+mod cache;
 mod delays;
 mod digests;
 mod erased_repayments;
 
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use interlock_record::{
-    Cure, CureKind, DisputeGround, FeedNumber, Flag, MemberId, Outcome, Position, Reason,
+    Cure, CureKind, DisputeGround, FeedNumber, Flag, Measure, MemberId, Outcome, Position, Reason,
     Statement, StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::charter::Charters;
@@ -16,13 +17,15 @@ use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::{CureScope, Policy};
 use interlock_rules::timeline::{
     ClosedDispute, DisputeState, Disputes, EvaluationContext, FlagDispute, FlagScore, FlagStatus,
-    closed_disputes, dispute_state, explain, moot_dispute, scored_arrears,
+    closed_disputes, dispute_state, explain, moot_dispute, scored_arrears, timeline,
 };
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 
+use cache::Evaluation;
+pub(crate) use cache::EvidenceCache;
 pub(crate) use delays::{DELAYS, DelayedReport, LATE_RECALLS, late_withdrawal};
 use digests::DigestCache;
 pub(crate) use digests::{case_digest, history_digest, is_digest, is_signed_case};
@@ -272,17 +275,24 @@ impl History<'_> {
 pub(crate) struct TagHistory<'a> {
     reader: EvidenceReader<'a>,
     pub tag: SubjectTag,
-    pub known: SubjectEvidence,
+    pub known: Rc<SubjectEvidence>,
     /// When the evidence is evaluated. Records can be dated slightly ahead of the clock.
     pub at: Time,
-    accounts: OnceCell<Vec<FlagScore>>,
-    /// The flags that are in the history of arrears.
-    scored: OnceCell<BTreeSet<Position>>,
+    evaluation: Rc<Evaluation>,
     digests: DigestCache,
 }
 
 impl<'a> TagHistory<'a> {
     pub(super) fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
+        Self::evaluated(reader, tag, Rc::new(known), Rc::default())
+    }
+
+    fn evaluated(
+        reader: EvidenceReader<'a>,
+        tag: SubjectTag,
+        known: Rc<SubjectEvidence>,
+        evaluation: Rc<Evaluation>,
+    ) -> Self {
         let at = known
             .statements
             .last()
@@ -292,8 +302,7 @@ impl<'a> TagHistory<'a> {
             tag,
             known,
             at,
-            accounts: OnceCell::new(),
-            scored: OnceCell::new(),
+            evaluation,
             digests: DigestCache::default(),
         }
     }
@@ -313,6 +322,11 @@ impl<'a> TagHistory<'a> {
             placed,
             flag,
         })
+    }
+
+    /// The measure that the evidence announces.
+    pub(crate) fn announced(&self) -> Measure {
+        timeline(&self.reader.setting(), &self.known.evidence).announced(self.at)
     }
 
     /// The evidence as it would be if this member signed `statements` next, in one record.
@@ -380,10 +394,10 @@ impl<'a> TagHistory<'a> {
         }
         let setting = self.reader.setting();
         let index = self.known.evidence.flags.len();
-        let evidence = self.with([Statement::Flag(flag.clone())]).known.evidence;
+        let known = self.with([Statement::Flag(flag.clone())]).known;
         (
-            dispute_state(&setting, &evidence, index, self.at),
-            closed_disputes(&setting, &evidence, index, self.at),
+            dispute_state(&setting, &known.evidence, index, self.at),
+            closed_disputes(&setting, &known.evidence, index, self.at),
         )
     }
 }
@@ -403,16 +417,18 @@ impl<'a> KnownFlag<'a> {
             reader,
             known,
             at,
-            accounts,
+            evaluation,
             ..
         } = self.on;
-        &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
+        &evaluation
+            .accounts
+            .get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
     }
 
     /// Whether attributes count it as past or present arrears.
     pub(crate) fn is_scored(&self) -> bool {
         let on = self.on;
-        let scored = on.scored.get_or_init(|| {
+        let scored = on.evaluation.scored.get_or_init(|| {
             let flags = scored_arrears(&on.reader.setting(), &on.known.evidence, on.at);
             flags.iter().map(|it| it.position).collect()
         });

@@ -16,7 +16,7 @@ use crate::ledger::rows::{
 };
 use crate::ledger::{Feature, Ledger, LedgerError, loan_key, marker_key, row};
 use crate::replica::evidence::index::{TargetKind, target};
-use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
+use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History, KnownFlag};
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::recheck::DefaultPass;
 use crate::replica::member::loans::repeats::RepeatFilter;
@@ -235,6 +235,7 @@ pub(super) fn queue(
     loan: &MergedLoan,
     row: &mut LoanRow,
     repeat_filter: Option<&RepeatFilter>,
+    evidence: &EvidenceCache,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
@@ -250,8 +251,9 @@ pub(super) fn queue(
     }
 
     loan.lift_bar((feeds.own.member, number), row, work)?;
-    let assessed = reader(feeds, work)
-        .borrower_history(row)?
+    let tags = row.borrower().into_iter().flat_map(|it| it.all);
+    let assessed = evidence
+        .history(reader(feeds, work), tags)?
         .assess_default(number, row);
     let counted = loan.note_closes(row, assessed);
     row.counted = Some(counted);

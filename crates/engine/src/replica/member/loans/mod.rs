@@ -67,6 +67,7 @@
 mod absent;
 mod activity;
 mod audit;
+mod borrowers;
 mod consent;
 mod copies;
 mod counter;
@@ -120,7 +121,7 @@ use interlock_record::{Reason, Statement, StatementId, Time};
 use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
-use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History};
 use crate::replica::member::loans::activity::{grants, is_disproved};
 use crate::replica::member::loans::merge::upgrade;
 use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
@@ -408,6 +409,7 @@ impl PlanExecutor<'_, '_> {
         &mut self,
         writes: &mut [LoanWrite],
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
+        let evidence = EvidenceCache::default();
         for write in writes {
             // The draft needs the row, which storing moves out of the write.
             let simulated = write
@@ -418,7 +420,7 @@ impl PlanExecutor<'_, '_> {
             if write.is_refused {
                 self.store_refused(write);
             } else {
-                self.store_merged(write)?;
+                self.store_merged(write, &evidence)?;
             }
             audit::audit(self.batch, write, &self.answer.outcomes, self.work)?;
 
@@ -456,7 +458,11 @@ impl PlanExecutor<'_, '_> {
     }
 
     /// Moves the merged row out of a write and into the ledger.
-    fn store_merged(&mut self, write: &mut LoanWrite) -> Result<(), LedgerError> {
+    fn store_merged(
+        &mut self,
+        write: &mut LoanWrite,
+        evidence: &EvidenceCache,
+    ) -> Result<(), LedgerError> {
         let batch = self.batch;
         let number = &batch.reports[write.report].loan;
         let LoanWrite {
@@ -511,7 +517,9 @@ impl PlanExecutor<'_, '_> {
 
         if self.work.uses_counter && self.work.mode != Mode::Simulated {
             let filter = self.repeat_filter.as_ref();
-            let is_queued = counter::queue(number, loan, &mut row, filter, self.feeds, self.work)?;
+            let is_queued = counter::queue(
+                number, loan, &mut row, filter, evidence, self.feeds, self.work,
+            )?;
             if !is_queued {
                 // The node need not find out whether the counter refuses these reports.
                 for report in &*reports {

@@ -1,6 +1,8 @@
 //! Plans a batch of loan reports without writing. `Planner::add` has the steps for one loan.
 
 mod echo;
+mod measures;
+mod results;
 mod row;
 mod sharing;
 mod statements;
@@ -9,24 +11,20 @@ mod steady;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
-use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{Measure, Statement, StatementId, Time};
 use interlock_rules::policy::Schedule;
-use interlock_rules::timeline::timeline;
-use sha2::Sha256;
 
-use self::steady::SteadyBorrower;
+use self::measures::PlannedStatements;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{Absence, ImportRow, LoanListRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
-use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
+use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::replica::member::loans::borrowers::Borrowers;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::limits::{Admission, Budget};
 use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::member::loans::outcome::{
-    moot_dispute_caveat, report_outcome, similar_cases, warnings,
-};
+use crate::replica::member::loans::outcome::{moot_dispute_caveat, similar_cases};
 use crate::replica::member::loans::read_history::read_history_and_add_tags;
 use crate::replica::member::loans::recovery::LossRecovery;
 use crate::replica::member::loans::repeats::RepeatFilter;
@@ -120,14 +118,13 @@ pub(super) fn plan(
     let mut planner = Planner {
         list,
         own_policies: OnceCell::new(),
-        steady_borrowers: BTreeMap::new(),
         batch,
         reports: batch.reports.iter().map(Cow::Borrowed).collect(),
         feeds,
         recovery: LossRecovery::read(feeds, reader.ledger)?,
         settings,
         repeat_filter,
-        context: steady::hash_context(reader)?,
+        borrowers: Borrowers::new(reader)?,
         reader,
         plan: Plan {
             outcomes: vec![refused; batch.reports.len()],
@@ -138,7 +135,7 @@ pub(super) fn plan(
         undo: undo
             .as_ref()
             .map(|import| UndoScope::new(reader.ledger, import)),
-        planned: BTreeMap::new(),
+        planned: PlannedStatements::default(),
         budget: Budget::new(batch, feeds, reader),
     };
 
@@ -158,8 +155,6 @@ struct Planner<'a> {
     recovery: LossRecovery,
     settings: &'a LocalSettings,
     repeat_filter: Option<&'a RepeatFilter>,
-    /// See [`steady::hash_context`].
-    context: Sha256,
     reader: EvidenceReader<'a>,
     /// The import that the batch undoes.
     undo: Option<UndoScope<'a>>,
@@ -167,11 +162,9 @@ struct Planner<'a> {
     list: Option<LoanListRow>,
     /// The policies with this member's overlay. Few batches need them.
     own_policies: OnceCell<Schedule>,
-    /// The borrowers of steady loans in arrears, who may have many, by their tags.
-    steady_borrowers: BTreeMap<Vec<SubjectTag>, Rc<SteadyBorrower>>,
+    borrowers: Borrowers<'a>,
     plan: Plan,
-    /// The planned statements that will count, by tag.
-    planned: BTreeMap<SubjectTag, Vec<Statement>>,
+    planned: PlannedStatements,
     budget: Budget<'a>,
 }
 
@@ -203,21 +196,6 @@ struct PlannedLoan<'a> {
     is_counted: bool,
     /// Whether the counter needs the loan even if the reports change nothing.
     is_unsent: bool,
-}
-
-/// The tags whose measure an outcome shows.
-struct BorrowerTags<'a> {
-    tags: Vec<SubjectTag>,
-    /// The evidence on those that the loan's evidence lacks.
-    further: History<'a>,
-}
-
-impl<'a> BorrowerTags<'a> {
-    /// The evidence on each of the tags. `history` is the loan's evidence.
-    fn evidence(&'a self, history: &'a History<'a>) -> Vec<&'a TagHistory<'a>> {
-        let all = history.tags.iter().chain(&self.further.tags);
-        all.filter(|on| self.tags.contains(&on.tag)).collect()
-    }
 }
 
 /// Of a loan's reports in one batch, the one with the highest rank is the main report.
@@ -264,7 +242,7 @@ impl<'a> Planner<'a> {
         };
 
         let (history, findings) =
-            read_history_and_add_tags(number, &mut loan, &self.reports[main], self.reader)?;
+            read_history_and_add_tags(number, &mut loan, &self.reports[main], &self.borrowers)?;
         loan.findings = findings;
         self.reinstate(&mut loan, &mut reports.accepted);
 
@@ -277,19 +255,15 @@ impl<'a> Planner<'a> {
             .iter()
             .filter_map(|tag| history.tag(*tag))
             .collect();
-        let before = self.measure(&borrower);
+        let before = self.planned.measure(&borrower);
         let former_before = loan
             .changes
             .borrower_corrected
-            .then(|| self.measure(&former));
+            .then(|| self.planned.measure(&former));
 
         let mut planned = self.derive_and_admit(reports, loan, &history)?;
 
-        let after = if planned.derived.statements.is_empty() {
-            before
-        } else {
-            self.measure(&borrower)
-        };
+        let after = self.planned.measure(&borrower);
         for index in indexes {
             let outcome = &mut self.plan.outcomes[*index];
             outcome.before = before;
@@ -305,7 +279,7 @@ impl<'a> Planner<'a> {
         // An unchanged loan costs no write, which keeps a nightly list cheap.
         if planned.is_change || planned.is_unsent || self.completes_row(&planned) {
             if let Some(former_before) = former_before {
-                self.plan.outcomes[main].former = (former_before, self.measure(&former));
+                self.plan.outcomes[main].former = (former_before, self.planned.measure(&former));
             }
             planned.loan.row.steady = self.steady_row(&planned, &history)?;
             self.queue_write(key, planned, &history);
@@ -382,21 +356,6 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Finds the tags of the loan and of its main report. The loan alone is not enough, because it
-    /// has no borrower once it is reported in error.
-    fn borrower_tags(
-        &self,
-        loan: &MergedLoan,
-        main: usize,
-        history: &History<'_>,
-    ) -> Result<BorrowerTags<'a>, LedgerError> {
-        let mut tags: Vec<_> = loan.tags().collect();
-        tags.extend(self.reports[main].borrower.iter().flat_map(|it| &it.all));
-        let unread = tags.iter().filter(|tag| history.tag(**tag).is_none());
-        let further = self.reader.history(unread.copied())?;
-        Ok(BorrowerTags { tags, further })
-    }
-
     /// Derives a merged loan's statements, and keeps those that the limits allow.
     fn derive_and_admit<'r>(
         &mut self,
@@ -455,85 +414,6 @@ impl<'a> Planner<'a> {
 
     fn sends_to_counter(&self) -> bool {
         self.settings.uses_counter && self.settings.mode != Mode::Simulated
-    }
-
-    /// Gives each accepted report's outcome its statements, result and caveat.
-    fn fill_results(&mut self, planned: &mut PlannedLoan<'_>) {
-        let loan = &planned.loan;
-        let derived = &planned.derived;
-        let accepted = &mut planned.reports.accepted;
-
-        // If the counter needs the loan even without a change, one report must count as stored.
-        // Without a new state, that is the first repeat of the current one.
-        let is_new_state = |it: &Merged| !it.is_past && it.result == LoanResult::Stored;
-        let mut needs_stored =
-            planned.is_unsent && !accepted.iter().any(|(_, it)| is_new_state(it));
-
-        for (index, merged) in accepted {
-            let report = &self.reports[*index];
-            let outcome = &mut self.plan.outcomes[*index];
-            let own = planned
-                .statements
-                .iter()
-                .filter(|(owner, _)| owner == index);
-            outcome.statements = own.map(|(_, it)| it.clone()).collect();
-            if planned.is_counted && *index == planned.reports.main {
-                outcome.statements.extend(loan.activity_change(report));
-            }
-
-            if merged.result == LoanResult::Unchanged {
-                let sends_loan = !merged.is_past && std::mem::take(&mut needs_stored);
-                if sends_loan || !outcome.statements.is_empty() {
-                    merged.result = LoanResult::Stored;
-                }
-            }
-            (outcome.result, outcome.caveat) = match planned.admission {
-                Ok(_) => report_outcome(report, *merged, loan, derived),
-                Err(why) => (LoanResult::Refused, Some(why)),
-            };
-
-            if planned.is_counted && outcome.result != LoanResult::Superseded {
-                outcome.running = loan.running(self.reader.now);
-            }
-            let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
-            if is_applied && !merged.is_past {
-                outcome.standing_flag = derived.current.standing_flag;
-            }
-        }
-    }
-
-    /// Gives each accepted report's outcome its warnings, and says how it relates to what was stored.
-    fn note_changes(&mut self, planned: &PlannedLoan<'_>, history: &History<'_>) {
-        let PlannedLoan {
-            reports,
-            loan,
-            derived,
-            ..
-        } = planned;
-        let sharing_warning = self.sharing_warning(reports, loan, history);
-
-        for (index, merged) in &reports.accepted {
-            let report = &self.reports[*index];
-            let outcome = &mut self.plan.outcomes[*index];
-            let is_main = *index == reports.main;
-
-            outcome.warnings = warnings(outcome, report, *merged, loan, derived);
-            if outcome.result != LoanResult::Refused && merged.dropped().is_none() {
-                outcome.is_reinstatement = merged.reinstatement == Some(Ok(()));
-            }
-            if is_main && outcome.result != LoanResult::Refused {
-                outcome.warnings.extend(sharing_warning);
-            }
-
-            outcome.is_already_signed =
-                outcome.statements.is_empty() && loan.is_already_signed(report, history);
-            outcome.is_change =
-                planned.is_change && (is_main || merged.result != LoanResult::Unchanged);
-            outcome.is_correction = outcome.is_change && loan.is_corrected_by(report);
-            if let Some(stored) = loan.stored.state_at(report.state.as_of) {
-                outcome.imports.extend(stored.imports());
-            }
-        }
     }
 
     /// Whether repeating an imported state confirms it, so that undoing that import leaves it. A
@@ -605,20 +485,5 @@ impl<'a> Planner<'a> {
             (owner.unwrap_or(report), Statement::Flag(flag.clone()))
         });
         current.chain(history).collect()
-    }
-
-    /// The most severe announced measure on these tags once the planned statements are written.
-    fn measure(&self, tags: &[&TagHistory<'_>]) -> Measure {
-        let announced = |on: &TagHistory<'_>| {
-            timeline(&self.reader.setting(), &on.known.evidence).announced(on.at)
-        };
-        let measures = tags
-            .iter()
-            .copied()
-            .map(|on| match self.planned.get(&on.tag) {
-                Some(planned) => announced(&on.with(planned.iter().cloned())),
-                None => announced(on),
-            });
-        measures.max().unwrap_or(Measure::None)
     }
 }

@@ -6,9 +6,10 @@ use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
-use crate::local::{IdentifierTags, Profile};
-use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::member::loans::activity::grants;
+use crate::replica::member::loans::borrowers::Borrowers;
 use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::step::interface::LoanReport;
@@ -32,12 +33,10 @@ pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
     report: &LoanReport,
-    reader: EvidenceReader<'a>,
+    borrowers: &Borrowers<'a>,
 ) -> Result<(History<'a>, EvidenceFindings), LedgerError> {
-    let epoch = reader.charters.at(reader.now).pepper_epoch;
     let related = |identifiers: &[IdentifierTags]| {
-        let mut history =
-            reader.history(Profile::read(reader.ledger, identifiers, None, epoch)?.subjects())?;
+        let mut history = borrowers.history(borrowers.read(identifiers)?.profile.subjects())?;
         history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
         Ok::<_, LedgerError>(history)
     };

@@ -261,7 +261,8 @@ pub(super) fn follow_activity(
         return Ok(());
     };
 
-    let statements = reader.tag(tag)?.known.statements;
+    let known = reader.tag(tag)?.known;
+    let statements = &known.statements;
     let last = statements
         .iter()
         .rfind(|it| it.statement.target() == Some(id));

@@ -34,9 +34,10 @@ impl Planner<'_> {
             && let Some(flagged) = Derivation::new(number, loan, history).flagged_measure(severity)
             && flagged < measure(state.applied_measure)
         {
-            let epoch = self.reader.charters.at(self.reader.now).pepper_epoch;
-            let profile = Profile::read(self.reader.ledger, &loan.borrower, None, epoch)?;
-            kept = self.may_be_echo(state, &profile).then_some(flagged);
+            let borrower = self.borrowers.read(&loan.borrower)?;
+            kept = self
+                .may_be_echo(state, &borrower.profile)
+                .then_some(flagged);
         }
 
         let as_of = state.as_of;

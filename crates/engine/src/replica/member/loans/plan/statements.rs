@@ -183,7 +183,7 @@ impl Planner<'_> {
         for statement in &derived.statements {
             let is_held_flag = is_held && is_flag(statement);
             if !is_held_flag {
-                self.note_planned(statement, history);
+                self.planned.add(statement, history);
             }
         }
         admission
@@ -201,15 +201,6 @@ impl Planner<'_> {
             WaitingQueue::Easings
         };
         is_routine.then_some(queue)
-    }
-
-    /// Makes a statement count in the measures that the batch's outcomes show.
-    fn note_planned(&mut self, statement: &Statement, history: &History<'_>) {
-        // A withdrawal names no tag. It goes to all, and has no effect on those that lack its target.
-        let tags = history.tags.iter().map(|on| on.tag);
-        for tag in tags.filter(|tag| statement.subject().is_none_or(|it| it == *tag)) {
-            self.planned.entry(tag).or_default().push(statement.clone());
-        }
     }
 }
 

@@ -4,51 +4,20 @@
 //! hash of the evidence and the context that the plan was made from. While that hash is the same, a
 //! similar report would get the same plan, so it is only recorded. Anything in doubt is planned in full.
 
-use std::rc::Rc;
-
-use interlock_record::{ActivityKind, Measure, Reason, StatementId, SubjectTag};
+use interlock_record::{ActivityKind, Measure, Reason, StatementId};
 use interlock_rules::limits::activity_kept;
 use interlock_types::loans::{LoanState, LoanStatus};
-use sha2::{Digest as _, Sha256};
 
 use super::{PlannedLoan, Planner};
+use crate::ledger::LedgerError;
 use crate::ledger::rows::{CountedLoanRow, DatedState, GrantRow, ImportMark, LoanRow, SteadyRow};
-use crate::ledger::{Column, LedgerError, MetaKey, is_divided};
-use crate::local::{IdentifierTags, Profile};
-use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::History;
 use crate::replica::member::loans::counter::{UPHELD, latest_marker};
 use crate::replica::member::loans::defaults::default_date;
 use crate::replica::member::loans::merge::{is_listed, time};
 use crate::replica::member::loans::standing::LoanStanding;
-use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::{LoanReport, LoanResult};
-
-/// Starts the hash of a plan's inputs with those that all loans share.
-pub(super) fn hash_context(reader: EvidenceReader<'_>) -> Result<Sha256, LedgerError> {
-    let mut hash = Sha256::new();
-    // Another release may plan differently.
-    hash.update(env!("CARGO_PKG_VERSION"));
-    hash.update(reader.charters.newest().id().0);
-    hash.update(reader.charters.at(reader.now).id().0);
-
-    // A restored store has a new id, and may lack case numbers that only a full plan brings back.
-    let store_id = reader.ledger.get(Column::Meta, MetaKey::StoreId.bytes())?;
-    hash.update(store_id.unwrap_or_default());
-
-    // Statements in the void part of a feed are in the evidence, but do not count.
-    let (_, voids) = Heads::read(reader.ledger)?;
-    for (feed, from) in voids {
-        hash.update(format!("{feed} {from};"));
-    }
-    Ok(hash)
-}
-
-/// What the shortcut reads about a borrower. It is the same for all of their loans.
-pub(super) struct SteadyBorrower {
-    profile: Profile,
-    /// See [`SteadyRow::inputs`].
-    inputs: u64,
-}
 
 impl Planner<'_> {
     /// What to note in the row of a loan that was planned in full, if it is steady.
@@ -91,8 +60,15 @@ impl Planner<'_> {
             return Ok(None);
         }
 
+        // The shortcut would not notice a change on any further tag.
+        let borrower = self.borrowers.read(&loan.borrower)?;
+        let planned_from = history.tags.iter().map(|on| on.tag);
+        if !planned_from.eq(borrower.profile.subjects()) {
+            return Ok(None);
+        }
+
         Ok(Some(SteadyRow {
-            inputs: self.hash_inputs(history.tags.iter().map(|on| on.tag))?,
+            inputs: borrower.inputs,
             standing_flag: derived
                 .current
                 .standing_flag
@@ -116,11 +92,11 @@ impl Planner<'_> {
             return Ok(false);
         }
 
-        let borrower = self.steady_borrower(row)?;
+        let borrower = self.borrowers.read(&row.borrower())?;
         let profile = &borrower.profile;
         let tags = || profile.tags.iter().map(|it| it.tag);
         let is_unchanged = borrower.inputs == steady.inputs
-            && tags().all(|tag| !self.planned.contains_key(&tag))
+            && tags().all(|tag| !self.planned.concern(tag))
             && (next.kept_measure.is_none() || self.may_be_echo(&report.state, profile));
         // The answer to a dispute at the counter leaves a marker, but no evidence.
         let upheld = || latest_marker(self.reader.ledger, UPHELD, &report.loan, tags());
@@ -146,24 +122,6 @@ impl Planner<'_> {
         outcome.standing_flag = StatementId::from_slice(&steady.standing_flag);
         self.record(row, report, next);
         Ok(true)
-    }
-
-    /// Reads a loan's borrower. One with evidence is read once for all of their loans in the batch.
-    fn steady_borrower(&mut self, row: &LoanRow) -> Result<Rc<SteadyBorrower>, LedgerError> {
-        let identifiers = row.borrower();
-        let key: Vec<_> = identifiers.iter().flat_map(|it| &it.all).copied().collect();
-        if let Some(known) = self.steady_borrowers.get(&key) {
-            return Ok(known.clone());
-        }
-
-        let profile = Profile::read(self.reader.ledger, &identifiers, None, row.epoch)?;
-        let inputs = self.hash_inputs(profile.subjects().into_iter())?;
-        let has_evidence = profile.tags.iter().any(|it| it.decision.is_some());
-        let borrower = Rc::new(SteadyBorrower { profile, inputs });
-        if has_evidence {
-            self.steady_borrowers.insert(key, borrower.clone());
-        }
-        Ok(borrower)
     }
 
     /// Whether a report says what the `last` one did, a little later.
@@ -276,27 +234,6 @@ impl Planner<'_> {
         let is_new = true;
         row.note_grant(report, is_new);
         row.trim(self.reader.charters.limits_at(now).retention, now);
-    }
-
-    /// Hashes the context and the stored evidence on these tags.
-    fn hash_inputs(&self, tags: impl Iterator<Item = SubjectTag>) -> Result<u64, LedgerError> {
-        let ledger = self.reader.ledger;
-        let mut hash = self.context.clone();
-        for tag in tags {
-            let evidence = ledger.get(Column::Evidence, &tag.0)?.unwrap_or_default();
-            hash.update(tag.0);
-            if is_divided(&evidence) {
-                for (_, part) in ledger.prefix(Column::Evidence, &tag.0)? {
-                    hash.update(part);
-                }
-            } else {
-                hash.update(evidence);
-            }
-        }
-        let hash = hash.finalize();
-        Ok(u64::from_be_bytes(
-            *hash.first_chunk().expect("a hash has 32 bytes"),
-        ))
     }
 }
 

@@ -4,7 +4,7 @@
 use interlock_engine::ledger::LedgerError;
 use interlock_record::{ActivityKind, Time};
 use interlock_rules::limits::activity_kept;
-use interlock_wire::counter::{Entry, EntryCopy, Loan, time};
+use interlock_wire::counter::{Entry, Loan, time};
 
 use super::copies::CopyDraft;
 
@@ -34,19 +34,21 @@ impl ExpectedEntry {
         })
     }
 
-    /// Lists the loan as unapplied, unless the copies have this entry.
-    pub(super) fn verify(self, draft: &mut CopyDraft<'_>) -> Result<(), LedgerError> {
-        let matches =
-            |it: Entry| it.id == self.id && it.as_of == self.as_of && it.cause == self.cause;
-        if !draft
-            .stored(&self.subject)?
-            .entries
-            .iter()
-            .filter_map(EntryCopy::read)
-            .any(matches)
-        {
-            draft.changes.unapplied_loans.push(self.loan_key);
+    /// Lists the loans whose entries the copies lack as unapplied. Each borrower's copies are read once.
+    pub(super) fn verify(mut all: Vec<Self>, draft: &mut CopyDraft<'_>) -> Result<(), LedgerError> {
+        all.sort_by(|one, other| one.subject.cmp(&other.subject));
+        for of_borrower in all.chunk_by(|one, next| one.subject == next.subject) {
+            let row = draft.row(&of_borrower[0].subject)?;
+            let unapplied = of_borrower
+                .iter()
+                .filter(|expected| !row.iter().any(|(entry, _)| expected.matches(entry)));
+            let keys = unapplied.map(|it| it.loan_key.clone());
+            draft.changes.unapplied_loans.extend(keys);
         }
         Ok(())
+    }
+
+    fn matches(&self, entry: &Entry) -> bool {
+        entry.id == self.id && entry.as_of == self.as_of && entry.cause == self.cause
     }
 }

@@ -18,7 +18,7 @@ use sha2::{Digest as _, Sha256};
 pub(super) const MAX_COPIES_BYTES: usize = 4 << 20;
 
 /// The copies under one pseudonym, each with its decoded entry.
-type Row = Vec<(Entry, EntryCopy)>;
+pub(super) type Row = Vec<(Entry, EntryCopy)>;
 
 /// The stored copies, with uncommitted changes on top.
 pub(super) struct CopyDraft<'a> {
@@ -54,13 +54,26 @@ impl<'a> CopyDraft<'a> {
             Some(changed) => changed.clone(),
             None => self.ledger.get(Column::Retention, key)?,
         };
-        bytes
-            .map(|it| M::decode(&it[..]))
-            .transpose()
-            .map_err(|error| LedgerError::Corrupt {
-                column: Column::Retention.name(),
-                what: error.to_string(),
-            })
+        bytes.as_deref().map(decode).transpose()
+    }
+
+    /// The rows of one kind that these names have, each with its name. They are read in one batch.
+    fn get_many<'n, M: Message + Default>(
+        &self,
+        kind: CopyKey,
+        names: &[&'n Vec<u8>],
+    ) -> Result<Vec<(&'n Vec<u8>, M)>, LedgerError> {
+        let keys: Vec<_> = names.iter().map(|name| kind.of(name)).collect();
+        let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
+        let stored = self.ledger.get_many(Column::Retention, &keys)?;
+
+        let mut rows = Vec::new();
+        for ((name, key), stored) in names.iter().zip(keys).zip(&stored) {
+            if let Some(bytes) = self.changes.rows.get(key).unwrap_or(stored) {
+                rows.push((*name, decode(bytes)?));
+            }
+        }
+        Ok(rows)
     }
 
     pub(super) fn put(&mut self, key: &[u8], value: &impl Message) {
@@ -266,16 +279,20 @@ impl<'a> CopyDraft<'a> {
         &self,
         ids: impl IntoIterator<Item = &'i Vec<u8>>,
     ) -> Result<Copies, LedgerError> {
-        let mut held = Copies::default();
-        let mut subjects = BTreeSet::new();
-        for id in ids {
-            held.tombstones.extend(self.tombstone(id)?);
-            subjects.extend(self.subject(id)?);
-        }
-        for subject in subjects {
-            held.entries.extend(self.stored(&subject)?.entries);
-        }
-        Ok(held)
+        let ids = Vec::from_iter(ids);
+        let tombstones = self.get_many::<Tombstone>(CopyKey::Tombstone, &ids)?;
+        let tombstones = tombstones.into_iter().map(|(id, it)| Tombstone {
+            id: id.clone(),
+            ..it
+        });
+
+        let subjects = self.get_many::<Vec<u8>>(CopyKey::Subject, &ids)?;
+        let subjects: BTreeSet<_> = subjects.iter().map(|(_, subject)| subject).collect();
+        let rows = self.get_many::<Copies>(CopyKey::Entries, &Vec::from_iter(subjects))?;
+        Ok(Copies {
+            entries: rows.into_iter().flat_map(|(_, it)| it.entries).collect(),
+            tombstones: tombstones.collect(),
+        })
     }
 
     /// The subjects of the changes of which there is no copy.
@@ -357,7 +374,7 @@ impl<'a> CopyDraft<'a> {
             .unwrap_or_default())
     }
 
-    fn row(&self, subject: &[u8]) -> Result<Row, LedgerError> {
+    pub(super) fn row(&self, subject: &[u8]) -> Result<Row, LedgerError> {
         let copies = self.stored(subject)?.entries;
         Ok(copies
             .into_iter()
@@ -380,6 +397,13 @@ impl<'a> CopyDraft<'a> {
             );
         }
     }
+}
+
+fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M, LedgerError> {
+    M::decode(bytes).map_err(|error| LedgerError::Corrupt {
+        column: Column::Retention.name(),
+        what: error.to_string(),
+    })
 }
 
 /// Whether an encoded row is intact and has no expired or disputed entry, so that it need not be read again.

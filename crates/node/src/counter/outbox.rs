@@ -18,6 +18,7 @@ use interlock_wire::{ErrorReason, refusal};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Status;
 
+use super::applied::ExpectedEntry;
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::updates::{Batch, OutboxReader};
 use super::{Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, unavailable};
@@ -323,9 +324,7 @@ impl Counter {
 
         self.sent.send_modify(|it| *it = Ok(last));
         let acknowledge = copies.update(move |draft| {
-            for entry in expected {
-                entry.verify(draft)?;
-            }
+            ExpectedEntry::verify(expected, draft)?;
             // After an undo, a reported loan's entry keeps the import's date until its next report arrives.
             draft.changes.doubts_all_loans = has_undo;
             draft.sent = Some(last);

@@ -4,6 +4,15 @@ use interlock_record::Severity;
 use interlock_rules::policy::Policy;
 use prost::{Enumeration, Message};
 
+/// The longest name of a complete list.
+pub const MAX_LIST_NAME_BYTES: usize = 64;
+
+/// Whether a text can name a complete list: it is short, on one line, and without surrounding spaces.
+pub fn is_list_name(text: &str) -> bool {
+    let is_plain = text.trim() == text && !text.contains(char::is_control);
+    is_plain && (1..=MAX_LIST_NAME_BYTES).contains(&text.len())
+}
+
 /// The status of a loan. The numbers are those of the API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enumeration)]
 #[repr(i32)]

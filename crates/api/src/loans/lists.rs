@@ -12,6 +12,7 @@ use interlock_engine::replica::{
 use interlock_node::access::Caller;
 use interlock_node::sentences;
 use interlock_record::{SubjectTag, Time};
+use interlock_types::loans::{MAX_LIST_NAME_BYTES, is_list_name};
 use interlock_wire::counter::time;
 use interlock_wire::v1::DiagnosticCode as Code;
 use interlock_wire::{Violations, timestamp, v1};
@@ -23,7 +24,6 @@ use crate::queries::absent::{describe_absence, describe_list};
 use crate::requests::{event_time, free_text};
 use crate::{SubjectScan, random_seed, read_store};
 
-const MAX_NAME_BYTES: usize = 64;
 /// The rows that one step of a list's scan reads.
 const ROWS_PER_STEP: usize = 2_048;
 
@@ -115,10 +115,9 @@ impl LoansService {
 
     /// The audit log and backups keep a list's name, so it must identify nobody.
     pub(crate) fn check_list_name(&self, field: &str, name: &str, violations: &mut Violations) {
-        let is_plain = name.trim() == name && !name.contains(char::is_control);
-        if !is_plain || !(1..=MAX_NAME_BYTES).contains(&name.len()) {
+        if !is_list_name(name) {
             let message =
-                format!("expected 1 to {MAX_NAME_BYTES} bytes without surrounding spaces");
+                format!("expected 1 to {MAX_LIST_NAME_BYTES} bytes without surrounding spaces");
             violations.add(field, message);
         }
         free_text(self.country, field, name, violations);

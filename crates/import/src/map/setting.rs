@@ -1,14 +1,13 @@
 //! The settings of a map that say how cells are written, and what an import would otherwise be told each time.
 
 use interlock_record::Measure;
+use interlock_types::loans::is_list_name;
 
 use super::{Map, TermKind};
 use crate::map::notation::{DateOrder, Notation, Unit};
 
 /// In place of a list's name, says that the list is not complete.
 pub(crate) const NOT_COMPLETE: &str = "no";
-/// The node's limit for a list's name.
-const MAX_NAME_BYTES: usize = 64;
 
 /// A setting that a file cannot always settle by itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -106,7 +105,7 @@ impl Setting {
             Self::AmountUnit | Self::CaptionDate if value.parse().is_ok_and(|it: u32| it > 0) => {
                 return Ok(());
             }
-            Self::CompleteList if is_list_name(value) => return Ok(()),
+            Self::CompleteList if is_list_name(value) && !is_answer(value) => return Ok(()),
             Self::CompleteList => {
                 "a name of its own, such as \"consumer-loans\", or \"no\"".to_owned()
             }
@@ -122,12 +121,10 @@ impl Setting {
 }
 
 /// Two lists that were both called "yes" would make each other's loans absent.
-fn is_list_name(text: &str) -> bool {
-    let is_answer = ["yes", "no", "true", "false", "none"]
+fn is_answer(text: &str) -> bool {
+    ["yes", "no", "true", "false", "none"]
         .iter()
-        .any(|it| it.eq_ignore_ascii_case(text));
-    let is_plain = text.trim() == text && !text.contains(char::is_control);
-    !is_answer && is_plain && (1..=MAX_NAME_BYTES).contains(&text.len())
+        .any(|it| it.eq_ignore_ascii_case(text))
 }
 
 impl Map {

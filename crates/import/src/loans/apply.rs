@@ -265,9 +265,12 @@ impl Plan {
     /// The hash tree of the reports, by which the node recognises this import. It includes the
     /// unchanged loans, so that an interrupted import has the same items when it continues.
     pub(super) fn item_tree(&self) -> ItemTree {
-        let loans = self.items.groups().map(|group| group[0]);
-        let accepted =
-            loans.filter(|id| self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused);
+        let mut loans: Vec<_> = self.items.groups().map(|group| group[0]).collect();
+        // In the file's order, the items are next to each other in memory.
+        loans.sort_unstable();
+        let accepted = loans
+            .into_iter()
+            .filter(|id| self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused);
         item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 

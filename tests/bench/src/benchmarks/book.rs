@@ -58,7 +58,10 @@ impl Book {
                 Part::Shared => Box::pin(self.shared()).await?,
                 Part::Large => Box::pin(self.large(schedule)).await?,
                 Part::Recommended => Box::pin(self.recommended()).await?,
-                Part::Crowded => Box::pin(self.crowded()).await?,
+                Part::Crowded => vec![
+                    Box::pin(self.crowded(Sharing::Private)).await?,
+                    Box::pin(self.crowded(Sharing::Shared)).await?,
+                ],
             });
         }
         Ok(rows)
@@ -144,18 +147,18 @@ impl Book {
     }
 
     /// Borrowers with 300 overdue loans each, in turns with borrowers who have 10.
-    async fn crowded(&self) -> anyhow::Result<Vec<Row>> {
+    async fn crowded(&self, sharing: Sharing) -> anyhow::Result<Row> {
         let count = self.subjects.unwrap_or(6_000);
-        let server = self.database("crowded")?;
+        let kind = match sharing {
+            Sharing::Shared => "shared",
+            Sharing::Private => "unshared",
+        };
+        let server = self.database(&format!("crowded-{kind}"))?;
+        let [many, few] = ["many", "few"].map(|it| format!("{it}_{kind}"));
         let lenders = [
-            self.lender(
-                "many",
-                &server,
-                Loans::overdue(count, 300),
-                Sharing::Private,
-            )
-            .await?,
-            self.lender("few", &server, Loans::overdue(count, 10), Sharing::Private)
+            self.lender(&many, &server, Loans::overdue(count, 300), sharing)
+                .await?,
+            self.lender(&few, &server, Loans::overdue(count, 10), sharing)
                 .await?,
         ];
 
@@ -169,9 +172,9 @@ impl Book {
             }
         }
 
-        let name = "node CPU with 300 overdue loans per borrower, to 10";
-        let [many, few] = cpu_micros.map(|it| Row::rounds(name, it, "µs/report"));
-        Ok(vec![many.beside(&few).aim("<= 2")])
+        let name = format!("node CPU with 300 {kind} overdue loans per borrower, to 10");
+        let [many, few] = cpu_micros.map(|it| Row::rounds(&name, it, "µs/report"));
+        Ok(many.beside(&few).aim("<= 2"))
     }
 
     /// A large book, in turns with an idle node, PostgreSQL and a tenth of the book.

@@ -18,8 +18,10 @@ last_run=$KEY_DIR/last-run
 die() { echo "backup: $*" >&2; exit 1; }
 stamp() { date -r "$enabled" +%s%N; }
 
-# Without owners and groups, which a network file system may not keep.
-copy() { rsync --recursive --perms --times "$@"; }
+device() { stat --dereference --format %d "$1"; }
+
+# Without owners, groups, modes and the times of directories, which a network file system may not keep.
+copy() { rsync --recursive --times --omit-dir-times "$@"; }
 
 back_up() {
     name=interlock-$now.backup
@@ -38,13 +40,17 @@ copy_keys() {
             return
         fi
     done
-    echo "backup: cannot copy the content keys" >&2
+    echo "backup: cannot copy the content keys to $keys.new${changes:+, where these still differ: $changes}" >&2
     return 1
 }
 
 [ -e "$enabled" ] || die "$enabled is missing: the disk is new or not mounted, or the job is not set up"
 for directory in "$BACKUP_DIR" "$LOG_DIR" "$KEY_DIR"; do
     [ -d "$directory" ] || die "$directory is missing"
+    # Without its mount, a mount point is a plain directory.
+    case $(device "$directory") in
+        "$(device "$STATE_DIR")" | "$(device /)") die "$directory is on this machine's own disk: mount it from another machine" ;;
+    esac
 done
 exec 9<"$enabled"
 flock 9
@@ -96,5 +102,5 @@ echo "$store $(stamp)" >"$last_run.new"
 mv "$last_run.new" "$last_run"
 copy_keys
 
-find "$BACKUP_DIR/" -maxdepth 1 -name 'interlock-????????T*.backup' -mtime "+$KEEP_DAYS" -delete
+find "$BACKUP_DIR/" -maxdepth 1 -name 'interlock-????????T*.backup' -mmin "+$((KEEP_DAYS * 24 * 60))" -delete
 exit $failed

@@ -1,10 +1,13 @@
 //! The backup job, beside real nodes.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::Output;
+use std::process::Command;
+use std::time::{Duration, SystemTime};
 
 use interlock_wire::v1::{DegradedReason, Severity};
+use tempfile::TempDir;
 
 use super::snapshots::acknowledge;
 use crate::replication::reinstallation::{roll_back, take_snapshot};
@@ -16,42 +19,61 @@ use crate::support::node::{Node, PROGRAM, program_at};
 
 const JOB: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config/backup.sh");
 
+thread_local! {
+    /// Stands for another machine's share: it is on neither the root file system nor the node's.
+    static SHARE: TempDir = TempDir::new_in("/dev/shm").expect("the directory is writable");
+}
+
 /// A directory that a rollback of the node leaves alone.
-fn off_site(node: &Node, name: &str) -> PathBuf {
-    let directory = node.home.with_file_name(name);
+fn off_site(name: &str) -> PathBuf {
+    let directory = SHARE.with(|it| it.path().join(name));
     fs::create_dir_all(&directory).expect("the directory is writable");
     directory
 }
 
-fn run_job(node: &Node) -> Output {
+/// The job, which prefers the programs in the node's directory `bin`.
+fn job(node: &Node) -> Command {
     let programs = Path::new(PROGRAM)
         .parent()
         .expect("the program is in a directory");
     let path = format!(
-        "{}:{}",
+        "{}:{}:{}",
+        node.path("bin").display(),
         programs.display(),
         std::env::var("PATH").expect("it is set")
     );
-    program_at(Path::new(JOB))
-        .env("PATH", path)
+    let mut job = program_at(Path::new(JOB));
+    job.env("PATH", path)
         .env("INTERLOCK_NODE", node.api())
         .env("STATE_DIR", &node.home)
-        .env("BACKUP_DIR", off_site(node, "backups"))
-        .env("LOG_DIR", off_site(node, "logs"))
-        .env("KEY_DIR", off_site(node, "keys"))
-        .output()
-        .expect("the job starts")
+        .env("BACKUP_DIR", off_site("backups"))
+        .env("LOG_DIR", off_site("logs"))
+        .env("KEY_DIR", off_site("keys"));
+    job
 }
 
 fn job_succeeds(node: &Node) {
-    let job = run_job(node);
+    let job = job(node).output().expect("the job starts");
     assert!(job.status.success(), "{job:?}");
 }
 
 fn job_fails(node: &Node, why: &str) {
-    let job = run_job(node);
+    fails(&mut job(node), why);
+}
+
+fn fails(job: &mut Command, why: &str) {
+    let job = job.output().expect("the job starts");
     let is_explained = String::from_utf8_lossy(&job.stderr).contains(why);
     assert!(!job.status.success() && is_explained, "{why}: {job:?}");
+}
+
+/// Adds a backup of this age.
+fn old_backup(name: &str, hours: u64) -> PathBuf {
+    let path = off_site("backups").join(format!("interlock-20200101T{name}.backup"));
+    let file = fs::File::create(&path).expect("the directory is writable");
+    file.set_modified(SystemTime::now() - Duration::from_hours(hours))
+        .expect("the file is ours");
+    path
 }
 
 /// Also makes the next run take a backup.
@@ -60,8 +82,8 @@ fn enable(node: &Node) {
 }
 
 /// The backups, the oldest first.
-fn backups(node: &Node) -> Vec<PathBuf> {
-    let entries = fs::read_dir(off_site(node, "backups")).expect("the directory exists");
+fn backups() -> Vec<PathBuf> {
+    let entries = fs::read_dir(off_site("backups")).expect("the directory exists");
     let mut files: Vec<_> = entries
         .map(|it| it.expect("it is readable").path())
         .collect();
@@ -76,10 +98,11 @@ fn restore_latest(node: &mut Node) {
     if node.path("content-keys").exists() {
         fs::remove_dir_all(node.path("content-keys")).expect("the directory is writable");
     }
-    let keys = off_site(node, "keys").join("content-keys");
-    fs::rename(keys, node.path("content-keys")).expect("the copy exists");
+    let keys = off_site("keys").join("content-keys");
+    let moved = Command::new("mv").arg(keys).arg(&node.home).status();
+    assert!(moved.expect("it starts").success());
 
-    let report = restored(&backups(node).pop().expect("there is a backup"), node, &[]);
+    let report = restored(&backups().pop().expect("there is a backup"), node, &[]);
     assert_eq!(report["without_content_key"], 0, "{report}");
 }
 
@@ -124,20 +147,19 @@ mod ci {
     async fn its_copies_restore_a_node_and_survive_the_loss() {
         let mut consortium = Consortium::start(&["acme"], 1).await;
         let acme = &mut consortium.nodes[0];
-        let logs = off_site(acme, "logs");
-        let keys = off_site(acme, "keys");
+        let logs = off_site("logs");
+        let keys = off_site("keys");
         crate::support::tokens::create(acme, "backend", &["--role", "lookup"]);
         job_fails(acme, "copy-enabled is missing");
         assert_eq!((count_files(&logs), count_files(&keys)), (0, 0));
 
-        let expired = off_site(acme, "backups").join("interlock-20200101T000000.0.backup");
-        let file = fs::File::create(&expired).expect("the directory is writable");
-        file.set_modified(std::time::UNIX_EPOCH)
-            .expect("the file is ours");
+        let expired = old_backup("expired", 30 * 24 + 1);
+        let kept = old_backup("kept", 30 * 24 - 1);
         acme.raise(flag(tag(1), Severity::High)).await;
         enable(acme);
         job_succeeds(acme);
         assert!(!expired.exists());
+        fs::remove_file(kept).expect("it is kept");
         assert_eq!(
             count_files(&logs),
             3,
@@ -146,12 +168,12 @@ mod ci {
         assert!(keys.join("tokens.toml").exists() && !keys.join("content-keys.new").exists());
 
         // The first run of a day takes a backup. Of two runs, at most one is the first.
-        fs::rename(&backups(acme)[0], &expired).expect("the backup exists");
+        fs::rename(&backups()[0], &expired).expect("the backup exists");
         job_succeeds(acme);
-        assert_eq!(backups(acme).len(), 2);
+        assert_eq!(backups().len(), 2);
         job_succeeds(acme);
         job_succeeds(acme);
-        assert!(backups(acme).len() <= 3);
+        assert!(backups().len() <= 3);
 
         // A failed copy of the keys leaves the previous one, and the logs are still copied.
         let copied = count_files(&logs);
@@ -168,6 +190,40 @@ mod ci {
 
     #[tokio::test]
     #[ignore = "needs rsync: runs in `scripts/test ci`"]
+    async fn it_copies_nothing_to_the_nodes_own_disk() {
+        let consortium = Consortium::start(&["acme"], 1).await;
+        let acme = &consortium.nodes[0];
+        enable(acme);
+        let unmounted = acme.home.with_file_name("unmounted");
+        fs::create_dir(&unmounted).expect("the directory is writable");
+
+        for target in ["BACKUP_DIR", "LOG_DIR", "KEY_DIR"] {
+            fails(job(acme).env(target, &unmounted), "own disk");
+        }
+        assert_eq!((count_files(&unmounted), backups().len()), (0, 0));
+    }
+
+    #[tokio::test]
+    #[ignore = "needs rsync: runs in `scripts/test ci`"]
+    async fn it_finishes_on_a_share_with_fixed_modes() {
+        let mut consortium = Consortium::start(&["acme"], 1).await;
+        let acme = &mut consortium.nodes[0];
+        acme.raise(flag(tag(1), Severity::High)).await;
+        enable(acme);
+
+        // As on an SMB share, every copy gets the mount's mode.
+        let rsync = acme.path("bin").join("rsync");
+        let script = "#!/bin/sh\nPATH=${PATH#*:} rsync \"$@\" && chmod -R 750 \"$KEY_DIR\"\n";
+        fs::create_dir(acme.path("bin")).expect("the directory is writable");
+        fs::write(&rsync, script).expect("the directory is writable");
+        fs::set_permissions(rsync, fs::Permissions::from_mode(0o700)).expect("the file is ours");
+
+        job_succeeds(acme);
+        restore_latest(acme);
+    }
+
+    #[tokio::test]
+    #[ignore = "needs rsync: runs in `scripts/test ci`"]
     async fn a_rolled_back_node_replaces_no_keys_until_the_loss_is_acknowledged() {
         let mut consortium = rolled_back(&["acme", "bolt"]).await;
         let [acme, bolt] = &mut consortium.nodes[..] else {
@@ -180,22 +236,22 @@ mod ci {
         bolt.start();
         acme.degraded(&[DegradedReason::DataLoss]).await;
         job_fails(acme, "has lost data");
-        assert_eq!(backups(acme).len(), 2);
+        assert_eq!(backups().len(), 2);
 
         acknowledge(acme);
         acme.signs().await;
         job_succeeds(acme);
-        assert_eq!(backups(acme).len(), 3, "one that fits the node's keys");
+        assert_eq!(backups().len(), 3, "one that fits the node's keys");
 
         // A node that waits for its peers may have lost data too, but still logs look-ups.
         bolt.kill();
         acme.kill();
         acme.start();
         acme.answers().await;
-        let logs = off_site(acme, "logs");
+        let logs = off_site("logs");
         let before = count_files(&logs);
         job_fails(acme, "does not sign");
-        assert_eq!((count_files(&logs), backups(acme).len()), (before + 1, 3));
+        assert_eq!((count_files(&logs), backups().len()), (before + 1, 3));
         restore_latest(acme);
     }
 
@@ -216,7 +272,7 @@ mod ci {
         let mut consortium = rolled_back(&["acme"]).await;
         let acme = &mut consortium.nodes[0];
         start_signing(acme).await;
-        let keys = off_site(acme, "keys");
+        let keys = off_site("keys");
         fs::write(keys.join("tokens.toml"), "# after").expect("the directory is writable");
         fs::write(acme.path("tokens.toml"), "# before it").expect("the directory is writable");
 

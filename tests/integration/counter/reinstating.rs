@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use super::complaints::{complaints, employee, expect};
 use super::{Backing, Rig, about, all_sent, counts, found};
 use crate::eventually;
-use crate::importing::day;
+use crate::importing::{day, person};
 use crate::support::approvals::staff;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -21,7 +21,8 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     let shared = format!("--record-activity --granted-at {}", day(50));
 
     for (who, outcome) in [(1, "CORRECTED"), (2, "CORRECTED"), (3, "UPHELD")] {
-        let report = format!("loan report L-{who} --as-of 2d {state} {shared}");
+        let report =
+            format!("loan report L-{who} --as-of 2d {state} {shared} --phone 1390000000{who}");
         about(acme, who, &report);
         all_sent(acme).await;
         about(bolt, who, "activity dispute --ground NOT_MINE");
@@ -43,6 +44,11 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     // The remedy for a denied loan concerns its arrears only while a report of them is suppressed.
     let denied = expect(acme, &li, "loan show L-3", (0, "DENIED"));
     assert!(denied.contains("It cannot count again"), "{denied}");
+
+    for identifier in [&person(1), "13900000001"] {
+        let line = format!("loan reinstate L-1 --notice-ref N-{identifier} --why checked");
+        expect(acme, &li, &line, (5, "identifier of a borrower"));
+    }
 
     let reinstate = |who| format!("loan reinstate L-{who} --notice-ref N-2 --why checked");
     expect(acme, &li, &reinstate(1), (0, "standing      normal"));

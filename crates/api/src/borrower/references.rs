@@ -86,7 +86,8 @@ impl Resolver {
                     customer: Some(_), ..
                 },
             ) => self.find_registered(text, customer),
-            Some(Borrower { by_tag: true, .. }) => has_id_number(text).then_some(IdType::IdNumber),
+            Some(Borrower { by_tag: true, .. }) if has_id_number(text) => Some(IdType::IdNumber),
+            Some(tagged @ Borrower { by_tag: true, .. }) => self.find_registered(text, tagged),
             _ => None,
         })
     }
@@ -201,7 +202,7 @@ impl Resolver {
         all
     }
 
-    /// Only a customer's tags are stored, so each part of the text that could be an identifier is tagged.
+    /// Only tags are known of this borrower, so each part of the text that could be an identifier is tagged.
     fn find_registered(&self, text: &str, customer: &Borrower) -> Option<IdType> {
         let text = fold(text);
         let may_have = |id_type| {

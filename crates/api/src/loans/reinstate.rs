@@ -9,7 +9,7 @@ use tonic::Status;
 
 use super::report::check_text;
 use super::{LoansService, diagnostic, outcome};
-use crate::borrower::Resolver;
+use crate::borrower::{Borrower, Resolver};
 use crate::read_store;
 use crate::requests::non_empty;
 
@@ -36,11 +36,16 @@ impl LoansService {
 
         let mut violations = Violations::default();
         let notice = &request.notice_ref;
+        let borrower = stored.as_ref().map(|(row, _)| Borrower {
+            identifiers: row.borrower(),
+            by_tag: true,
+            ..Borrower::default()
+        });
         check_text(
             resolver,
             "reinstate.notice_ref",
             (notice, MAX_CASE_REF_BYTES),
-            None,
+            borrower.as_ref(),
             &mut violations,
         );
         match &stored {

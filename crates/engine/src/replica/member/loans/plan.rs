@@ -206,7 +206,7 @@ fn rank(report: Merged) -> u8 {
     }
 }
 
-impl<'a> Planner<'a> {
+impl Planner<'_> {
     /// Plans one loan. `indexes` are those of its reports.
     fn add(&mut self, number: &str, key: &[u8], indexes: &[usize]) -> Result<(), LedgerError> {
         let mut stored = self.reader.packed_loan_row_at(key)?;

@@ -62,6 +62,20 @@ tests:
         eval_time: 13m
         exp_samples: [{ labels: '{alertname="InterlockCounterLostCommits"}', value: 1 }]
 
+  - name: InterlockCounterLostCommits, before the first scrape
+    interval: 1m
+    input_series:
+      - { series: 'interlock_counter_losses_total{job="interlock-counter", instance="a"}', values: '_x10 1x70' }
+      - { series: 'interlock_counter_last_loss_timestamp_seconds{job="interlock-counter", instance="a"}', values: '_x10 590x70' }
+      - { series: 'interlock_counter_last_loss_timestamp_seconds{job="interlock-counter", instance="b"}', values: '0x80' }
+    alert_rule_test:
+      - { alertname: InterlockCounterLostCommits, eval_time: 5m }
+      - { alertname: InterlockCounterLostCommits, eval_time: 75m }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ labels: '{alertname="InterlockCounterLostCommits"}', value: 1 }]
+
   - name: InterlockCounterMembersAwaited
     interval: 1m
     input_series:

@@ -49,7 +49,10 @@ groups:
           runbook: docs/guides/running-a-counter.md#add-a-second-instance
 
       - alert: InterlockCounterLostCommits
-        expr: sum by (job) (increase(interlock_counter_losses_total[1h])) > 0
+        # `increase` cannot see a loss from before an instance's first scrape.
+        expr: >-
+          sum by (job) (increase(interlock_counter_losses_total[1h])) > 0
+          or time() - max by (job) (interlock_counter_last_loss_timestamp_seconds > 0) < 3600
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -1,6 +1,6 @@
 //! The counter's metrics and readiness probe. Labels are members and fixed names, never pseudonyms.
 
-use std::time::Instant;
+use std::time::{Instant, UNIX_EPOCH};
 
 use interlock_node_transport::metrics::{Endpoint, Labels, MetricsBuilder, Probe, durations};
 use interlock_record::MemberId;
@@ -8,6 +8,7 @@ use interlock_wire::counter::CallResponse;
 use interlock_wire::counter::call_request::Operation;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use serde_json::json;
 use tonic::Status;
@@ -21,6 +22,8 @@ pub(crate) struct Meters {
     durations: Family<[(&'static str, &'static str); 1], Histogram>,
     refused_connections: Family<[(&'static str, &'static str); 1], Counter>,
     losses: Counter,
+    /// In seconds since 1970; 0 before the first.
+    last_loss: Gauge,
     restored: Family<Labels, Counter>,
     rejected: Family<Labels, Counter>,
 }
@@ -42,6 +45,7 @@ impl Meters {
             durations: Family::new_with_constructor(durations),
             refused_connections,
             losses,
+            last_loss: Gauge::default(),
             restored,
             rejected,
         }
@@ -74,6 +78,9 @@ impl Meters {
 
     pub(crate) fn count_loss(&self) {
         self.losses.inc();
+        // Prometheus compares it with its own wall clock.
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+        self.last_loss.set(now.cast_signed());
     }
 
     pub(crate) fn count_restored(&self, member: MemberId, entries: u64) {
@@ -142,6 +149,7 @@ impl Endpoint for Monitor {
             durations,
             refused_connections,
             losses,
+            last_loss,
             restored,
             rejected,
         } = meters;
@@ -156,6 +164,11 @@ impl Endpoint for Monitor {
             "counter_losses",
             "Detected losses of commits",
             losses.clone(),
+        );
+        to.registry.register(
+            "counter_last_loss_timestamp_seconds",
+            "When the last of them was detected; 0 before the first",
+            last_loss.clone(),
         );
         to.registry.register(
             "counter_restored_entries",

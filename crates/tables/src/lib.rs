@@ -72,4 +72,5 @@ pub use survey::{Concern, Summary, Unread, says_ended, states};
 pub use table::{Entry, Table};
 pub use terms::{ChineseTerms, term};
 pub use title::{consists_of, folded, has_word};
+pub use workbook::Formatted;
 pub use zone::Zone;

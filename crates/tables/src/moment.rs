@@ -53,7 +53,7 @@ pub struct Moment {
 }
 
 /// The first and last days that a bare number may mean (1954 and 2119).
-const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
+pub(crate) const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
 
 /// Reads an instant: RFC 3339, or a date with the year first (2026-1-5, 2026/1/5, 2026年1月5日, 20260105 or
 /// a spreadsheet's number of days) or with the month's name (5-Jan-26, Jan 5, 2026), alone or with a time.

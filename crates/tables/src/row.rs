@@ -8,7 +8,8 @@ use crate::cell::{clean, damage, is_placeholder};
 use crate::decode::Guess;
 use crate::header::{Column, Header};
 use crate::limits::MAX_CELL_BYTES;
-use crate::moment::{Moment, is_no_date, moment};
+use crate::moment::{Moment, SERIALS, is_no_date, moment};
+use crate::workbook::Formatted;
 use crate::{Cause, cause};
 
 /// One row. A `column` is an index into the columns that the table was opened with.
@@ -29,6 +30,8 @@ pub struct Row<'a> {
     /// The encoding of a text file.
     pub(crate) guess: Option<Guess>,
     pub(crate) record: &'a StringRecord,
+    pub(crate) formatted: &'a [(usize, Formatted)],
+    pub(crate) has_1904_dates: bool,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],
 }
@@ -71,6 +74,23 @@ impl<'a> Row<'a> {
             return refused(cause!(BrokenText).and(&cause!(Encoding, encoding)));
         }
         damage(&text).map_or_else(|| Ok((!text.is_empty()).then(|| text.to_string())), refused)
+    }
+
+    /// How a workbook's number format shows the number at this place differently, if it does.
+    pub fn formatted_at(&self, place: usize) -> Option<&'a Formatted> {
+        let found = self.formatted.iter().find(|it| it.0 == place);
+        found.map(|it| &it.1)
+    }
+
+    /// A date's text, with a bare number of days counted from 1900 as in most workbooks.
+    pub fn in_usual_calendar(&self, text: String) -> String {
+        const DAYS_TO_1904: f64 = 1_462.0;
+        match text.parse::<f64>() {
+            Ok(days) if self.has_1904_dates && SERIALS.contains(&days) => {
+                (days + DAYS_TO_1904).to_string()
+            }
+            _ => text,
+        }
     }
 
     /// As [`Self::text_at`], for a loan number or another key, which must be the same in every list.
@@ -148,6 +168,7 @@ impl<'a> Row<'a> {
         let Some(text) = self.value(column)?.filter(|text| !is_no_date(text)) else {
             return Ok(None);
         };
+        let text = self.in_usual_calendar(text);
         let name = self.columns[column].name;
         // The usual message repeats the value.
         moment(&text, zone)

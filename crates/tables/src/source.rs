@@ -8,9 +8,9 @@ use zip::ZipArchive;
 
 use crate::decode::Guess;
 use crate::layout::{Format, OpenError, Options};
-use crate::limits::{Limits, size};
+use crate::limits::{Limits, MAX_HEAD_ROWS, size};
 use crate::text::Lines;
-use crate::workbook::{self, Sheet};
+use crate::workbook::{self, Formatted, Sheet};
 use crate::{Cause, cause, msg};
 
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
@@ -44,6 +44,10 @@ pub(crate) struct Record {
     pub is_hidden: bool,
     /// Why its cells could not be told apart.
     pub fault: Option<Cause>,
+    /// The numbers of a workbook that their formats show differently, with their places.
+    pub formatted: Vec<(usize, Formatted)>,
+    /// Whether its workbook counts days from 1904.
+    pub has_1904_dates: bool,
 }
 
 /// What a file holds.
@@ -95,6 +99,33 @@ impl Input {
         let mut first = Vec::new();
         self.restart()?.take(bytes).read_to_end(&mut first)?;
         Ok(first)
+    }
+}
+
+/// Counts the rows of a text roughly, so that far too many are refused before any is read.
+#[derive(Default)]
+struct RowCount {
+    rows: u64,
+    is_quoted: bool,
+    is_filled: bool,
+}
+
+impl io::Write for RowCount {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        for byte in bytes {
+            match byte {
+                b'"' => self.is_quoted = !self.is_quoted,
+                b'\n' if !self.is_quoted => {
+                    self.rows += u64::from(std::mem::take(&mut self.is_filled));
+                }
+                _ => self.is_filled |= byte.is_ascii_digit(),
+            }
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
     }
 }
 
@@ -169,11 +200,15 @@ fn content(
         return Ok(Content::Workbook(Format::Xls, sheets));
     }
 
-    let size = input.measure(limits.bytes)?;
+    let mut counted = RowCount::default();
+    let size = io::copy(&mut input.restart()?.take(limits.bytes + 1), &mut counted)?;
     if size > limits.bytes {
         return Err(Unreadable::Other(cause!(TooLargeUnpacked, size = limit)));
     }
     let guess = Guess::read(BufReader::new(input.restart()?), options.country)?;
+    if counted.rows > limits.rows + MAX_HEAD_ROWS as u64 && guess.encoding.is_ascii_compatible() {
+        return Err(Unreadable::Other(cause!(TooManyRows, count = limits.rows)));
+    }
     let mut lines = Lines::new(input.into_stream()?, guess, size);
     let beginning = lines.beginning()?;
     // UTF-16 without a byte-order mark has a zero beside the end of its first line.

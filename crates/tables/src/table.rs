@@ -322,6 +322,8 @@ impl<'a> Table<'a> {
                 Rows::Sheet(_) => None,
             },
             record: cells,
+            formatted: &self.record.formatted,
+            has_1904_dates: self.record.has_1904_dates,
             header,
             columns: self.matcher.columns,
         }

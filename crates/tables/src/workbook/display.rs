@@ -1,5 +1,7 @@
 //! The text of a workbook's cell.
 
+use std::cmp::Ordering;
+
 use calamine::Data;
 
 use crate::cell::damage;
@@ -7,21 +9,44 @@ use crate::cell::damage;
 /// The largest whole numbers that a spreadsheet knows exactly have 15 digits.
 const FIRST_ROUNDED: f64 = 1e15;
 
+/// How a number format changes what people see of a number.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Formatted {
+    /// It makes a code of these digits, such as `JJ000-731`. The cell's text is that code.
+    Code(String),
+    /// This format shows it in thousands or the like. The cell's text is the whole number.
+    Scaled(String),
+}
+
 /// A cell as text from which a clean table could have been typed; `format` is its number format.
-pub(super) fn text(value: Data, format: Option<&str>) -> String {
-    let padded = |digits: String| {
-        format
-            .and_then(|it| with_format(&digits, it))
-            .unwrap_or(digits)
+pub(super) fn text(value: Data, format: Option<&str>) -> (String, Option<Formatted>) {
+    let number = match value {
+        Data::Int(_) | Data::Float(_) => format,
+        _ => None,
     };
+    let plain = plain_text(value);
+    let Some(format) = number.map(|it| section(&plain, it)) else {
+        return (plain, None);
+    };
+
+    if is_scaling(format) {
+        return (plain, Some(Formatted::Scaled(format.to_owned())));
+    }
+    match with_format(&plain, format) {
+        Some(code) if code != plain => (code, Some(Formatted::Code(plain))),
+        _ => (plain, None),
+    }
+}
+
+fn plain_text(value: Data) -> String {
     match value {
         Data::Empty => String::new(),
-        Data::Int(number) => padded(number.to_string()),
+        Data::Int(number) => number.to_string(),
         // As a narrow cell would show it: the rest of the number is lost.
         Data::Float(number) if number.abs() >= FIRST_ROUNDED => {
             format!("{number:e}").replace('e', "E+")
         }
-        Data::Float(number) => padded(number.to_string()),
+        Data::Float(number) => number.to_string(),
         Data::Bool(value) => value.to_string(),
         Data::DateTime(at) if at.is_datetime() && at.as_f64() < 1.0 => "1900-01-00".to_owned(),
         Data::DateTime(at) if at.is_datetime() => {
@@ -34,6 +59,40 @@ pub(super) fn text(value: Data, format: Option<&str>) -> String {
         // An unknown error must not pass for a value.
         Data::Error(_) => "#VALUE!".to_owned(),
     }
+}
+
+/// The first section of a format whose condition, such as `[>99999]`, holds for this number.
+fn section<'a>(number: &str, format: &'a str) -> &'a str {
+    let applies = |section: &&str| {
+        let mut brackets = section.split('[').filter_map(|it| it.split_once(']'));
+        let Some((condition, _)) = brackets.find(|it| it.0.starts_with(['<', '>', '='])) else {
+            return true;
+        };
+        let limit = condition.trim_start_matches(['<', '>', '=']);
+        let signs = &condition[..condition.len() - limit.len()];
+        let numbers = number.parse::<f64>().ok().zip(limit.trim().parse().ok());
+        match numbers.and_then(|(number, limit)| number.partial_cmp(&limit)) {
+            Some(Ordering::Less) => signs.contains('<'),
+            Some(Ordering::Equal) => signs.contains('='),
+            Some(Ordering::Greater) => signs.contains('>'),
+            None => false,
+        }
+    };
+    format.split(';').find(applies).unwrap_or_default()
+}
+
+/// Whether a format divides by a thousand with a final comma, as in `#,##0,`, or shows a point among the
+/// digits of a whole number, as in `0\.0000`. A code such as a CPF has several points.
+fn is_scaling(format: &str) -> bool {
+    const PLACES: [char; 2] = ['0', '#'];
+    let Some((_, rest)) = format.split_once(PLACES) else {
+        return false;
+    };
+    let after = rest.rsplit(PLACES).next().unwrap_or_default();
+    let between = &rest[..rest.len() - after.len()];
+
+    let points = between.matches("\\.").count() + between.matches("\".\"").count();
+    after.starts_with(',') || (points == 1 && !between.contains(['-', '/']))
 }
 
 /// A whole number under a format that makes a code of it, such as `00000000` or `"JJ"000-000`. Formats
@@ -54,7 +113,6 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
             '_' | '*' => _ = letters.next(),
             '[' => _ = letters.find(|it| *it == ']'),
             '#' => {}
-            ';' => break,
             '.' | ',' | '%' | '?' | '/' | 'E' | 'e' | '@' => return None,
             literal => pieces.push(Some(literal)),
         }
@@ -86,6 +144,24 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
 mod tests {
     use super::*;
 
+    const CNPJ_OR_CPF: &str = r"[>99999999999]00\.000\.000\/0000\-00;000\.000\.000\-00";
+
+    #[test]
+    fn a_format_that_divides_is_told_from_one_that_decorates() {
+        for format in [r"0\.0000", r"0\.0,", "#,##0,", "0.0,,\"M\"", r"#\.####"] {
+            assert!(is_scaling(format), "{format}");
+        }
+        for format in [
+            "General",
+            "#,##0.00",
+            "0%",
+            r"000\.000\.000\-00",
+            "\"No.\"000",
+        ] {
+            assert!(!is_scaling(format), "{format}");
+        }
+    }
+
     #[test]
     fn numbers_are_written_as_the_cell_shows_them() {
         for (number, format, expected) in [
@@ -98,9 +174,13 @@ mod tests {
             (731.0, "\"JJ\"000\\-000", "JJ000-731"),
             (1_731.0, "#,##0.00", "1731"),
             (30.0, "0\"天\"", "30"),
+            (350_000.0, r"0\.0000", "350000"),
+            (350_000.0, "0\".\"0000\"万元\"", "350000"),
+            (1_234_567_890.0, CNPJ_OR_CPF, "012.345.678-90"),
+            (11_222_333_000_181.0, CNPJ_OR_CPF, "11.222.333/0001-81"),
         ] {
             assert_eq!(
-                text(Data::Float(number), Some(format)),
+                text(Data::Float(number), Some(format)).0,
                 expected,
                 "{format}"
             );

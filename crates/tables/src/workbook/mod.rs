@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use calamine::{Data, Dimensions};
 
+pub use self::display::Formatted;
 pub(crate) use self::xls::read as read_xls;
 pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
@@ -63,6 +64,9 @@ struct Grid {
     rows: BTreeMap<u32, Vec<String>>,
     stray: Option<(u64, String)>,
     fractions: Vec<Position>,
+    /// By row, with their columns.
+    formatted: BTreeMap<u32, Vec<(usize, Formatted)>>,
+    has_1904_dates: bool,
     /// The cells of all sheets so far.
     cells: usize,
     /// Shared strings and merged cells repeat text, so a small file can hold a great deal.
@@ -95,7 +99,12 @@ impl Grid {
         if matches!(value, Data::Float(number) if number.fract() != 0.0) {
             self.fractions.push(at);
         }
-        self.set(at, display::text(value, format))
+        let (text, formatted) = display::text(value, format);
+        if let Some(formatted) = formatted {
+            let row = self.formatted.entry(at.0).or_default();
+            row.push((at.1 as usize, formatted));
+        }
+        self.set(at, text)
     }
 
     fn set(&mut self, (row, column): Position, text: String) -> Result<(), Cause> {
@@ -151,6 +160,8 @@ impl Grid {
 
     /// Ends the current sheet.
     fn take_sheet(&mut self, sheet: &calamine::Sheet, hidden_rows: &BTreeSet<u32>) -> Sheet {
+        let mut formatted = std::mem::take(&mut self.formatted);
+        let has_1904_dates = self.has_1904_dates;
         let rows = std::mem::take(&mut self.rows)
             .into_iter()
             .map(|(row, cells)| Record {
@@ -158,6 +169,8 @@ impl Grid {
                 cells: cells.into(),
                 is_hidden: hidden_rows.contains(&row),
                 fault: None,
+                formatted: formatted.remove(&row).unwrap_or_default(),
+                has_1904_dates,
             });
         Sheet {
             name: sheet.name.clone(),

@@ -64,6 +64,7 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     };
     let mut grid = Grid {
         limits,
+        has_1904_dates: workbook.has_1904_epoch(),
         ..Grid::default()
     };
 

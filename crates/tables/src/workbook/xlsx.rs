@@ -30,6 +30,7 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut workbook = Xlsx::new(Cursor::new(bytes))?;
     let mut grid = Grid {
         limits,
+        has_1904_dates: workbook.has_1904_epoch(),
         ..Grid::default()
     };
 

@@ -81,6 +81,20 @@ fn lowered_limits_hold_after_unpacking() {
     assert!(refusal(workbook.save_to_buffer().expect("in memory")).contains("at most 100 cells"));
 }
 
+#[test]
+fn far_too_many_rows_are_refused_before_the_header_is_sought() {
+    let options = Options {
+        limits: Limits {
+            rows: 10,
+            ..Limits::default()
+        },
+        ..Options::default()
+    };
+    let refusal = try_read("1,2\n".repeat(1_000).into_bytes(), &options);
+    let cause = refusal.expect_err("too long").error.cause.to_string();
+    assert!(cause.contains("10 rows"), "{cause}");
+}
+
 /// A workbook with three rows on each of two sheets.
 fn six_rows() -> Vec<u8> {
     let mut workbook = Workbook::new();
